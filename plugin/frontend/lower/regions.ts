@@ -175,6 +175,7 @@ function exactType(type: Type, at: Node): string {
 /** Whether reading `value.property` reads a part of plain data, so that the value may be narrowed to it. */
 function hasColumns(type: Type): boolean {
   const bare = type.getNonNullableType();
+  if (bare.isIntersection()) return bare.getIntersectionTypes().every(hasColumns);
   return (
     bare.isObject() &&
     bare.getProperties().every((p) => p.getDeclarations().every((d) => !isLanguageLibrary(d))) &&

@@ -4,7 +4,8 @@
  *
  * Asymmetric decoupling: `collector` needs nothing of `main`; what `p2b` does there is acknowledged before
  * anything leaves `collector`.
- * - `if (m.promised > this.highest) this.highest = m.promised;` of `p2b` runs in `main`; `m` travels.
+ * - `if (m.promised > this.highest) this.highest = m.promised;` of `p2b` runs in `main`; `m.promised`
+ *   travels.
  * - `votes` and `timers.votes` are used in `collector` and nowhere else.
  * - `p2b` does nothing in `main` unless `m.promised` exceeds what was seen there before, so the rest is not
  *   sent.
@@ -41,7 +42,7 @@ export class ProposerCollector {
 
   /** Also tells of a higher ballot that the acceptor has promised; of a lower one when it has yet to hear of this one. */
   p2b(m: Proposal & { promised: number }, from: Ref<Acceptor>): void {
-    this.main.p2bHighest({ m });
+    this.main.p2bHighest({ m: { promised: m.promised } });
     if (m.promised !== m.ballot) return;
     const proposal = `${m.slot}/${m.ballot}`;
     const voters = this.votes.get(proposal) ?? new Set<string>();

@@ -218,7 +218,7 @@ export class ProposerMain {
   }
 
   /** What ProposerCollector forwards of each `p2b`. */
-  p2bHighest({ m }: { m: Proposal & { promised: number } }): void {
+  p2bHighest({ m }: { m: Pick<Proposal & { promised: number }, "promised"> }): void {
     if (m.promised > this.highest) this.highest = m.promised;
   }
 }

@@ -176,7 +176,7 @@ export class HostChannels {
     const { gate } = this.#options;
     const woken = this.#woken;
     if (woken.length > 0) this.#woken = [];
-    if (gate === undefined) return woken;
+    if (gate === undefined || (woken.length === 0 && gate.kept.length === 0)) return woken;
     const passing = woken.filter((message) => this.#mayPass(message));
     return [...passing, ...gate.takeReady().filter((message) => this.#findsEntry(message))];
   }

@@ -3,6 +3,7 @@
  * deeply frozen. Bytes (`Uint8Array`) are a copy; typed arrays cannot be frozen.
  */
 import { asciiText } from "./asciiText.ts";
+import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
 import { TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
 import { notANumber, PayloadError } from "./payloadError.ts";
@@ -17,7 +18,16 @@ const REMEMBERED_NAMES = 1024;
 
 // Decoding is synchronous and not reentrant, so its cursor lives here and costs no allocation. The source ends where the
 // payload does.
-const from: { source: Uint8Array; position: number } = { source: new Uint8Array(0), position: 0 };
+const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0 };
+
+interface Cursor {
+  source: Uint8Array;
+  position: number;
+  /** How many properties have been read. What keeps the records around it out of {@link lastRead} counts as {@link HEAVY}. */
+  weight: number;
+}
+
+const HEAVY = FEW_PROPERTIES + 1;
 
 /** How often NaN has been read. */
 let notANumberCount = 0;
@@ -44,19 +54,22 @@ export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace): unknown 
 /**
  * The payload in these bytes, fresh and deeply frozen.
  *
- * @param place what payloads like this one are known to look like, and learns from this one; what comes out is the same without
+ * @param place what payloads like this one are known to look like, and learns from this one; what comes out is the same without.
+ *   With one, the bytes must stay as they are until others are decoded.
  * @throws PayloadError when the bytes are not exactly one payload.
  */
 export function decodePayload(bytes: Uint8Array, place?: ReadingPlace): unknown {
   from.source = bytes;
   from.position = 0;
+  from.weight = 0;
+  lastRead.begin(bytes);
   const value = read(0, place);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
   return value;
 }
 
 /** Reads the properties of a record of a certain number of them, whose head has been read. */
-type RecordReader = (depth: number, place: ReadingPlace) => unknown;
+type RecordReader = (depth: number, place: ReadingPlace) => object;
 
 /** Where records are read that mostly have the same properties: a kind of message, or a property of one. */
 export class ReadingPlace extends LearnedShapes<RecordReader> {
@@ -105,14 +118,17 @@ function read(depth: number, place: ReadingPlace | undefined): unknown {
     case 1:
       return -1 - readArgument(first);
     case 2:
+      from.weight += HEAVY;
       return readBytes(readLength(first));
     case 3:
       return readText(readLength(first));
     case 4:
+      from.weight += HEAVY;
       return readArray(readLength(first), depth, place);
     case 5:
-      return readRecord(readLength(first), depth, place);
+      return readRecord(first, depth, place);
     case 6:
+      from.weight += HEAVY;
       return readTagged(readArgument(first), depth, place);
     default:
       return readSimple(first);
@@ -128,6 +144,7 @@ function readSimple(first: number): unknown {
     case 0xf6:
       return null;
     case 0xf7:
+      from.weight += HEAVY;
       return undefined;
     case 0xfb:
       return readFloat();
@@ -143,11 +160,18 @@ function readArray(length: number, depth: number, place: ReadingPlace | undefine
   return Object.freeze(array);
 }
 
-function readRecord(length: number, depth: number, place: ReadingPlace | undefined): unknown {
+function readRecord(first: number, depth: number, place: ReadingPlace | undefined): unknown {
+  const { position, weight } = from;
+  const length = readLength(first);
   enter(depth);
   if (place === undefined) return readProperties({}, length, depth);
   const known = place.planFor(length);
-  if (known !== undefined) return known(depth, place);
+  if (known !== undefined) {
+    const record = known(depth, place);
+    from.weight += length;
+    if (from.weight - weight <= FEW_PROPERTIES) lastRead.add(record, position - 1, from.position);
+    return record;
+  }
   const record = readProperties({}, length, depth);
   place.learn(Object.keys(record));
   return record;
@@ -155,6 +179,7 @@ function readRecord(length: number, depth: number, place: ReadingPlace | undefin
 
 /** Reads the rest of a record. */
 function readProperties(record: Record<string, unknown>, length: number, depth: number): object {
+  from.weight += HEAVY;
   for (let i = 0; i < length; i++) {
     const first = readByte();
     if (first >> 5 !== 3) throw malformed("a property name is not text");
@@ -293,30 +318,21 @@ function readArgument(first: number): number {
   return short < 24 ? short : readLongArgument(short);
 }
 
+/** One, two and four bytes share their code, for the reason that they do in the encoder. */
 function readLongArgument(kind: number): number {
-  switch (kind) {
-    case 24:
-      return readByte();
-    case 25:
-      return readByte() * 0x100 + readByte();
-    case 26:
-      return readUint32();
-    case 27: {
-      const argument = readUint32() * 0x1_0000_0000 + readUint32();
-      if (!Number.isSafeInteger(argument)) throw malformed("an integer beyond 2^53");
-      return argument;
-    }
-    default:
-      throw malformed("an item of indefinite length");
-  }
+  if (kind < 27) return readUnsigned(1 << (kind - 24));
+  if (kind > 27) throw malformed("an item of indefinite length");
+  const argument = readUnsigned(4) * 0x1_0000_0000 + readUnsigned(4);
+  if (!Number.isSafeInteger(argument)) throw malformed("an integer beyond 2^53");
+  return argument;
 }
 
-function readUint32(): number {
+function readUnsigned(bytes: number): number {
   const { source, position } = from;
-  if (position + 4 > source.length) throw endsEarly();
-  from.position = position + 4;
+  if (position + bytes > source.length) throw endsEarly();
+  from.position = position + bytes;
   let value = 0;
-  for (let i = 0; i < 4; i++) value = value * 0x100 + (source[position + i] ?? 0);
+  for (let i = 0; i < bytes; i++) value = value * 0x100 + (source[position + i] ?? 0);
   return value;
 }
 

@@ -14,6 +14,7 @@
  * (-0, `__proto__`, bigint against number, absent against undefined) and because refusing what is not plain data and
  * encoding it are one walk here.
  */
+import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
 import { isWellFormed, kindOf, MAX_NESTING } from "./plainData.ts";
@@ -34,7 +35,14 @@ const REFUSED = new Error("This is not plain data.");
 
 // Encoding is synchronous and not reentrant, so its cursor lives here and costs no allocation. Bytes of a slab are
 // written once: what was handed out stays as it is.
-const out = { slab: new Uint8Array(SLAB_BYTES), start: 0, position: 0, busy: false };
+const out = new (class {
+  /** To ask the slab for it is a call into the engine. */
+  buffer = new ArrayBuffer(SLAB_BYTES);
+  slab = new Uint8Array(this.buffer);
+  start = 0;
+  position = 0;
+  busy = false;
+})();
 
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
@@ -58,7 +66,7 @@ export function encodePayload(payload: unknown, place?: WritingPlace): Uint8Arra
   } finally {
     out.busy = false;
   }
-  return new Uint8Array(out.slab.buffer, out.start, out.position - out.start);
+  return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
 /**
@@ -100,28 +108,23 @@ function makeRecordWriter(names: readonly string[]): RecordWriter | undefined {
   ) as RecordWriter | undefined;
 }
 
+/** No `switch`: for that the engine makes the name of the type, and compares texts. */
 function write(value: unknown, depth: number, place: WritingPlace | undefined): void {
-  switch (typeof value) {
-    case "string":
-      return writeText(value);
-    case "number":
-      return writeNumber(value);
-    case "boolean":
-      return writeByte(value ? 0xf5 : 0xf4);
-    case "undefined":
-      return writeByte(0xf7);
-    case "bigint":
-      return writeBigint(value);
-    case "object":
-      return value === null ? writeByte(0xf6) : writeObject(value, depth, place);
-    case "function":
-    case "symbol":
-      throw REFUSED;
-  }
+  if (typeof value === "string") writeText(value);
+  else if (typeof value === "number") writeNumber(value);
+  else if (value === null) writeByte(0xf6);
+  else if (typeof value === "object") writeObject(value, depth, place);
+  else if (typeof value === "boolean") writeByte(value ? 0xf5 : 0xf4);
+  else if (value === undefined) writeByte(0xf7);
+  else if (typeof value === "bigint") writeBigint(value);
+  else throw REFUSED;
 }
 
 function writeObject(value: object, depth: number, place: WritingPlace | undefined): void {
   if (depth >= MAX_NESTING) throw REFUSED;
+  const received = lastRead.indexOf(value);
+  // It is nested no deeper than it has properties.
+  if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
   switch (kindOf(value)) {
     case "record":
       return writeRecord(value as Readonly<Record<string, unknown>>, depth, place);
@@ -136,6 +139,13 @@ function writeObject(value: object, depth: number, place: WritingPlace | undefin
     case "other":
       throw REFUSED;
   }
+}
+
+function writeReceived(index: number): void {
+  const length = lastRead.lengthOf(index);
+  reserve(length);
+  lastRead.copy(index, out.slab, out.position);
+  out.position += length;
 }
 
 function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, place: WritingPlace | undefined): void {
@@ -254,35 +264,29 @@ function writeByte(byte: number): void {
   out.slab[out.position++] = byte;
 }
 
-/** The head of an item: its major type in the upper three bits, and a length, count, tag or value. */
+/**
+ * The head of an item: its major type in the upper three bits, and a length, count, tag or value. One, two and four bytes share their
+ * code: the engine compiles everything anew that comes to a branch for the first time, as it would when a counter passes 65,535.
+ */
 function writeHead(major: number, argument: number): void {
   reserve(LONGEST_HEAD);
   const { slab } = out;
   if (argument < ONE_BYTE_HEAD) {
     slab[out.position++] = major | argument;
-  } else if (argument < 0x100) {
-    slab[out.position++] = major | 24;
-    slab[out.position++] = argument;
-  } else if (argument < 0x10000) {
-    slab[out.position++] = major | 25;
-    slab[out.position++] = argument >>> 8;
-    slab[out.position++] = argument & 0xff;
   } else if (argument < 0x1_0000_0000) {
-    slab[out.position++] = major | 26;
-    writeUint32(argument);
+    const doublings = (argument > 0xff ? 1 : 0) + (argument > 0xffff ? 1 : 0);
+    slab[out.position++] = major | (ONE_BYTE_HEAD + doublings);
+    writeUnsigned(argument, 1 << doublings);
   } else {
     slab[out.position++] = major | 27;
-    writeUint32(Math.floor(argument / 0x1_0000_0000));
-    writeUint32(argument % 0x1_0000_0000);
+    writeUnsigned(Math.floor(argument / 0x1_0000_0000), 4);
+    writeUnsigned(argument % 0x1_0000_0000, 4);
   }
 }
 
-function writeUint32(value: number): void {
+function writeUnsigned(value: number, bytes: number): void {
   const { slab } = out;
-  slab[out.position++] = value >>> 24;
-  slab[out.position++] = (value >>> 16) & 0xff;
-  slab[out.position++] = (value >>> 8) & 0xff;
-  slab[out.position++] = value & 0xff;
+  for (let shift = 8 * (bytes - 1); shift >= 0; shift -= 8) slab[out.position++] = (value >>> shift) & 0xff;
 }
 
 /** Makes room; the payload that is being written moves to a fresh slab when this one is full. */
@@ -292,7 +296,8 @@ function reserve(bytes: number): void {
 
 function move(bytes: number): void {
   const written = out.slab.subarray(out.start, out.position);
-  out.slab = new Uint8Array(Math.max(SLAB_BYTES, 2 * (written.length + bytes)));
+  out.buffer = new ArrayBuffer(Math.max(SLAB_BYTES, 2 * (written.length + bytes)));
+  out.slab = new Uint8Array(out.buffer);
   out.slab.set(written);
   out.position = written.length;
   out.start = 0;

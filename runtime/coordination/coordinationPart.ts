@@ -52,8 +52,8 @@ export interface CoordinationPart extends HostCoordination {
   begin(message: Incoming, method: Method): Method;
   /** A message has been handled, with success or without. */
   end(message: Incoming): void;
-  /** What becomes of a message that the running activation sends. @param message `Role.handler` */
-  sendingOf(message: string): Sending;
+  /** What becomes of a message that the running activation sends. */
+  sendingOf(role: string, message: string): Sending;
   /**
    * Takes no more inputs, which are lost then, and calls once: when all partitions have done what is decided, and have
    * that on stable storage; at once when it is so, or nothing is stored.

@@ -108,12 +108,12 @@ export class PartitionPart implements CoordinationPart {
     this.gate.applied();
   }
 
-  sendingOf(message: string): Sending {
+  sendingOf(role: string, message: string): Sending {
     const running = this.#running;
     if (running === undefined || this.#partitions === 1) return AS_IT_IS;
     const { handler, round } = running;
     const { partition } = this.#context.instance;
-    const send = handler.replicated?.sends[message];
+    const send = handler.replicated?.sends[`${role}.${message}`];
     if (send === undefined) return { leaves: partition === 0 };
     if (send === "each") return AS_IT_IS;
     const ordinal = ++running.parts;

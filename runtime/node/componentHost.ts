@@ -407,7 +407,7 @@ export class ComponentHost {
     }
     const encoded = encodePayload(payload, handler.shapes.writing); // also when another partition sends it, for it may throw
     const { name, internal } = handler;
-    const sending = this.coordination?.sendingOf(`${target.role}.${name}`);
+    const sending = this.coordination?.sendingOf(target.role, name);
     if (sending?.leaves === false) return;
     if (encoded.length > MAX_PAYLOAD_BYTES) {
       const reason = `it has ${String(encoded.length)} bytes, and no more than ${String(MAX_PAYLOAD_BYTES)} can be sent`;

@@ -78,11 +78,12 @@ export class DurableState {
   }
 
   #encode({ changes, overlaid, bytes }: StateActivity, journals: readonly JournalEntry[]): Uint8Array | undefined {
+    if (changes.length + overlaid.length + bytes.size + journals.length + this.#own.length === 0) return undefined;
     const writer = new ChangeWriter(this.#slots, this.#numbers, this.#next, changes.length > 1);
     try {
       for (const change of changes) change.report(writer);
       for (const collection of overlaid) writer.overlay(collection);
-      for (const [raw, before] of bytes) writer.bytes(raw, before);
+      if (bytes.size > 0) for (const [raw, before] of bytes) writer.bytes(raw, before);
       for (const own of this.#own) own.report(writer);
       const written = writer.finish();
       if (written.length === 0 && journals.length === 0) return undefined;
@@ -215,7 +216,8 @@ class ChangeWriter implements ChangeListener {
   }
 
   finish(): readonly WrittenChange[] {
-    for (const [array, indexes] of this.#arrays ?? []) {
+    if (this.#arrays === undefined) return this.#written;
+    for (const [array, indexes] of this.#arrays) {
       const elements: unknown[] = [];
       for (const index of indexes) if (index < array.length) elements.push(index, this.value(array[index]));
       this.#written.push([this.#numbers.get(array) ?? FIELDS, OPERATION.elements, array.length, elements]);
@@ -245,13 +247,13 @@ class ChangeWriter implements ChangeListener {
     const kind = kindOf(raw);
     switch (kind) {
       case "map":
-        return [CONTAINER.map, this.#pairs(entriesOf(raw as Map<unknown, unknown>), primitive)];
+        return [CONTAINER.map, this.#entries(raw as Map<unknown, unknown>)];
       case "set":
         return [CONTAINER.set, membersOf(raw as Set<unknown>).map(primitive)];
       case "array":
         return [CONTAINER.array, Array.from(raw as unknown[], (element) => this.value(element))];
       case "record":
-        return [CONTAINER.record, this.#pairs(Object.entries(raw), (name) => name)];
+        return [CONTAINER.record, this.#properties(raw as Record<string, unknown>)];
       case "bytes":
         return [CONTAINER.bytes, raw];
       case "other":
@@ -259,10 +261,17 @@ class ChangeWriter implements ChangeListener {
     }
   }
 
-  /** Keys and values in turns. Most of what is stored passes here, so nothing is made that is not kept. */
-  #pairs<K>(entries: readonly (readonly [K, unknown])[], keyOf: (key: K) => unknown): readonly unknown[] {
+  /** Keys and values in turns. */
+  #entries(map: Map<unknown, unknown>): readonly unknown[] {
     const pairs: unknown[] = [];
-    for (const [key, value] of entries) pairs.push(keyOf(key), this.value(value));
+    for (const [key, value] of entriesOf(map)) pairs.push(primitive(key), this.value(value));
+    return pairs;
+  }
+
+  /** Names and values in turns. Most of what is stored passes here, and `Object.entries` is a call into the engine. */
+  #properties(record: Readonly<Record<string, unknown>>): readonly unknown[] {
+    const pairs: unknown[] = [];
+    for (const name of Object.keys(record)) pairs.push(name, this.value(record[name]));
     return pairs;
   }
 

@@ -2,9 +2,9 @@
  * Records in which nothing can ever be changed, mostly what came in a message: they need no view, and nobody has to tell one from
  * another that is like it.
  */
+import { FEW_PROPERTIES, lastRead } from "../codec/lastRead.ts";
 
-/** How many properties are looked at, for this is done at each access. */
-const FEW_PROPERTIES = 24;
+/** How many more properties are looked at: few, for this is done at each access. */
 let left = 0;
 
 /**
@@ -12,6 +12,7 @@ let left = 0;
  * is there and undefined, which no message has.
  */
 export function isImmutable(value: object): boolean {
+  if (lastRead.indexOf(value) >= 0) return true;
   if (Object.getPrototypeOf(value) !== Object.prototype) return false; // as most others are
   left = FEW_PROPERTIES;
   return isFrozenThroughout(value);

@@ -1,6 +1,6 @@
 /** The journals of a component: what a handler appends is kept until its activation has succeeded. */
 import { BOUND } from "../../decorators/binding.ts";
-import { encodePayload } from "../codec/payloadEncoder.ts";
+import { encodePayload, WritingPlace } from "../codec/payloadEncoder.ts";
 
 /** A record that an activation appended to a journal. */
 export interface JournalEntry {
@@ -17,6 +17,7 @@ export class Journals {
   /** What the running activation appended; undefined when it appended nothing. */
   #entries: JournalEntry[] | undefined;
   #running = false;
+  readonly #place = new WritingPlace();
 
   /** What `journal()` gives to a class. */
   create(): object {
@@ -64,6 +65,6 @@ export class Journals {
   #append(journal: object, record: unknown): void {
     const name = this.#names.get(journal) ?? "";
     if (!this.#running) throw new Error(`A record was appended to the journal ${name} outside a handler.`);
-    (this.#entries ??= []).push({ journal: name, record: encodePayload(record) });
+    (this.#entries ??= []).push({ journal: name, record: encodePayload(record, this.#place) });
   }
 }

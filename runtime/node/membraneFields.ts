@@ -2,7 +2,7 @@
 import toFastProperties from "to-fast-properties";
 import { isLattice } from "../../decorators/lattice.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
-import { rawOf } from "./membraneViews.ts";
+import { quickViewOf, rawOf } from "./membraneViews.ts";
 
 /** What a field holds. */
 export class FieldSlot {
@@ -37,6 +37,14 @@ export function installField(instance: object, name: string, value: unknown, tra
   const slot = new FieldSlot(name, value);
   tracker.slots.set(name, slot);
   const { observer, dependencies } = tracker;
+  // Most fields hold one collection for life, and that has one view.
+  let viewed: unknown;
+  let view: unknown;
+  const lend = (container: object): unknown => {
+    const lent = tracker.lend(container, slot, undefined);
+    if (!tracker.knowsPlaces && lent === quickViewOf(container)) [viewed, view] = [container, lent];
+    return lent;
+  };
   Object.defineProperty(instance, name, {
     enumerable: true,
     configurable: false,
@@ -44,11 +52,13 @@ export function installField(instance: object, name: string, value: unknown, tra
       dependencies?.touch(slot);
       const current = slot.value;
       observer?.onRead({ field: name, keys: [] }, "value", current);
-      return typeof current === "object" && current !== null ? tracker.lend(current, slot, undefined) : current;
+      if (typeof current !== "object" || current === null) return current;
+      return current === viewed ? view : lend(current);
     },
     set: (next: unknown) => {
       dependencies?.touch(slot);
       refuseForLattice(slot, next);
+      viewed = view = undefined;
       assign(slot, tracker.adopt(next, slot, undefined), tracker);
     },
   });

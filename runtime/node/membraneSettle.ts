@@ -1,43 +1,40 @@
 /** Makes a container that an activation created part of the state. */
-import { rawOf } from "./membraneViews.ts";
+import { lastRead } from "../codec/lastRead.ts";
 import type { CellStep } from "./stateObserver.ts";
 
-type NoteHolder = (raw: object, holder: object, key: CellStep) => void;
+/** What the state knows of its containers; see StateTracker. */
+export interface Settler {
+  /** The container of the state that a value stands for, which `holder` has under `key` from now on; undefined when it is new. */
+  reclaim(value: object, holder: object, key: CellStep): object | undefined;
+}
 
 /**
  * Replaces the views that a handler put into a container of its own by what they stand for, at any depth. Until the
  * activation ends they stay, so that what the handler does to them through that container is seen.
- *
- * @param isOpen whether a record is part of the state already, and stands for itself
  */
-export function settle(container: object, note: NoteHolder | undefined, isOpen: (record: object) => boolean): void {
-  if (Object.isFrozen(container) || container instanceof Uint8Array) return;
+export function settle(container: object, state: Settler): void {
+  if (lastRead.indexOf(container) >= 0 || container instanceof Uint8Array || Object.isFrozen(container)) return;
   if (container instanceof Map) {
-    settleEntries(container, container, (key, raw) => container.set(key, raw), note, isOpen);
+    for (const [key, value] of container as Map<CellStep, unknown>) {
+      const raw = settleValue(value, container, key, state);
+      if (raw !== undefined) container.set(key, raw);
+    }
   } else if (container instanceof Set) {
-    for (const member of container) if (isObject(member)) settle(member, note, isOpen);
+    for (const member of container) if (isObject(member)) settle(member, state);
   } else {
-    settleEntries(container, Object.entries(container), (key, raw) => Reflect.set(container, key, raw), note, isOpen);
+    for (const key of Object.keys(container)) {
+      const raw = settleValue((container as Record<string, unknown>)[key], container, key, state);
+      if (raw !== undefined) Reflect.set(container, key, raw);
+    }
   }
 }
 
-function settleEntries<K extends CellStep>(
-  container: object,
-  entries: Iterable<readonly [K, unknown]>,
-  replace: (key: K, raw: object) => void,
-  note: NoteHolder | undefined,
-  isOpen: (record: object) => boolean,
-): void {
-  for (const [key, value] of entries) {
-    if (!isObject(value)) continue;
-    const raw = rawOf(value) ?? (isOpen(value) ? value : undefined);
-    if (raw === undefined) {
-      settle(value, note, isOpen);
-    } else {
-      replace(key, raw);
-      note?.(raw, container, key);
-    }
-  }
+/** @returns what has to take its place, if anything. */
+function settleValue(value: unknown, holder: object, key: CellStep, state: Settler): object | undefined {
+  if (!isObject(value)) return undefined;
+  const raw = state.reclaim(value, holder, key);
+  if (raw === undefined) settle(value, state);
+  return raw;
 }
 
 function isObject(value: unknown): value is object {

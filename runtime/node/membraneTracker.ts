@@ -85,7 +85,7 @@ export class StateTracker implements WatchedState {
   constructor(
     readonly observer: StateObserver | undefined,
     readonly dependencies: FieldDependencies | undefined,
-    private readonly knowsPlaces = observer !== undefined,
+    readonly knowsPlaces = observer !== undefined,
   ) {}
 
   /** All paths that lead to a container now. */
@@ -143,13 +143,18 @@ export class StateTracker implements WatchedState {
   /** What the state keeps of a value that a handler stores: never a view. */
   adopt(value: unknown, holder: object, key: CellStep): unknown {
     if (typeof value !== "object" || value === null) return value;
+    const raw = this.reclaim(value, holder, key);
+    if (raw !== undefined) return raw;
+    if (isLattice(value)) this.checkPlace(value, holder);
+    if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
+    this.fresh.add(value);
+    return value;
+  }
+
+  /** The container of the state that a value stands for, which `holder` has under `key` from now on; undefined when it is new. */
+  reclaim(value: object, holder: object, key: CellStep): object | undefined {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
-    if (raw === undefined) {
-      if (isLattice(value)) this.checkPlace(value, holder);
-      if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
-      this.fresh.add(value);
-      return value;
-    }
+    if (raw === undefined) return undefined;
     if (this.dependencies !== undefined) this.dependencies.shared = true;
     if (this.knowsPlaces) this.noteHolder(raw, holder, key);
     return raw;
@@ -187,7 +192,7 @@ export class StateTracker implements WatchedState {
   private commit(): void {
     if (this.opened.size !== 0) this.opened.close(this);
     for (const collection of this.overlaid) collection.applyOverlay();
-    if (this.fresh.size !== 0) this.settleFresh();
+    if (this.fresh.size !== 0) for (const container of this.fresh) settle(container, this);
     if (this.observer !== undefined) this.noteChangedBytes();
     this.finish();
   }
@@ -259,19 +264,6 @@ export class StateTracker implements WatchedState {
     for (const [bytes, before] of this.bytes) {
       if (bytes.some((byte, index) => byte !== before[index])) this.noteWriteOf(bytes, "value", bytes, false);
     }
-  }
-
-  private settleFresh(): void {
-    const { knowsPlaces, dependencies } = this;
-    const note =
-      !knowsPlaces && dependencies === undefined
-        ? undefined
-        : (raw: object, holder: object, key: CellStep): void => {
-            if (dependencies !== undefined) dependencies.shared = true;
-            if (knowsPlaces) this.noteHolder(raw, holder, key);
-          };
-    const isOpen = (value: object): boolean => this.isOpen(value);
-    for (const container of this.fresh) settle(container, note, isOpen);
   }
 
   private noteHolder(value: object, holder: object, step: CellStep): void {

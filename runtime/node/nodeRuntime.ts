@@ -32,7 +32,7 @@ export interface NodeRuntimeOptions {
 export class NodeRuntime {
   readonly transport: Transport;
   readonly hosts: readonly ComponentHost[];
-  readonly #byNumber = new Map<number, ComponentHost>();
+  readonly #byNumber: (ComponentHost | undefined)[] = [];
   readonly #mailbox: Mailbox;
   readonly #channels: ProcessChannels;
   readonly #options: NodeRuntimeOptions;
@@ -65,7 +65,7 @@ export class NodeRuntime {
     this.transport = options.transport((delivery) => this.#mailbox.push(delivery), this.#channels);
     this.hosts = options.instances.map((instance) => this.#createHost(instance));
     for (const host of this.hosts) {
-      this.#byNumber.set(host.instance.number, host);
+      this.#byNumber[host.instance.number] = host;
       this.#channels.add(host);
     }
   }
@@ -174,7 +174,7 @@ export class NodeRuntime {
   }
 
   #handle(delivery: Delivery): void {
-    const host = this.#byNumber.get(delivery.to);
+    const host = this.#byNumber[delivery.to];
     if (host === undefined) throw new Error(`Instance ${String(delivery.to)} does not live in this process.`);
     if (host.channels === undefined) this.#deliverTo(host, delivery);
     else for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
@@ -187,11 +187,12 @@ export class NodeRuntime {
 
   /** What that makes go on is next, before anything else. */
   #deliver(host: ComponentHost, message: Incoming): void {
-    const waiting = [message];
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    let waiting: Incoming[] | undefined;
+    for (let next: Incoming | undefined = message; next !== undefined; next = waiting?.pop()) {
       this.#deliverTo(host, next);
       if (host.coordination?.isStopped === false) this.#goOn(host);
-      waiting.push(...(host.channels?.takeWoken() ?? []).toReversed());
+      const woken = host.channels?.takeWoken();
+      if (woken !== undefined && woken.length > 0) (waiting ??= []).push(...woken.toReversed());
     }
   }
 

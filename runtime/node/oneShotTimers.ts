@@ -35,15 +35,18 @@ export class OneShotTimers {
    * @param handlers the handlers marked `@After` by the names of their timers; undefined for those of other components
    */
   bind(role: string, handlers: ReadonlyMap<string, string | undefined>): object {
-    const known = new Map(
-      [...handlers].map(([timer, handler]) => [timer, this.#timer(`${role}'s timer ${timer}`, handler)]),
-    );
-    return new Proxy(Object.freeze({ [BOUND]: true }), {
+    // Only what is no timer gets as far as the Proxy, which is slow.
+    const others = new Proxy(Object.freeze({ [BOUND]: true }), {
       get: (target, name): unknown => {
         if (typeof name === "symbol") return Reflect.get(target, name);
-        return known.get(name) ?? fail(`${role} sets the timer ${name}, and no method is marked @After("${name}").`);
+        return fail(`${role} sets the timer ${name}, and no method is marked @After("${name}").`);
       },
     });
+    const timers = Object.create(others) as object;
+    for (const [timer, handler] of handlers) {
+      Object.defineProperty(timers, timer, { value: this.#timer(`${role}'s timer ${timer}`, handler) });
+    }
+    return Object.freeze(timers);
   }
 
   begin(): void {

@@ -27,7 +27,7 @@ export class OutputGate {
   #held: Held[] = [];
   #released = 0;
   /** How many messages are held back, by the number of the instance that they go to. */
-  readonly #destinations = new Map<number, number>();
+  readonly #destinations: (number | undefined)[] = [];
   #durable = 0;
   /** What waits for records, besides messages. */
   #callbacks: Callback[] = [];
@@ -111,14 +111,12 @@ export class OutputGate {
   }
 
   #followsHeld(messages: readonly Outgoing[]): boolean {
-    return this.depth > 0 && messages.some(({ destination }) => this.#destinations.has(destination.number));
+    return this.depth > 0 && messages.some(({ destination }) => (this.#destinations[destination.number] ?? 0) > 0);
   }
 
   #count(messages: readonly Outgoing[], by: 1 | -1): void {
     for (const { destination } of messages) {
-      const count = (this.#destinations.get(destination.number) ?? 0) + by;
-      if (count === 0) this.#destinations.delete(destination.number);
-      else this.#destinations.set(destination.number, count);
+      this.#destinations[destination.number] = (this.#destinations[destination.number] ?? 0) + by;
     }
   }
 }

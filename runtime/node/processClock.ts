@@ -2,11 +2,20 @@ import type { TimerClock } from "./oneShotTimers.ts";
 
 type Key = string | undefined;
 
-/** Timers of one handler that were set to the same time: the one that was set first is due first. */
+interface Timer {
+  readonly key: Key;
+  /** On the clock of `performance`. */
+  readonly due: number;
+  readonly lane: Lane;
+  earlier: Timer | undefined;
+  later: Timer | undefined;
+}
+
+/** Timers of one handler that were set to the same time, as a linked list: the one that was set first is due first. */
 interface Lane {
   readonly milliseconds: number;
-  /** When they are due, on the clock of `performance`. */
-  readonly due: Map<Key, number>;
+  first: Timer | undefined;
+  last: Timer | undefined;
   /** Goes off when the first one is due, or before. */
   alarm: NodeJS.Timeout | undefined;
 }
@@ -15,7 +24,7 @@ interface Lane {
 interface Pending {
   /** By their milliseconds. */
   readonly lanes: Map<number, Lane>;
-  readonly laneOf: Map<Key, Lane>;
+  readonly timers: Map<Key, Timer>;
 }
 
 /** An alarm may go off so much early, in milliseconds: it counts whole ones. */
@@ -39,15 +48,18 @@ export class ProcessClock implements TimerClock {
   set(handler: string, key: string | undefined, milliseconds: number): void {
     this.clear(handler, key);
     let pending = this.#pending.get(handler);
-    if (pending === undefined) this.#pending.set(handler, (pending = { lanes: new Map(), laneOf: new Map() }));
+    if (pending === undefined) this.#pending.set(handler, (pending = { lanes: new Map(), timers: new Map() }));
     let lane = pending.lanes.get(milliseconds);
     if (lane === undefined) {
-      lane = { milliseconds, due: new Map(), alarm: undefined };
+      lane = { milliseconds, first: undefined, last: undefined, alarm: undefined };
       pending.lanes.set(milliseconds, lane);
       this.#setAlarm(handler, lane, milliseconds);
     }
-    lane.due.set(key, performance.now() + milliseconds);
-    pending.laneOf.set(key, lane);
+    const timer: Timer = { key, due: performance.now() + milliseconds, lane, earlier: lane.last, later: undefined };
+    if (lane.last === undefined) lane.first = timer;
+    else lane.last.later = timer;
+    lane.last = timer;
+    pending.timers.set(key, timer);
   }
 
   #setAlarm(handler: string, lane: Lane, milliseconds: number): void {
@@ -58,19 +70,15 @@ export class ProcessClock implements TimerClock {
 
   #ring(handler: string, lane: Lane): void {
     const now = performance.now() + EARLY;
-    const expired: (readonly [Key, number])[] = [];
-    for (const timer of lane.due) {
-      if (timer[1] > now) break;
-      expired.push(timer);
-    }
-    for (const [key, due] of expired) {
+    const expired: Timer[] = [];
+    for (let timer = lane.first; timer !== undefined && timer.due <= now; timer = timer.later) expired.push(timer);
+    for (const timer of expired) {
       // One before it may have cleared it, or set it anew.
-      if (lane.due.get(key) !== due) continue;
-      this.clear(handler, key);
-      if (!this.#expire(handler, key)) this.#keep(handler, key);
+      if (timer !== lane.first) continue;
+      this.clear(handler, timer.key);
+      if (!this.#expire(handler, timer.key)) this.#keep(handler, timer.key);
     }
-    const [next] = lane.due.values();
-    if (next !== undefined) this.#setAlarm(handler, lane, next - performance.now());
+    if (lane.first !== undefined) this.#setAlarm(handler, lane, lane.first.due - performance.now());
   }
 
   /** Tries those again that were not taken when their time came. */
@@ -92,11 +100,12 @@ export class ProcessClock implements TimerClock {
 
   clear(handler: string, key: string | undefined): void {
     const pending = this.#pending.get(handler);
-    const lane = pending?.laneOf.get(key);
-    if (pending !== undefined && lane !== undefined) {
-      pending.laneOf.delete(key);
-      lane.due.delete(key);
-      if (lane.due.size === 0) {
+    const timer = pending?.timers.get(key);
+    if (pending !== undefined && timer !== undefined) {
+      const { lane } = timer;
+      pending.timers.delete(key);
+      unlink(timer);
+      if (lane.first === undefined) {
         clearTimeout(lane.alarm);
         pending.lanes.delete(lane.milliseconds);
       }
@@ -109,12 +118,22 @@ export class ProcessClock implements TimerClock {
   /** No timer fires any more. */
   stop(): void {
     for (const { lanes } of this.#pending.values()) {
-      for (const { alarm, due } of lanes.values()) {
-        clearTimeout(alarm);
-        due.clear();
+      for (const lane of lanes.values()) {
+        clearTimeout(lane.alarm);
+        lane.first = undefined;
       }
     }
     this.#pending.clear();
     this.#late.clear();
   }
+}
+
+function unlink(timer: Timer): void {
+  const { lane, earlier, later } = timer;
+  if (earlier === undefined) lane.first = later;
+  else earlier.later = later;
+  if (later === undefined) lane.last = earlier;
+  else later.earlier = earlier;
+  // One that has grown old would keep all younger ones from the collector of the young generation.
+  timer.earlier = timer.later = undefined;
 }

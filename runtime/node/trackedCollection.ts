@@ -80,7 +80,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     if (overlay === undefined) return;
     this.overlay = undefined;
     for (const key of overlay.removed) this.raw.delete(key);
-    this.moveTail(overlay.tail);
+    if (overlay.tail !== this.noTail) this.moveTail(overlay.tail);
   }
 
   /** After the activation has failed: what the overlay held never happened. */

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { decodeMessage, decodePayload, ReadingPlace } from "../../../runtime/codec/payloadDecoder.ts";
 import { encodePayload, WritingPlace } from "../../../runtime/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../runtime/codec/payloadError.ts";
+import { MAX_NESTING } from "../../../runtime/codec/plainData.ts";
 
 /** So many records of the same properties are enough for code of their own, at every depth. */
 const PLENTY = 80;
@@ -73,6 +74,32 @@ describe("what is learned about payloads", () => {
       }),
       { numRuns: 60 },
     );
+  });
+
+  it("changes nothing of what is passed on, be it of the last payload or of the one before", () => {
+    fc.assert(
+      fc.property(record, record, (first, second) => {
+        const received = [first, second]
+          .map((payload) => ({ payload, ...taught({ payload }) }))
+          .map(({ payload, reading }) => decodePayload(encodePayload({ payload }), reading));
+        expect(encodePayload(received)).toStrictEqual(encodePayload([{ payload: first }, { payload: second }]));
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("passes bytes on as they are now, for these cannot be frozen", () => {
+    const known = { inner: { bytes: Uint8Array.of(1) } };
+    const received = decodePayload(encodePayload(known), taught(known).reading) as typeof known;
+    received.inner.bytes[0] = 2;
+    expect(encodePayload(received)).toStrictEqual(encodePayload({ inner: { bytes: Uint8Array.of(2) } }));
+  });
+
+  it("does not let what is passed on be nested too deeply", () => {
+    const known = { a: { b: { c: 1 } } };
+    let nested = decodePayload(encodePayload(known), taught(known).reading);
+    for (let depth = 2; depth < MAX_NESTING; depth++) nested = [nested];
+    expect(() => encodePayload(nested)).toThrow(PayloadError);
   });
 
   it("makes no difference to damaged bytes", () => {

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { measureCpu } from "../plugin/measure/cpuTime.ts";
 import { describeMachine } from "../plugin/measure/machine.ts";
 import { median } from "../plugin/measure/statistics.ts";
+import { warmUp } from "../plugin/measure/warmUp.ts";
 import { RunningSystem } from "../runtime/supervisor/runningSystem.ts";
 import system from "../samples/paxos/bench.ts";
 import rewritten from "../samples/paxos/rewritten/index.ts";
@@ -19,7 +20,8 @@ const PARTITIONS = Number(process.env["BENCH_PARTITIONS"] ?? 3);
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "64,512,2048").split(",").map(Number);
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 3);
-const WARM_UP_MILLISECONDS = 6_000;
+const WARM_IN_FLIGHT = 1024;
+const MOST_WARM_UP_STEPS = 20;
 const SETTLE_MILLISECONDS = 1_000;
 const DATA = "/dev/shm";
 
@@ -82,39 +84,41 @@ async function startByHand(): Promise<Contender> {
   };
 }
 
-async function sample(kind: Sample["kind"]): Promise<readonly Sample[]> {
-  const contender = await (kind === "runtime" ? startRuntime() : startByHand());
-  try {
-    contender.load(256);
-    await elapse(WARM_UP_MILLISECONDS);
-    const samples: Sample[] = [];
-    for (const inFlight of IN_FLIGHT) {
-      contender.load(inFlight);
-      await elapse(SETTLE_MILLISECONDS);
-      const cpu = measureCpu(contender.pids);
-      const commandsPerSecond = await contender.measure(SECONDS);
-      const costs = [...cpu()]
-        .filter(([name]) => !name.startsWith("client"))
-        .map(([name, share]) => ({ name, microseconds: (share * 1e6) / commandsPerSecond }))
-        .sort((a, b) => b.microseconds - a.microseconds);
-      samples.push({
-        kind,
-        inFlight,
-        commandsPerSecond: Math.round(commandsPerSecond),
-        busiest: costs[0]?.name ?? "",
-        busiestMicroseconds: costs[0]?.microseconds ?? 0,
-        allMicroseconds: costs.reduce((sum, { microseconds }) => sum + microseconds, 0),
-      });
-    }
-    return samples;
-  } finally {
-    await contender.stop();
-  }
+async function sample(kind: Sample["kind"], contender: Contender, inFlight: number): Promise<Sample> {
+  contender.load(inFlight);
+  await elapse(SETTLE_MILLISECONDS);
+  const cpu = measureCpu(contender.pids);
+  const commandsPerSecond = await contender.measure(SECONDS);
+  const costs = [...cpu()]
+    .filter(([name]) => !name.startsWith("client"))
+    .map(([name, share]) => ({ name, microseconds: (share * 1e6) / commandsPerSecond }))
+    .sort((a, b) => b.microseconds - a.microseconds);
+  contender.load(0);
+  return {
+    kind,
+    inFlight,
+    commandsPerSecond: Math.round(commandsPerSecond),
+    busiest: costs[0]?.name ?? "",
+    busiestMicroseconds: costs[0]?.microseconds ?? 0,
+    allMicroseconds: costs.reduce((sum, { microseconds }) => sum + microseconds, 0),
+  };
 }
 
 const samples: Sample[] = [];
-for (let round = 0; round < ROUNDS; round++) {
-  for (const kind of ["runtime", "by hand"] as const) samples.push(...(await sample(kind)));
+const contenders = new Map<Sample["kind"], Contender>();
+try {
+  for (const kind of ["runtime", "by hand"] as const) {
+    const contender = await (kind === "runtime" ? startRuntime() : startByHand());
+    contenders.set(kind, contender);
+    await warmUp(async () => (await sample(kind, contender, WARM_IN_FLIGHT)).allMicroseconds, MOST_WARM_UP_STEPS);
+  }
+  for (const inFlight of IN_FLIGHT.toReversed()) {
+    for (let round = 0; round < ROUNDS; round++) {
+      for (const [kind, contender] of contenders) samples.push(await sample(kind, contender, inFlight));
+    }
+  }
+} finally {
+  for (const contender of contenders.values()) await contender.stop();
 }
 const rows = IN_FLIGHT.map((inFlight) => {
   const middle = (

@@ -9,16 +9,19 @@ export class Clients {
   readonly #leader: OutBuffer;
   readonly #waiting = Array.from({ length: CLIENTS }, () => new Set<number>());
   readonly #issued = new Array<number>(CLIENTS).fill(0);
+  /** Of each client. */
+  #inflight = 0;
   completed = 0;
 
   constructor(leader: OutBuffer) {
     this.#leader = leader;
   }
 
-  /** Issues commands until so many are in flight. */
+  /** Keeps so many commands in flight from now on. */
   keep(inflight: number): void {
+    this.#inflight = inflight / CLIENTS;
     for (const [client, waiting] of this.#waiting.entries()) {
-      while (waiting.size < inflight / CLIENTS) this.#issue(client, waiting);
+      while (waiting.size < this.#inflight) this.#issue(client, waiting);
     }
   }
 
@@ -27,7 +30,7 @@ export class Clients {
     const waiting = this.#waiting[client];
     if (waiting?.delete(message.readUInt32LE(AT.sequence)) !== true) return;
     this.completed++;
-    this.#issue(client, waiting);
+    if (waiting.size < this.#inflight) this.#issue(client, waiting);
   }
 
   #issue(client: number, waiting: Set<number>): void {

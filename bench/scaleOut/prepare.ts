@@ -3,8 +3,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { baseAndRewritten } from "../../plugin/measure/contenders.ts";
-import type { Contender } from "../../plugin/measure/trial.ts";
+import { baseAndRewritten, type Contender } from "../../plugin/measure/contenders.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
 import type { Entry } from "./suite.ts";
 

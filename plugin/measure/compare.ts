@@ -3,13 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { deploy } from "../../runtime/deployment.ts";
 import { countComponents } from "../../runtime/runResult.ts";
+import type { Contender } from "./contenders.ts";
 import { CpuGroups } from "./cpuGroups.ts";
 import { HeldSignals } from "./heldSignals.ts";
 import { describeMachine } from "./machine.ts";
+import { MeasuredSystem } from "./measuredSystem.ts";
 import { printProgress } from "./progress.ts";
-import type { Comparison, ContenderSummary, Settings, Trial } from "./result.ts";
-import { schedule } from "./schedule.ts";
-import { measureTrial, type Contender } from "./trial.ts";
+import type { Comparison, ContenderSummary, Profile, Settings, Trial, Window } from "./result.ts";
+import { schedule, type Planned } from "./schedule.ts";
+import { middle } from "./summary.ts";
 
 export interface CompareOptions {
   readonly name: string;
@@ -18,7 +20,7 @@ export interface CompareOptions {
   readonly settings: Settings;
   /** Whether processes get a limit, if that can be done. */
   readonly limited: boolean;
-  /** The directory in which each trial gets one for its durable state; that for temporary files unless said. */
+  /** The directory in which each contender gets one for its durable state; that for temporary files unless said. */
   readonly data?: string | undefined;
   /** What was typed, for the result. */
   readonly command: string;
@@ -37,7 +39,7 @@ export interface CompareOptions {
 export async function compare(options: CompareOptions): Promise<Comparison> {
   const { contenders, settings, save } = options;
   const { groups, refusal } = options.limited ? openGroups() : { groups: undefined, refusal: "no limit was asked for" };
-  const trials: Trial[] = [];
+  const contest = new Contest(options, groups);
   const soFar = (stoppedBecause: string | null): Comparison => ({
     format: 1,
     name: options.name,
@@ -46,21 +48,22 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
     unlimitedBecause: refusal,
     stoppedBecause,
     contenders: contenders.map(summariseContender),
-    trials,
+    trials: contest.trials,
   });
   const machine = describeMachine(options.command);
   const signals = new HeldSignals();
   let problem: string | null = null;
   try {
-    for (const planned of schedule(contenders, settings.pairs)) {
+    for (const planned of contest.planned) {
       signals.throwIfAny();
-      trials.push(await perform(planned, trials, groups, options));
+      await contest.perform(planned);
       save(soFar("it is still being measured"));
     }
   } catch (error) {
     if (!(error instanceof Error) || error.constructor !== Error) throw error;
     problem = error.message;
   } finally {
+    await contest.end();
     await groups?.close();
     save(soFar(problem));
     if (problem !== null) options.onStopped(problem);
@@ -69,33 +72,86 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
   return soFar(problem);
 }
 
-async function perform(
-  { contender, pair }: { readonly contender: Contender; readonly pair: number },
-  trials: readonly Trial[],
-  groups: CpuGroups | undefined,
-  { contenders, settings, data, log, progress }: CompareOptions,
-): Promise<Trial> {
-  const begun = performance.now();
-  const seconds = (): number => (performance.now() - begun) / 1000;
-  const show = (doing: string): void => {
-    const left = schedule(contenders, settings.pairs).slice(trials.length);
-    progress(`${printProgress(left, trials, settings, seconds())}: ${doing}`);
-  };
-  show("starting");
-  const directory = data === undefined ? undefined : mkdtempSync(join(data, "riven-bench-"));
-  try {
-    const windows = await measureTrial(contender, {
+/** The contenders of a comparison while they run, and what has been measured of them. */
+class Contest {
+  readonly trials: Trial[] = [];
+  readonly planned: readonly Planned<Contender>[];
+  readonly #options: CompareOptions;
+  readonly #groups: CpuGroups | undefined;
+  readonly #systems = new Map<Contender, MeasuredSystem>();
+  readonly #directories: string[] = [];
+  /** Of the trial that is being made. */
+  #windows: Window[] = [];
+  #begun = 0;
+
+  constructor(options: CompareOptions, groups: CpuGroups | undefined) {
+    this.#options = options;
+    this.#groups = groups;
+    this.planned = schedule(options.contenders, options.settings.pairs);
+  }
+
+  async perform({ contender, stage, pair }: Planned<Contender>): Promise<void> {
+    this.#windows = [];
+    this.#begun = performance.now();
+    this.#show("starting");
+    const system = this.#systems.get(contender) ?? (await this.#start(contender));
+    let profile: Profile | undefined;
+    switch (stage) {
+      case "preparation":
+        await system.prepare();
+        break;
+      case "round":
+        await system.measureRound();
+        break;
+      case "conclusion":
+        profile = await this.#conclude(contender, system);
+        break;
+    }
+    const trial = { contender: contender.name, pair, seconds: this.#seconds, windows: this.#windows };
+    this.trials.push({ ...trial, ...(profile && { profile }) });
+  }
+
+  /** Leaves no process and no file. */
+  async end(): Promise<void> {
+    await Promise.all([...this.#systems.values()].map((system) => system.stop()));
+    for (const directory of this.#directories) rmSync(directory, { recursive: true, force: true });
+  }
+
+  async #start(contender: Contender): Promise<MeasuredSystem> {
+    const { settings, data, log } = this.#options;
+    const directory = data === undefined ? undefined : mkdtempSync(join(data, "riven-bench-"));
+    if (directory !== undefined) this.#directories.push(directory);
+    const system = await MeasuredSystem.start(contender, {
       settings,
-      groups,
+      groups: this.#groups,
       data: directory,
       log,
-      onWindow: ({ purpose, commandsPerSecond }) => {
-        show(`${purpose}, ${String(Math.round(commandsPerSecond))} commands per second`);
+      onWindow: (window) => {
+        this.#windows.push(window);
+        this.#show(`${window.purpose}, ${String(Math.round(window.commandsPerSecond))} commands per second`);
       },
     });
-    return { contender: contender.name, pair, seconds: seconds(), windows };
-  } finally {
-    if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
+    this.#systems.set(contender, system);
+    return system;
+  }
+
+  async #conclude(contender: Contender, system: MeasuredSystem): Promise<Profile | undefined> {
+    await system.measureLatency();
+    const own = this.trials.filter((trial) => trial.contender === contender.name);
+    const busiest = middle(own, "cost")?.busiest;
+    const profile = busiest && (await system.profile(busiest.name));
+    this.#systems.delete(contender);
+    await system.stop();
+    return profile;
+  }
+
+  get #seconds(): number {
+    return (performance.now() - this.#begun) / 1000;
+  }
+
+  #show(doing: string): void {
+    const { progress, settings } = this.#options;
+    progress(`${printProgress(this.planned, this.trials, settings, this.#seconds)}: ${doing}`);
   }
 }
 

@@ -1,5 +1,14 @@
+import type { LaunchOptions } from "../../runtime/supervisor/launch.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
-import type { Contender } from "./trial.ts";
+
+/** One of those that are compared. */
+export interface Contender {
+  readonly name: string;
+  /** The horizontal place in plots; 0 for what was not rewritten. */
+  readonly partitions: number;
+  readonly system: SystemDefinition;
+  readonly launch: Pick<LaunchOptions, "modulePath" | "rewritten" | "rewrittenPath" | "partitions">;
+}
 
 interface Module<T> {
   readonly system: T;

@@ -24,7 +24,9 @@ const REMOVAL_ATTEMPTS = 50;
 export class CpuGroups {
   readonly #hierarchy: Hierarchy;
   readonly #root: string;
-  readonly #groups = new Map<string, string>();
+  readonly #groups = new Set<string>();
+  /** The groups that have a limit, by the name of their process. */
+  readonly #limited = new Map<string, string>();
 
   private constructor(hierarchy: Hierarchy) {
     this.#hierarchy = hierarchy;
@@ -55,34 +57,42 @@ export class CpuGroups {
   limit(pids: ReadonlyMap<string, number>, share: number): void {
     const { quota, period } = quotaOf(share);
     for (const [name, pid] of pids) {
-      const group = join(this.#root, String(this.#groups.size));
-      mkdirSync(group);
-      this.#groups.set(name, group);
+      const group = this.#groupOf(pid);
+      this.#limited.set(name, group);
       if (this.#hierarchy.version === 2) {
         writeFileSync(join(group, "cpu.max"), `${quota} ${period}`);
       } else {
         writeFileSync(join(group, "cpu.cfs_period_us"), String(period));
         writeFileSync(join(group, "cpu.cfs_quota_us"), String(quota));
       }
-      writeFileSync(join(group, "cgroup.procs"), String(pid));
     }
   }
 
-  /** Since the limits were set, by process name. */
+  /** From now on no process has a limit. */
+  lift(): void {
+    const [file, none] = this.#hierarchy.version === 2 ? ["cpu.max", "max"] : ["cpu.cfs_quota_us", "-1"];
+    for (const group of this.#limited.values()) writeFileSync(join(group, file), none);
+    this.#limited.clear();
+  }
+
+  /** Of the processes that have a limit, by name: since they first had one. */
   throttling(): ReadonlyMap<string, Throttling> {
-    return new Map([...this.#groups].map(([name, group]) => [name, readThrottling(join(group, "cpu.stat"))]));
+    return new Map([...this.#limited].map(([name, group]) => [name, readThrottling(join(group, "cpu.stat"))]));
   }
 
-  /** Removes the groups of processes that have ended. */
-  async clear(): Promise<void> {
-    for (const group of this.#groups.values()) await removeWhenEmpty(group);
-    this.#groups.clear();
-  }
-
-  /** Leaves nothing behind. */
+  /** Leaves nothing behind. The processes must have ended. */
   async close(): Promise<void> {
-    await this.clear();
-    await removeWhenEmpty(this.#root);
+    for (const group of [...this.#groups, this.#root]) await removeWhenEmpty(group);
+  }
+
+  /** A process stays in its group until it ends. */
+  #groupOf(pid: number): string {
+    const group = join(this.#root, String(pid));
+    if (this.#groups.has(group)) return group;
+    mkdirSync(group);
+    this.#groups.add(group);
+    writeFileSync(join(group, "cgroup.procs"), String(pid));
+    return group;
   }
 
   #removeNow(): void {

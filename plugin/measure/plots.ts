@@ -54,7 +54,7 @@ function peakPlot(comparison: Comparison): Plot {
 function latencyPlot({ name, trials, contenders }: Comparison): Plot {
   const values = trials.flatMap(({ contender, pair, windows }) =>
     windows
-      .filter(({ limited, discarded, load }) => limited && discarded === null && load.kind === "closed")
+      .filter(({ limited, discarded, purpose }) => limited && discarded === null && purpose === "ramp")
       .map(({ commandsPerSecond, latency, load }) => ({
         contender,
         pair,

@@ -1,36 +1,32 @@
 /** What people who wait are told. */
 import type { Settings, Trial } from "./result.ts";
+import type { Planned, Stage } from "./schedule.ts";
 
-interface Planned {
-  readonly contender: { readonly name: string };
-  readonly pair: number;
-}
+/** As how many windows a trial is long, about. */
+const WINDOWS: Readonly<Record<Stage, number>> = { preparation: 25, round: 5, conclusion: 6 };
 
-/** How many windows a trial has, about: the short ones count for less. */
-const WINDOWS = 10;
-
-/** @param left The trials that are not done; the first one has been running for `elapsed` seconds. */
+/**
+ * @param planned All trials.
+ * @param done The first of them; the next one has been running for `elapsed` seconds.
+ */
 export function printProgress(
-  left: readonly Planned[],
+  planned: readonly Planned<{ readonly name: string }>[],
   done: readonly Trial[],
   settings: Settings,
   elapsed: number,
 ): string {
+  const left = planned.slice(done.length);
   const [current] = left;
   if (current === undefined) return "done";
-  const remaining = left.reduce((sum, { contender }) => sum + expectedSeconds(contender.name, done, settings), 0);
-  return (
-    `${current.contender.name}, round ${String(current.pair)} of ${String(settings.pairs)}, ` +
-    `${printDuration(Math.max(remaining - elapsed, 0))} left`
-  );
-}
-
-/** As long as it took before; or else as long as others did; or else what can be said without having done it. */
-function expectedSeconds(contender: string, done: readonly Trial[], settings: Settings): number {
-  const own = done.filter((trial) => trial.contender === contender);
-  const known = own.length > 0 ? own : done;
-  if (known.length === 0) return settings.warmUpSeconds + WINDOWS * settings.seconds;
-  return known.reduce((sum, { seconds }) => sum + seconds, 0) / known.length;
+  const expectedSeconds = (stage: Stage): number => {
+    const alike = done.filter((_, index) => planned[index]?.stage === stage);
+    if (alike.length === 0) return WINDOWS[stage] * settings.seconds;
+    return alike.reduce((sum, { seconds }) => sum + seconds, 0) / alike.length;
+  };
+  const remaining = left.reduce((sum, { stage }) => sum + expectedSeconds(stage), 0);
+  const { contender, stage, pair } = current;
+  const doing = stage === "round" ? `round ${String(pair)} of ${String(settings.pairs)}` : stage;
+  return `${contender.name}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(stage)))} left`;
 }
 
 export function printDuration(seconds: number): string {

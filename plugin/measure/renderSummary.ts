@@ -1,6 +1,6 @@
 /** The table of a comparison, for a terminal or for a page. */
 import { renderTable } from "../diagnostics/renderTable.ts";
-import type { Comparison } from "./result.ts";
+import type { Comparison, Settings } from "./result.ts";
 import { summarise, type Latency, type Row, type Spread } from "./summary.ts";
 
 const HEADER = [
@@ -62,17 +62,40 @@ function remarks(comparison: Comparison, rows: readonly Row[]): readonly string[
   const windows = rows.reduce((sum, row) => sum + row.windows, 0);
   return [
     unlimitedBecause === null
-      ? `Peak: each process gets ${(settings.cpuShare * 100).toFixed(0)} % of a core. µs CPU: of the busiest process for a command, without limits.`
+      ? `Peak: each process gets ${percent(settings.cpuShare)} of a core. µs CPU: of the busiest process for a command, without limits.`
       : `There is no peak of equal machines, as ${unlimitedBecause}. µs CPU: of the busiest process for a command.`,
-    ...rows
-      .filter(({ disagrees }) => disagrees)
-      .map(
-        ({ contender }) =>
-          `${contender}: the two factors differ by more than 20 %. Look at what the processes did before you believe either.`,
-      ),
+    ...rows.filter(({ disagrees }) => disagrees).map((row) => explainDisagreement(row, rows[0] ?? row, settings)),
     `${String(discarded)} of ${String(windows)} windows were thrown out${discarded === 0 ? "" : `: ${reasons(comparison)}`}.`,
     ...(stoppedBecause === null ? [] : [`It was stopped early: ${stoppedBecause}`]),
   ];
+}
+
+/** The peak is what the busiest process uses of its limit, over what a command costs it there: one of these two is the reason. */
+function explainDisagreement(row: Row, base: Row, { cpuShare }: Settings): string {
+  const dearer = ({ busiestAtPeak, cost }: Row): string =>
+    ((busiestAtPeak?.microsecondsPerCommand ?? 0) / (cost?.median ?? 1)).toFixed(2);
+  const used = ({ busiestAtPeak }: Row): string => percent((busiestAtPeak?.share ?? 0) / cpuShare);
+  return (
+    `${row.contender}: the two factors differ by more than 20 %. At the peak its busiest process used ${used(row)} of its limit, ` +
+    `and a command cost ${dearer(row)} times as much as without limits; ${base.contender}, ${used(base)} and ${dearer(base)} times.`
+  );
+}
+
+/** How many places of a profile are named. */
+const PLACES = 8;
+
+/** Where the busiest processes spend their time, as a list in Markdown; no line when none was profiled. */
+export function renderProfiles({ trials }: Comparison): readonly string[] {
+  return trials.flatMap(({ contender, profile }) => {
+    if (profile === undefined) return [];
+    const all = profile.entries.reduce((sum, { samples }) => sum + samples, 0);
+    const places = profile.entries.slice(0, PLACES).map(({ place, samples }) => `${place} ${percent(samples / all)}`);
+    return `- **${contender}**, \`${profile.process}\`, ${String(all)} samples: ${places.join(", ")}`;
+  });
+}
+
+function percent(part: number): string {
+  return `${(part * 100).toFixed(0)} %`;
 }
 
 function reasons({ trials }: Comparison): string {

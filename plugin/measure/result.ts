@@ -5,6 +5,7 @@
 import type { LatencySummary } from "../../runtime/clients/loadMeter.ts";
 import type { ClientLoad } from "../../runtime/clients/clientPool.ts";
 import type { ComponentCount } from "../../runtime/runResult.ts";
+import type { ProfileEntry } from "../../runtime/supervisor/profile.ts";
 import type { Machine } from "./machine.ts";
 
 export interface Comparison {
@@ -45,13 +46,20 @@ export interface ContenderSummary {
   readonly topology: readonly ComponentCount[];
 }
 
-/** One life of one contender. */
+/** One turn of one contender. */
 export interface Trial {
   readonly contender: string;
-  /** Counted from 1. */
+  /** The round, counted from 1; 0 for what is done before the rounds, and after them. */
   readonly pair: number;
   readonly seconds: number;
   readonly windows: readonly Window[];
+  readonly profile?: Profile;
+}
+
+/** Where the busiest process spends its time, without limits. */
+export interface Profile {
+  readonly process: string;
+  readonly entries: readonly ProfileEntry[];
 }
 
 /** What a window was measured for. */

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { renderPlots } from "./plots.ts";
-import { renderMarkdown } from "./renderSummary.ts";
+import { renderMarkdown, renderProfiles } from "./renderSummary.ts";
 import type { Comparison } from "./result.ts";
 
 const RESULT = "result.json";
@@ -44,11 +44,13 @@ export async function renderResult(directory: string): Promise<readonly string[]
   const pictures = await renderPlots(comparison);
   const files = new Map([...pictures].map(([name, svg]) => [`${name}.svg`, svg]));
   const { machine, name } = comparison;
+  const profiles = renderProfiles(comparison);
   const page = [
     `# ${name}`,
     "",
     renderMarkdown(comparison),
     "",
+    ...(profiles.length === 0 ? [] : ["Where the busiest process spends its time:", "", ...profiles, ""]),
     ...[...files.keys()].map((file) => `![${file.replace(".svg", "")}](${file})`),
     "",
     `${machine.date.slice(0, 10)}, ${machine.processor}, ${String(machine.cores)} cores, ${machine.kernel}, Node ${machine.node}, ` +

@@ -1,14 +1,18 @@
 /** In which order trials are made. */
 
-/**
- * Every round has each contender once; every other round goes backwards, so that what gets slower or faster with time
- * favours nobody.
- */
-export function schedule<C>(
-  contenders: readonly C[],
-  pairs: number,
-): readonly { readonly contender: C; readonly pair: number }[] {
-  return Array.from({ length: pairs }, (_, round) =>
-    (round % 2 === 0 ? contenders : contenders.toReversed()).map((contender) => ({ contender, pair: round + 1 })),
-  ).flat();
+/** What a trial is for: to start a contender and find its loads; a round; or its latency and profile, after which it is stopped. */
+export type Stage = "preparation" | "round" | "conclusion";
+
+export interface Planned<C> {
+  readonly contender: C;
+  readonly stage: Stage;
+  /** The round, counted from 1; 0 in other stages. */
+  readonly pair: number;
+}
+
+/** Every round has each contender once, in the same order, so that each has rested while all others had their turn. */
+export function schedule<C>(contenders: readonly C[], pairs: number): readonly Planned<C>[] {
+  const all = (stage: Stage, pair: number): Planned<C>[] => contenders.map((contender) => ({ contender, stage, pair }));
+  const rounds = Array.from({ length: pairs }, (_, round) => all("round", round + 1));
+  return [...all("preparation", 0), ...rounds.flat(), ...all("conclusion", 0)];
 }

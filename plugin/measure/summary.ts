@@ -29,6 +29,8 @@ export interface Row {
   readonly costFactor: Spread | undefined;
   /** The process that needed most in the round in the middle, and how many messages it wrote at a time. */
   readonly busiest: ProcessWindow | undefined;
+  /** The same at the peak, with limits. */
+  readonly busiestAtPeak: ProcessWindow | undefined;
   readonly unloaded: Latency | undefined;
   readonly half: Latency | undefined;
   /** Whether the two factors are too far apart to be believed. */
@@ -58,6 +60,7 @@ export function summarise({ contenders, trials }: Comparison): readonly Row[] {
       cost: spread(own.map(costOf)),
       costFactor,
       busiest: middle(own, "cost")?.busiest,
+      busiestAtPeak: middle(own, "peak")?.busiest,
       unloaded: middle(own, "unloaded")?.latency,
       half: middle(own, "half")?.latency,
       disagrees:
@@ -87,10 +90,10 @@ function inverse(value: number | undefined): number | undefined {
   return value === undefined ? undefined : 1 / value;
 }
 
-/** Of the windows of a kind, the one whose median latency or, for costs, whose busiest process is in the middle. */
-function middle(trials: readonly Trial[], purpose: Purpose): Window | undefined {
-  const worth = ({ latency, busiest }: Window): number =>
-    purpose === "cost" ? busiest.microsecondsPerCommand : latency.p50Microseconds;
+/** Of the windows of a kind, the one whose median latency or, under a closed load, whose busiest process is in the middle. */
+export function middle(trials: readonly Trial[], purpose: Purpose): Window | undefined {
+  const worth = ({ load, latency, busiest }: Window): number =>
+    load.kind === "closed" ? busiest.microsecondsPerCommand : latency.p50Microseconds;
   const windows = trials.flatMap((trial) => windowOf(trial, purpose) ?? []).sort((a, b) => worth(a) - worth(b));
   return windows[Math.floor((windows.length - 1) / 2)];
 }

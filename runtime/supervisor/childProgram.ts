@@ -8,6 +8,7 @@ import type { RewrittenSystem, SystemDefinition } from "../system.ts";
 import { BackPressure } from "../transport/backPressure.ts";
 import { TcpTransport } from "../transport/tcpTransport.ts";
 import type { FromChild, ProcessPlan, RunPlan, ToChild } from "./ipc.ts";
+import { profileProcess } from "./profile.ts";
 
 /** Gives the module at an absolute path. */
 export type ImportModule = (path: string) => Promise<{ readonly default?: unknown }>;
@@ -54,6 +55,9 @@ export class ChildProgram {
         return true;
       case "end":
         this.#tell(this.#measure());
+        return true;
+      case "profile":
+        this.#tell({ kind: "profiled", entries: await profileProcess(message.seconds) });
         return true;
       case "settle":
         this.#takeNoWork();

@@ -4,6 +4,7 @@ import type { LoadMeasurement } from "../clients/loadMeter.ts";
 import type { ProcessMeasurement } from "../runResult.ts";
 import type { Life } from "../transport/handshake.ts";
 import type { ProcessAddress } from "../transport/tcpTransport.ts";
+import type { ProfileEntry } from "./profile.ts";
 
 /** Everything a process needs to know to become its part of the run. */
 export interface ProcessPlan extends Life {
@@ -41,6 +42,7 @@ export type ToChild =
   | { readonly kind: "load"; readonly load: ClientLoad }
   | { readonly kind: "begin" }
   | { readonly kind: "end" }
+  | { readonly kind: "profile"; readonly seconds: number }
   /** Take no more work, and do what is decided. */
   | { readonly kind: "settle" }
   | { readonly kind: "stop" };
@@ -55,6 +57,7 @@ export type FromChild =
   | { readonly kind: "joined" }
   | { readonly kind: "started"; /** Of a relay: where it takes clients. */ readonly relayPort?: number }
   | { readonly kind: "measured"; readonly process: ProcessMeasurement; readonly load?: LoadMeasurement }
+  | { readonly kind: "profiled"; readonly entries: readonly ProfileEntry[] }
   | { readonly kind: "settled" }
   | { readonly kind: "log"; readonly line: string }
   | {

@@ -14,6 +14,7 @@ import { Crew } from "./crew.ts";
 import type { ProcessPlan, RunPlan } from "./ipc.ts";
 import type { LaunchOptions } from "./launch.ts";
 import { planProcesses } from "./planProcesses.ts";
+import type { ProfileEntry } from "./profile.ts";
 import { writeProgram, type Program } from "./program.ts";
 
 export class RunningSystem {
@@ -157,6 +158,18 @@ export class RunningSystem {
       processes: measured.map(({ process }) => process),
       loads: measured.flatMap((message) => (message.load === undefined ? [] : [message.load])),
     });
+  }
+
+  /**
+   * Where a process spends its time, sampled for so many seconds; nothing when it is dead.
+   *
+   * @throws Error when there is no such process, or the run fails meanwhile.
+   */
+  async profile(name: string, seconds: number): Promise<readonly ProfileEntry[]> {
+    this.#require(name);
+    const asked = this.#crew.members.filter(({ plan }) => plan.name === name);
+    const answers = await this.#crew.exchange("profiled", () => ({ kind: "profile", seconds }), asked);
+    return answers.flatMap(({ entries }) => entries);
   }
 
   /** Stops every process, for certain. */

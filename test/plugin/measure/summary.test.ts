@@ -1,5 +1,5 @@
 import { printProgress } from "../../../plugin/measure/progress.ts";
-import { renderSummary } from "../../../plugin/measure/renderSummary.ts";
+import { renderProfiles, renderSummary } from "../../../plugin/measure/renderSummary.ts";
 import type { Comparison, ProcessWindow, Purpose, Trial, Window } from "../../../plugin/measure/result.ts";
 import { schedule } from "../../../plugin/measure/schedule.ts";
 import { summarise } from "../../../plugin/measure/summary.ts";
@@ -84,6 +84,32 @@ describe("a summary", () => {
     expect(rewritten?.disagrees).toBe(true);
   });
 
+  it("says what is different under the limit then", () => {
+    const limited = (contender: string, cost: number, atPeak: number): Trial => ({
+      ...trial(contender, 1, 0, 0),
+      windows: [windowFor("cost", 1, cost), windowFor("peak", 1e5 / atPeak, atPeak)],
+    });
+    expect(renderSummary(comparison([limited("as written", 40, 80), limited("3 partitions", 10, 11)]))).toContain(
+      "used 100 % of its limit, and a command cost 1.10 times as much as without limits; as written, 100 % and 2.00 times.",
+    );
+  });
+
+  it("takes nothing from the search, whose best window is too good", () => {
+    const search = { ...trial("as written", 0, 0, 0), windows: [windowFor("ramp", 9000, 1)] };
+    expect(summarise(comparison([search, ...trials]))[0]?.peak).toMatchObject({ most: 2000, rounds: 3 });
+  });
+
+  it("says where the busiest process spends its time", () => {
+    const entries = [
+      { place: "voting/protocol.ts", samples: 30 },
+      { place: "(garbage collector)", samples: 10 },
+    ];
+    const profiled = { ...trial("as written", 0, 1, 1), profile: { process: "Leader/leader#main.0", entries } };
+    expect(renderProfiles(comparison([...trials, profiled]))).toEqual([
+      "- **as written**, `Leader/leader#main.0`, 40 samples: voting/protocol.ts 75 %, (garbage collector) 25 %",
+    ]);
+  });
+
   it("counts what was thrown out, and takes the repetition", () => {
     const repeated: Trial = {
       contender: "as written",
@@ -110,18 +136,24 @@ describe("rounds", () => {
     2,
   );
 
-  it("go back and forth", () => {
-    expect(planned.map(({ contender, pair }) => `${contender.name} ${String(pair)}`)).toEqual([
-      "as written 1",
-      "3 partitions 1",
-      "3 partitions 2",
-      "as written 2",
+  it("begin when all are prepared, and alternate", () => {
+    expect(planned.map(({ contender, stage, pair }) => `${contender.name}: ${stage} ${String(pair)}`)).toEqual([
+      "as written: preparation 0",
+      "3 partitions: preparation 0",
+      "as written: round 1",
+      "3 partitions: round 1",
+      "as written: round 2",
+      "3 partitions: round 2",
+      "as written: conclusion 0",
+      "3 partitions: conclusion 0",
     ]);
   });
 
-  it("say how long they will take, by how long they took", () => {
-    expect(printProgress(planned, [], settings, 0)).toBe("as written, round 1 of 3, about 48 s left");
-    const done = [{ ...trial("as written", 1, 1, 1), seconds: 100 }];
-    expect(printProgress(planned.slice(1), done, settings, 60)).toBe("3 partitions, round 1 of 3, about 4 min left");
+  it("say how long they will take, by how long others of their stage took", () => {
+    expect(printProgress(planned, [], settings, 0)).toBe("as written, preparation, about 82 s left");
+    const done = [300, 300, 20].map((seconds) => ({ ...trial("as written", 1, 1, 1), seconds }));
+    expect(printProgress(planned, done.slice(0, 1), settings, 60)).toBe("3 partitions, preparation, about 5 min left");
+    expect(printProgress(planned, done, settings, 5)).toBe("3 partitions, round 1 of 3, about 67 s left");
+    expect(printProgress(planned, done, settings, 500)).toBe("3 partitions, round 1 of 3, about 52 s left");
   });
 });

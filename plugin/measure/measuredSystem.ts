@@ -1,0 +1,239 @@
+/**
+ * A contender while it is compared with others. It is started once and rests between its turns: to start it and have its code
+ * compiled takes a minute, in which a shared machine may become a third faster or slower, and a turn takes seconds.
+ */
+import type { ClientLoad } from "../../runtime/clients/clientPool.ts";
+import { RunningSystem } from "../../runtime/supervisor/runningSystem.ts";
+import type { Contender } from "./contenders.ts";
+import type { CpuGroups, Throttling } from "./cpuGroups.ts";
+import { measureCpu } from "./cpuTime.ts";
+import { measureMachine } from "./machineMeter.ts";
+import type { Profile, Purpose, Settings, Window } from "./result.ts";
+import { saturate } from "./saturate.ts";
+import { warmUp } from "./warmUp.ts";
+import { describeWindow } from "./window.ts";
+
+export interface MeasureOptions {
+  readonly settings: Settings;
+  /** Undefined when processes cannot be limited. */
+  readonly groups: CpuGroups | undefined;
+  /** Where durable state is kept; a directory of its own unless said. */
+  readonly data: string | undefined;
+  readonly log: (line: string) => void;
+  /** Takes every window that is measured. */
+  readonly onWindow: (window: Window) => void;
+}
+
+/** What a client waits for an answer, before it asks for something else: commands may be lost when leaders change. */
+const GIVE_UP_SECONDS = 5;
+/** Commands in flight with which a system is started, and at most. */
+const SEARCH = { from: 128, most: 65_536 };
+/** In seconds. While a system is warmed up, so many are in flight that each takes about that long: its code runs often. */
+const WARM_LATENCY = 0.25;
+const MOST_WARM_INFLIGHT = 2048;
+const MOST_WARM_UP_STEPS = 40;
+/** Of the windows that only lead to others, and of the time that a new load gets to become the usual. */
+const SHORT = 0.5;
+const MOST_IDLING_STEPS = 20;
+/** A process that takes less than this part of what it is given has nothing left to do. */
+const IDLE = 0.5;
+/** When processes have little, commands come in batches. A window is so many times as long as one takes. */
+const BATCHES = 8;
+/** How often a window that does not count is measured at most. */
+const REPETITIONS = 3;
+const UNLOADED_PART = 0.02;
+
+/** Its methods throw an Error when a process ends, or this one is interrupted; it has to be stopped all the same. */
+export class MeasuredSystem {
+  readonly #running: RunningSystem;
+  readonly #options: MeasureOptions;
+  /** The best windows of the searches without limits and with them. Rounds repeat their loads. */
+  #cheapest: Window | undefined;
+  #fastest: Window | undefined;
+  #last: Window | undefined;
+  #limited = false;
+
+  private constructor(running: RunningSystem, options: MeasureOptions) {
+    this.#running = running;
+    this.#options = options;
+  }
+
+  /** @throws Error when a process cannot be started. None is left then. */
+  static async start({ system, launch }: Contender, options: MeasureOptions): Promise<MeasuredSystem> {
+    const { settings, data, log } = options;
+    const running = await RunningSystem.start(system, {
+      ...launch,
+      clients: settings.clients,
+      inflight: Math.ceil(SEARCH.from / settings.clients),
+      clientProcesses: settings.clientProcesses,
+      giveUpSeconds: GIVE_UP_SECONDS,
+      data,
+      log,
+    });
+    return new MeasuredSystem(running, options);
+  }
+
+  /**
+   * Warms it up, and finds the loads at which a command is cheapest and at which most of them complete. What the searches have seen
+   * is not compared: the best of several windows is better than the system is.
+   */
+  async prepare(): Promise<void> {
+    const { warmUpSeconds, seconds, cpuShare } = this.#options.settings;
+    await this.#running.elapse(warmUpSeconds);
+    const warm = await this.#warmUp();
+    const cheapest = await saturate(
+      (inflight) => this.#rampWindow(inflight, seconds * SHORT),
+      ({ busiest }: Window) => 1 / busiest.microsecondsPerCommand,
+      { ...SEARCH, from: Math.ceil(warm / 2) },
+    );
+    this.#cheapest = cheapest?.point;
+    await this.#rest();
+    await this.#withLimits(async () => {
+      const expected = (cpuShare * 1e6) / (this.#cheapest?.busiest.microsecondsPerCommand ?? Infinity);
+      const fastest = await saturate(
+        (inflight) => this.#rampWindow(inflight, seconds),
+        ({ commandsPerSecond }) => commandsPerSecond,
+        { ...SEARCH, from: powerOfTwo(expected / 16) },
+      );
+      this.#fastest = fastest?.point;
+    });
+    await this.#rest();
+  }
+
+  /** One round. The peak comes first: what a time without limits leaves to be done would take small machines long. */
+  async measureRound(): Promise<void> {
+    const [fastest, cheapest] = [this.#fastest, this.#cheapest];
+    if (fastest !== undefined) await this.#withLimits(() => this.#countingWindow("peak", fastest.load, fastest));
+    if (cheapest !== undefined) await this.#countingWindow("cost", cheapest.load, cheapest);
+    await this.#rest();
+  }
+
+  /** At half the peak, and with next to no load. */
+  async measureLatency(): Promise<void> {
+    const peak = this.#fastest?.commandsPerSecond;
+    if (peak === undefined) return;
+    await this.#withLimits(() => this.#countingWindow("half", open(peak / 2), undefined));
+    await this.#rest();
+    await this.#withLimits(() => this.#countingWindow("unloaded", open(peak * UNLOADED_PART), undefined));
+  }
+
+  /** Of the process that needs most for a command. To be taken last, for a profiler changes what it looks at. */
+  async profile(process: string): Promise<Profile> {
+    this.#running.load(this.#cheapest?.load ?? closed(SEARCH.from));
+    return { process, entries: await this.#running.profile(process, 2 * this.#options.settings.seconds) };
+  }
+
+  /** Stops every process, for certain. */
+  stop(): Promise<void> {
+    return this.#running.stop();
+  }
+
+  /** @returns how many commands were in flight in the end. */
+  async #warmUp(): Promise<number> {
+    const running = this.#running;
+    let inflight = SEARCH.from;
+    await warmUp(async () => {
+      const cpu = measureCpu(this.#protocolPids());
+      running.beginWindow();
+      await running.elapse(this.#options.settings.seconds);
+      const used = [...cpu().values()].reduce((sum, share) => sum + share, 0);
+      const { commandsPerSecond } = await running.endWindow();
+      inflight = Math.min(Math.max(inflight, 2 * powerOfTwo(commandsPerSecond * WARM_LATENCY)), MOST_WARM_INFLIGHT);
+      running.load(closed(inflight));
+      return commandsPerSecond === 0 ? undefined : used / commandsPerSecond;
+    }, MOST_WARM_UP_STEPS);
+    return inflight;
+  }
+
+  /** Does nothing where processes cannot be limited. */
+  async #withLimits(measure: () => Promise<void>): Promise<void> {
+    const { groups, settings } = this.#options;
+    if (groups === undefined) return;
+    groups.limit(this.#protocolPids(), settings.cpuShare);
+    this.#limited = true;
+    try {
+      await measure();
+    } finally {
+      this.#limited = false;
+      groups.lift();
+    }
+  }
+
+  /** Ends the load, and waits until what was under way is done: it would take the time of whatever is measured next. */
+  async #rest(): Promise<void> {
+    const { seconds, cpuShare } = this.#options.settings;
+    this.#running.load(closed(0));
+    this.#last = undefined;
+    for (let step = 0; step < MOST_IDLING_STEPS; step++) {
+      const cpu = measureCpu(this.#protocolPids());
+      await this.#running.elapse((seconds * SHORT) / 2);
+      if (Math.max(...cpu().values()) < cpuShare * IDLE) return;
+    }
+  }
+
+  #rampWindow(inflight: number, seconds: number): Promise<Window> {
+    const latency = latencyOf(this.#last);
+    return this.#window("ramp", closed(inflight), seconds / 4 + 2 * latency, Math.max(seconds, BATCHES * latency));
+  }
+
+  /** A window that counts, if one can be had. @param like one of the same load */
+  async #countingWindow(purpose: Purpose, load: ClientLoad, like: Window | undefined): Promise<void> {
+    const { seconds } = this.#options.settings;
+    const latency = latencyOf(like);
+    for (let repetition = 0; repetition < REPETITIONS; repetition++) {
+      const length = Math.max(seconds, BATCHES * latency);
+      const { discarded } = await this.#window(purpose, load, seconds * SHORT + latency, length);
+      if (discarded === null) return;
+    }
+  }
+
+  async #window(purpose: Purpose, load: ClientLoad, settleSeconds: number, seconds: number): Promise<Window> {
+    const running = this.#running;
+    const groups = this.#limited ? this.#options.groups : undefined;
+    running.load(load);
+    await running.elapse(settleSeconds);
+    const before = groups?.throttling();
+    const machine = measureMachine();
+    const cpu = measureCpu(running.pids);
+    running.beginWindow();
+    await running.elapse(seconds);
+    const reading = { machine: machine(), cpu: cpu(), throttling: groups && since(before, groups.throttling()) };
+    this.#last = describeWindow({ purpose, load, ...reading, run: await running.endWindow() });
+    this.#options.onWindow(this.#last);
+    return this.#last;
+  }
+
+  #protocolPids(): ReadonlyMap<string, number> {
+    const protocol = new Set(this.#running.processes);
+    return new Map([...this.#running.pids].filter(([name]) => protocol.has(name)));
+  }
+}
+
+type Throttlings = ReadonlyMap<string, Throttling>;
+
+function since(before: Throttlings | undefined, now: Throttlings): Throttlings {
+  return new Map(
+    [...now].map(([name, { periods, throttled }]) => {
+      const earlier = before?.get(name) ?? { periods: 0, throttled: 0 };
+      return [name, { periods: periods - earlier.periods, throttled: throttled - earlier.throttled }];
+    }),
+  );
+}
+
+/** The largest one that is no more than this, and 1 at least. */
+function powerOfTwo(most: number): number {
+  return 2 ** Math.max(0, Math.floor(Math.log2(most)));
+}
+
+/** The median, in seconds; 0 before anything is known. */
+function latencyOf(window: Window | undefined): number {
+  return (window?.latency.p50Microseconds ?? 0) / 1e6;
+}
+
+function closed(inflight: number): ClientLoad {
+  return { kind: "closed", inflight };
+}
+
+function open(perSecond: number): ClientLoad {
+  return { kind: "open", perSecond };
+}

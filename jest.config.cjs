@@ -3,6 +3,8 @@ module.exports = {
   roots: ["<rootDir>/test"],
   // One for each core: a run is mostly computation.
   maxWorkers: "100%",
+  // Only there to end a test that hangs. Machines differ by a factor of four, so no test has a limit of its own.
+  testTimeout: 300_000,
   testMatch: ["**/*.test.ts"],
   testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   // ts-morph takes a second to evaluate; the environment loads it once per worker instead of once per test file.

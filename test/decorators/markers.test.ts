@@ -110,27 +110,23 @@ describe("markers record the same, and change nothing", () => {
     expect(JSON.parse(output)).toEqual(expected);
   });
 
-  it.each(modes)(
-    "checked and compiled by tsc, %s decorators",
-    (mode) => {
-      const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
-      try {
-        const compiler = join(root, "node_modules/typescript/bin/tsc");
-        execFileSync(process.execPath, [compiler, "-p", tsconfig(mode), "--outDir", folder], {
-          cwd: root,
-          encoding: "utf8",
-        });
-        const compiled = join(folder, "test/fixtures/decorators/marked.js");
-        const output = execFileSync(process.execPath, ["--experimental-default-type=module", compiled], {
-          encoding: "utf8",
-        });
-        expect(JSON.parse(output)).toEqual(expected);
-      } finally {
-        rmSync(folder, { recursive: true });
-      }
-    },
-    30_000,
-  );
+  it.each(modes)("checked and compiled by tsc, %s decorators", (mode) => {
+    const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
+    try {
+      const compiler = join(root, "node_modules/typescript/bin/tsc");
+      execFileSync(process.execPath, [compiler, "-p", tsconfig(mode), "--outDir", folder], {
+        cwd: root,
+        encoding: "utf8",
+      });
+      const compiled = join(folder, "test/fixtures/decorators/marked.js");
+      const output = execFileSync(process.execPath, ["--experimental-default-type=module", compiled], {
+        encoding: "utf8",
+      });
+      expect(JSON.parse(output)).toEqual(expected);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
 });
 
 describe("markers", () => {

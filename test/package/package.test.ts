@@ -73,7 +73,7 @@ beforeAll(() => {
     symlinkSync(join(root, "node_modules", name), join(modules, name));
   }
   writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
-}, 180_000);
+});
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -126,14 +126,14 @@ test("types resolve from modules of both kinds", () => {
   const options =
     "--noEmit --strict --target es2022 --lib es2023,esnext.decorators --module nodenext --types node".split(" ");
   expect(node(tsc, ...options, "consumer.mts", "consumer.cts")).toBe("");
-}, 120_000);
+});
 
 test("the riven command prints its help", () => {
   const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
   expect(readFileSync(bin, "utf8").startsWith("#!/usr/bin/env node\n")).toBe(true);
   const help = node(bin, "--help");
   for (const command of ["check", "explain", "build", "verify", "run"]) expect(help).toContain(`\n  ${command} `);
-}, 20_000);
+});
 
 test("the packed language server says what is wrong, in its first start and in the next", async () => {
   const workspace = new Workspace();
@@ -149,7 +149,7 @@ test("the packed language server says what is wrong, in its first start and in t
   } finally {
     workspace.remove();
   }
-}, 60_000);
+});
 
 test("the packed command takes a protocol in a project of its own all the way to processes", () => {
   const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
@@ -172,4 +172,4 @@ test("the packed command takes a protocol in a project of its own all the way to
   expect(ok("viz", "echo", "--out", "echo.html")).toMatchObject({ ok: true, result: { written: "echo.html" } });
   const load = ["--transport", "tcp", "--seconds", "0.5", "--warm-up", "0.1"];
   expect(ok("run", "echo", ...load)).toMatchObject({ ok: true, result: { rewritten: true, protocolProcesses: 2 } });
-}, 120_000);
+});

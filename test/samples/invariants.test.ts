@@ -110,7 +110,6 @@ it.each(MISTAKES.map((mistake) => [mistake.sample, mistake.breaks, mistake] as c
     const { violations } = verifySystem({ system: { ...system, invariants: [] }, ...options });
     expect(violations[0]?.summary).toContain(`The invariant "${breaks}" does not hold`);
   },
-  60_000,
 );
 
 it("there is a mistake for each of them", async () => {

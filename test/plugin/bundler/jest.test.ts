@@ -48,7 +48,7 @@ test("a test gets the rewritten protocol, in modules of both kinds, and failures
     expect(result).toMatchObject({ rewritten: true });
     expect(lineAt(folder, result.failsAt)).toContain("this.heard.get(m.id)");
   }
-}, 60_000);
+});
 
 test("a result is reused until something changes that it depends on", () => {
   const options = { configString: "", instrument: false, supportsStaticESM: false };

@@ -31,4 +31,4 @@ test("an application gets the protocol rewritten, or as written; what is wrong w
     expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten: bundle.endsWith("rewritten") });
     expect(lineAt(folder, ran.failsAt)).toContain("this.heard.get(m.id)");
   }
-}, 60_000);
+});

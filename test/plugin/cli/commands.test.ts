@@ -105,7 +105,7 @@ test("build, verify, run: one after another", async () => {
   expect((await inFolder("run", "--data", "data", "--give-up", "1", ...briefly)).exitCode).toBe(0);
   expect(existsSync(data)).toBe(true);
   rmSync(data, { recursive: true });
-}, 60_000);
+});
 
 test("a plan that is refused: findings, exit code 1, and nothing is written", async () => {
   const plan = join(folder, "riven.plan.ts");

@@ -35,7 +35,7 @@ test("the program itself, in a process of its own", () => {
   const out = execFileSync(process.execPath, argv, { cwd: repository, encoding: "utf8" });
   expect(out).toContain("RVN401 no-tsconfig");
   expect(out).not.toContain("\u001b[");
-}, 30_000);
+});
 
 test("the reference names every command and option", async () => {
   const reference = readFileSync(join(repository, "docs", "reference", "cli.md"), "utf8");

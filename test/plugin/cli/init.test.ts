@@ -73,7 +73,7 @@ test("adds what is missing, keeps comments, and the example is in order; a secon
   expect(await inFolder("build", "src/voting")).toMatchObject({ exitCode: 0 });
   const verified = await inFolder("verify", "src/voting", "--seeds", "20");
   expect(verified.out).toContain("20 runs of the rewritten system, and each could have been one of the original");
-}, 60_000);
+});
 
 test("where TypeScript wants .js in imports, the example and what is built from it have that; TypeScript 7 takes no plugin", async () => {
   write("package.json", manifest("7.0.2"));
@@ -84,7 +84,7 @@ test("where TypeScript wants .js in imports, the example and what is built from 
   expect(read("protocols/first/run.ts")).toContain('from "./protocol.js"');
   expect(await inFolder("build", "protocols/first")).toMatchObject({ exitCode: 0 });
   expect(read("protocols/first/rewritten/index.ts")).toContain('from "./leader.main.js"');
-}, 60_000);
+});
 
 test("where something is not understood, nothing is written", async () => {
   expect(await inFolder("init")).toMatchObject({

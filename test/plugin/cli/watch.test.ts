@@ -85,7 +85,7 @@ test("builds again after changes of the protocol, its plan and what it imports, 
   expect(await ended).toMatchObject({ exitCode: 0 });
   expect(printed.rest).toBe("");
   expect(existsSync(join(folder, "rewritten", "index.ts"))).toBe(true);
-}, 60_000);
+});
 
 test("--watch goes with no option that wants one result", async () => {
   for (const option of ["--check", "--json"]) {

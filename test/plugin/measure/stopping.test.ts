@@ -41,35 +41,31 @@ test.each([
     /ended unexpectedly, by SIGKILL/,
     null,
   ],
-] as const)(
-  "when it %s",
-  async (_, stop, reason, signal) => {
-    const program = spawn(
-      process.execPath,
-      [
-        "--import",
-        typescriptLoaderUrl(),
-        join(__dirname, "longComparison.ts"),
-        join(folder, "results"),
-        join(folder, "data"),
-      ],
-      { stdio: ["ignore", "ignore", "pipe"] },
-    );
-    let said = "";
-    program.stderr.on("data", (text) => (said += String(text)));
-    const ended = new Promise((resolve) => program.once("exit", (_code, by) => resolve(by)));
-    const pid = program.pid ?? 0;
-    await until(() => existsSync(join(folder, "results", "result.json")) && childrenOf(pid).length > 3);
-    const children = childrenOf(pid);
-    stop(program, children);
-    expect(await ended).toBe(signal);
-    expect(said).toMatch(reason);
-    const { trials, stoppedBecause } = readResult(join(folder, "results"));
-    expect(trials.length).toBeGreaterThan(0);
-    expect(stoppedBecause).toMatch(reason);
-    expect(children.filter((child) => existsSync(`/proc/${String(child)}`))).toEqual([]);
-    expect(groupsOf(pid)).toEqual([]);
-    expect(readdirSync(join(folder, "data"))).toEqual([]);
-  },
-  60_000,
-);
+] as const)("when it %s", async (_, stop, reason, signal) => {
+  const program = spawn(
+    process.execPath,
+    [
+      "--import",
+      typescriptLoaderUrl(),
+      join(__dirname, "longComparison.ts"),
+      join(folder, "results"),
+      join(folder, "data"),
+    ],
+    { stdio: ["ignore", "ignore", "pipe"] },
+  );
+  let said = "";
+  program.stderr.on("data", (text) => (said += String(text)));
+  const ended = new Promise((resolve) => program.once("exit", (_code, by) => resolve(by)));
+  const pid = program.pid ?? 0;
+  await until(() => existsSync(join(folder, "results", "result.json")) && childrenOf(pid).length > 3);
+  const children = childrenOf(pid);
+  stop(program, children);
+  expect(await ended).toBe(signal);
+  expect(said).toMatch(reason);
+  const { trials, stoppedBecause } = readResult(join(folder, "results"));
+  expect(trials.length).toBeGreaterThan(0);
+  expect(stoppedBecause).toMatch(reason);
+  expect(children.filter((child) => existsSync(`/proc/${String(child)}`))).toEqual([]);
+  expect(groupsOf(pid)).toEqual([]);
+  expect(readdirSync(join(folder, "data"))).toEqual([]);
+});

@@ -20,7 +20,7 @@ describe("processes with channels between them", () => {
   let running: RunningSystem;
   beforeAll(async () => {
     running = await RunningSystem.start(hub, quick);
-  }, 30_000);
+  });
   afterAll(() => running.stop());
 
   async function expectProgress(): Promise<void> {
@@ -40,7 +40,6 @@ describe("processes with channels between them", () => {
       await expectProgress();
       expect(log.filter((line) => !/is closed|belongs to another incarnation/.test(line))).toEqual([]);
     },
-    30_000,
   );
 });
 

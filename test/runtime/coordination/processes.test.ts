@@ -37,7 +37,7 @@ describe("partitions and their coordinator, as processes", () => {
   let running: RunningSystem;
   beforeAll(async () => {
     running = await RunningSystem.start(register, options);
-  }, 60_000);
+  });
   afterAll(async () => {
     await running.stop();
     rmSync(data, { recursive: true, force: true });
@@ -67,7 +67,6 @@ describe("partitions and their coordinator, as processes", () => {
       await expectProgress();
       expect(log.filter((line) => !/is closed|belongs to another incarnation/.test(line))).toEqual([]);
     },
-    60_000,
   );
 
   it("have done all that was decided, when they have been stopped, however busy they were", async () => {
@@ -77,7 +76,7 @@ describe("partitions and their coordinator, as processes", () => {
     const copies = [0, 1, 2].map((partition) => stored("main", partition));
     expect(copies.map((copy) => copy.get("#round"))).toEqual([rounds, rounds, rounds]);
     expect(new Set(copies.map((copy) => copy.get("epoch"))).size).toBe(1);
-  }, 20_000);
+  });
 });
 
 describe("a run", () => {

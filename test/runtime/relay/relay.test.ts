@@ -75,7 +75,7 @@ describe("a relay", () => {
       relayPort: 0,
     });
     port = running.relayPort ?? 0;
-  }, 60_000);
+  });
   afterAll(async () => {
     await running.stop();
   });

@@ -106,4 +106,4 @@ it("goes on with all that it had", async () => {
   }
   await run(3);
   rmSync(data, { recursive: true });
-}, 20_000);
+});

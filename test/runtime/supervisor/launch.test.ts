@@ -48,7 +48,7 @@ describe("launch", () => {
     expect(result.processes.every(({ failures, deadLetters, dropped }) => failures + deadLetters + dropped === 0)).toBe(
       true,
     );
-  }, 30_000);
+  });
 
   it("runs a rewritten system, with clients in several processes", async () => {
     const result = await launch(banking, {
@@ -72,7 +72,7 @@ describe("launch", () => {
     expect(result.processes.every(({ failures, deadLetters, dropped }) => failures + deadLetters + dropped === 0)).toBe(
       true,
     );
-  }, 30_000);
+  });
 
   it("needs the path of the rewritten system together with its value", async () => {
     await expect(launch(banking, { modulePath, rewritten: rewrittenBanking })).rejects.toThrow(
@@ -88,7 +88,7 @@ describe("launch", () => {
       new RegExp(`^Bank/bank#main\\.0 \\(process \\d+\\): The port 127\\.0\\.0\\.1:${String(port)} is in use`),
     );
     await new Promise((resolve) => occupant.close(resolve));
-  }, 30_000);
+  });
 });
 
 describe("a process that fails", () => {
@@ -104,20 +104,16 @@ describe("a process that fails", () => {
     ],
     ["is killed", "signal", /^Saboteur\/saboteur-1#main\.0 \(process \d+\): ended unexpectedly, by SIGKILL\./],
     ["cannot construct its role", "constructor", /^Saboteur\/saboteur-1#main\.0 \(process \d+\): the vault is locked/],
-  ])(
-    "makes the run fail with one message: %s",
-    async (_, how, message) => {
-      process.env["SABOTAGE"] = how;
-      const run = launch(crashing, {
-        ...quick,
-        seconds: 600,
-        modulePath: join(__dirname, "crashing.run.ts"),
-        log: () => undefined,
-      });
-      await expect(run).rejects.toThrow(message);
-    },
-    30_000,
-  );
+  ])("makes the run fail with one message: %s", async (_, how, message) => {
+    process.env["SABOTAGE"] = how;
+    const run = launch(crashing, {
+      ...quick,
+      seconds: 600,
+      modulePath: join(__dirname, "crashing.run.ts"),
+      log: () => undefined,
+    });
+    await expect(run).rejects.toThrow(message);
+  });
 });
 
 describe("when the launching program", () => {
@@ -140,28 +136,24 @@ describe("when the launching program", () => {
     return new Promise((resolve) => program.once("exit", (code, signal) => resolve({ code, signal })));
   }
 
-  it.each(["SIGINT", "SIGTERM"] as const)(
-    "gets %s, it stops every process and takes the signal",
-    async (signal) => {
-      const { program, children } = await started();
-      expect(children).toHaveLength(4);
-      program.kill(signal);
-      expect(await ended(program)).toEqual({ code: null, signal });
-      expect(children.filter(isAlive)).toEqual([]);
-    },
-    30_000,
-  );
+  it.each(["SIGINT", "SIGTERM"] as const)("gets %s, it stops every process and takes the signal", async (signal) => {
+    const { program, children } = await started();
+    expect(children).toHaveLength(4);
+    program.kill(signal);
+    expect(await ended(program)).toEqual({ code: null, signal });
+    expect(children.filter(isAlive)).toEqual([]);
+  });
 
   it("throws, no process is left", async () => {
     const { program, children } = await started("throw");
     expect((await ended(program)).code).not.toBe(0);
     await until(() => !children.some(isAlive));
-  }, 30_000);
+  });
 
   it("is killed, its processes notice and end", async () => {
     const { program, children } = await started();
     program.kill("SIGKILL");
     await ended(program);
     await until(() => !children.some(isAlive));
-  }, 30_000);
+  });
 });

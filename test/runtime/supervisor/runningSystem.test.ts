@@ -66,7 +66,7 @@ describe("a system with durable state", () => {
     const next = await launch(saving, { ...quick, data });
     expect(next.commands).toBeGreaterThan(0);
     expect(readJournal(data, vault, "ledger").length).toBeGreaterThan(saved);
-  }, 60_000);
+  });
 
   it("keeps its data in a temporary directory unless told otherwise", async () => {
     let data = "";
@@ -80,7 +80,7 @@ describe("a system with durable state", () => {
     });
     expectNothingForgotten(result);
     expect(existsSync(data)).toBe(false);
-  }, 30_000);
+  });
 
   it("refuses another number of partitions over its data, and somebody else's data", async () => {
     const data = folder();
@@ -98,7 +98,7 @@ describe("a system with durable state", () => {
     await expect(launch(saving, { ...quick, data })).rejects.toThrow(/in 2 partitions, and now has one partition/);
     await expect(launch(banking, { ...bankRun, data })).rejects.toThrow(/belongs to the system saving/);
     expectNothingForgotten(await launch(saving, { ...quick, ...rewritten }));
-  }, 60_000);
+  });
 });
 
 describe("a running system", () => {
@@ -106,7 +106,7 @@ describe("a running system", () => {
 
   beforeAll(async () => {
     running = await RunningSystem.start(banking, bankRun);
-  }, 30_000);
+  });
   afterAll(() => running.stop());
 
   it("restarts a part without state alone, and goes on", async () => {
@@ -114,7 +114,7 @@ describe("a running system", () => {
     running.beginWindow();
     await running.elapse(0.8);
     expect((await running.endWindow()).commands).toBeGreaterThan(0);
-  }, 30_000);
+  });
 
   it("restarts the whole node when a part had volatile state, and goes on", async () => {
     expect(await running.restart("Bank/bank#main.0")).toEqual([
@@ -127,7 +127,7 @@ describe("a running system", () => {
     const { commands, processes } = await running.endWindow();
     expect(commands).toBeGreaterThan(0);
     expect(processes).toHaveLength(6);
-  }, 30_000);
+  });
 
   it("leaves what is killed dead, until it is restarted", async () => {
     await running.kill("Auditor/auditor-1#main.0");
@@ -138,7 +138,7 @@ describe("a running system", () => {
     expect((await running.endWindow()).commands).toBeGreaterThan(0);
     await running.restart("Auditor/auditor-1#main.0");
     expect(running.alive).toEqual(running.processes);
-  }, 30_000);
+  });
 
   it("knows its processes", () => {
     expect(() => running.kill("Bank/bank#vault.0")).toThrow(

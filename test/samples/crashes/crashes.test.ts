@@ -23,21 +23,17 @@ afterAll(() => {
 const directoryOf = (sample: string, form: string): string => join(data, `${sample.replace("/", "-")}, ${form}`);
 
 describe.each(SAMPLES)("samples/%s", (sample) => {
-  it.each(["as written", "rewritten"])(
-    "survives kill -9 of its processes, %s",
-    async (form) => {
-      const { system, rewritten } = await loadSample(sample);
-      await surviveCrashes({
-        sample,
-        system,
-        rewritten: form === "rewritten" ? rewritten : undefined,
-        data: directoryOf(sample, form),
-        seed: SEED,
-        kills: KILLS,
-      });
-    },
-    180_000,
-  );
+  it.each(["as written", "rewritten"])("survives kill -9 of its processes, %s", async (form) => {
+    const { system, rewritten } = await loadSample(sample);
+    await surviveCrashes({
+      sample,
+      system,
+      rewritten: form === "rewritten" ? rewritten : undefined,
+      data: directoryOf(sample, form),
+      seed: SEED,
+      kills: KILLS,
+    });
+  });
 });
 
 describe("the journals of samples/twopc", () => {

@@ -36,5 +36,4 @@ it.each(["as written", "rewritten"])(
     });
     expect(killed.map((victims) => victims.length)).toEqual(Array.from({ length: KILLS }, () => 1));
   },
-  180_000,
 );

@@ -70,15 +70,11 @@ async function makeMistake(name: string, patches: readonly Patch[]): Promise<typ
   return ((await import(join(copy, "run.ts"))) as { readonly paxos: typeof paxos }).paxos;
 }
 
-it.each(MISTAKES)(
-  "is found out by general strategies when %s",
-  async (mistake, patches) => {
-    const system = (await makeMistake(mistake, patches))({ ...SIZE, replicas: 2 });
-    const { violations } = verifySystem({ system, faults: true, clients: 1, operations: 4, seeds: RUNS });
-    expect(violations.map(({ kind }) => kind)).toEqual(["invariant"]);
-  },
-  120_000,
-);
+it.each(MISTAKES)("is found out by general strategies when %s", async (mistake, patches) => {
+  const system = (await makeMistake(mistake, patches))({ ...SIZE, replicas: 2 });
+  const { violations } = verifySystem({ system, faults: true, clients: 1, operations: 4, seeds: RUNS });
+  expect(violations.map(({ kind }) => kind)).toEqual(["invariant"]);
+});
 
 /** Acceptors that take proposals for slots which are settled, and proposers that are not told of these. */
 const IGNORES_WHAT_IS_SETTLED: readonly Patch[] = [
@@ -94,15 +90,11 @@ it("chooses twice for a slot in some run when what is settled is ignored, althou
     findDisagreements(simulate(plan.planRun(seed).simulation)).some((what) => what.startsWith("chosen, slot")),
   );
   expect(wrong).toBeDefined();
-}, 120_000);
+});
 
-it.each(MISTAKES)(
-  "is found out by the adversary when %s",
-  async (mistake, patches) => {
-    expect(attackWith(await makeMistake(mistake, patches), SEEDS)).not.toEqual([]);
-  },
-  120_000,
-);
+it.each(MISTAKES)("is found out by the adversary when %s", async (mistake, patches) => {
+  expect(attackWith(await makeMistake(mistake, patches), SEEDS)).not.toEqual([]);
+});
 
 it("holds as it is, even when acceptors answer twice", async () => {
   const asksTwice = await makeMistake("asks twice", [ASKS_TWICE]);
@@ -112,4 +104,4 @@ it("holds as it is, even when acceptors answer twice", async () => {
   );
   expect(attackWith(paxos, SEEDS_AS_IT_IS)).toEqual([]);
   expect(attackWith(asksTwice, SEEDS_AS_IT_IS)).toEqual([]);
-}, 120_000);
+});

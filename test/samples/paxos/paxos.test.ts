@@ -11,8 +11,6 @@ const RUNS = { "as written": 40, rewritten: 12 } as const;
 const VERIFIED_RUNS = 12;
 /** Of each run, on the average: where leaders die all the time most commands wait in vain. */
 const COMPLETED = 0.5;
-/** Milliseconds. */
-const PATIENCE = 120_000;
 
 const SYSTEMS = [3, 5].flatMap((acceptors) =>
   [false, true].map(
@@ -21,32 +19,24 @@ const SYSTEMS = [3, 5].flatMap((acceptors) =>
 );
 
 describe.each(SYSTEMS)("%d acceptors; with faults: %s", (_, faults, system) => {
-  it.each(["as written", "rewritten"] as const)(
-    "agrees, %s",
-    async (form) => {
-      const seeds = RUNS[form];
-      const rewritten = form === "rewritten" ? (await loadSample("paxos")).rewritten : undefined;
-      const options = { system, rewritten, faults, seeds, firstSeed: 41, operations: 5, partitions: 2 };
-      const { wrong, seen } = agree(options);
-      expect(wrong).toEqual([]);
-      expect(seen.completed).toBeGreaterThan(COMPLETED * seeds);
-      expect(seen.crashes > 0).toBe(faults);
-      if (form === "rewritten") return;
-      expect(seen.installs).toBeGreaterThan(0);
-      if (faults) expect(seen.holes).toBeGreaterThan(0);
-    },
-    PATIENCE,
-  );
+  it.each(["as written", "rewritten"] as const)("agrees, %s", async (form) => {
+    const seeds = RUNS[form];
+    const rewritten = form === "rewritten" ? (await loadSample("paxos")).rewritten : undefined;
+    const options = { system, rewritten, faults, seeds, firstSeed: 41, operations: 5, partitions: 2 };
+    const { wrong, seen } = agree(options);
+    expect(wrong).toEqual([]);
+    expect(seen.completed).toBeGreaterThan(COMPLETED * seeds);
+    expect(seen.crashes > 0).toBe(faults);
+    if (form === "rewritten") return;
+    expect(seen.installs).toBeGreaterThan(0);
+    if (faults) expect(seen.holes).toBeGreaterThan(0);
+  });
 
-  it(
-    "is, rewritten, a run of what is written",
-    async () => {
-      const { rewritten } = await loadSample("paxos");
-      const { verdict, violations, coverage } = verifySystem({ system, rewritten, faults, seeds: VERIFIED_RUNS });
-      expect(violations).toEqual([]);
-      expect(verdict).toBe("refines");
-      expect(coverage.completedOperations).toBeGreaterThan(COMPLETED * VERIFIED_RUNS);
-    },
-    PATIENCE,
-  );
+  it("is, rewritten, a run of what is written", async () => {
+    const { rewritten } = await loadSample("paxos");
+    const { verdict, violations, coverage } = verifySystem({ system, rewritten, faults, seeds: VERIFIED_RUNS });
+    expect(violations).toEqual([]);
+    expect(verdict).toBe("refines");
+    expect(coverage.completedOperations).toBeGreaterThan(COMPLETED * VERIFIED_RUNS);
+  });
 });

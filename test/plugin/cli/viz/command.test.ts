@@ -15,14 +15,14 @@ test("writes a page that is named after the protocol", async () => {
   expect(readFileSync(join(cwd, "functional.html"), "utf8")).toMatch(
     /^<!doctype html>.*<title>functional · Riven<\/title>/s,
   );
-}, 30_000);
+});
 
 test("prints what documents take in, and writes nothing then", async () => {
   const { exitCode, out } = await riven(["viz", sample, "--format", "mermaid", "--view", "before"], { cwd });
   expect(exitCode).toBe(0);
   expect(out).toMatch(/^flowchart LR\n {2}c0\[/);
   expect(readdirSync(cwd)).toEqual([]);
-}, 30_000);
+});
 
 test.each([
   [["--seed", "7"], "--seed is for --run."],

@@ -7,7 +7,7 @@ import { pictureOf } from "./pictureOf.ts";
 let picture: Picture;
 beforeAll(() => {
   picture = pictureOf("rset/partial");
-}, 60_000);
+});
 
 test("a coordinator is a card of its own, and what it orders goes through it", () => {
   const provided = picture.cards.filter((card) => card.provided).map(({ id }) => id);

@@ -14,7 +14,7 @@ beforeAll(async () => {
   picture = pictureOf("voting");
   layouts = await computeLayout(picture);
   built = builtPage();
-}, 60_000);
+});
 
 test("a role has a card for each component, with the rules that made it", () => {
   const cards = picture.cards.map(({ id, partitions, decoupledBy, partitionedBy }) => [

@@ -3,8 +3,6 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { Editor, Workspace } from "./editor.ts";
 
-jest.setTimeout(120_000);
-
 const BANK = `import { On, Role, peers, type Ref } from "riven";
 @Role({ external: true })
 export abstract class Customer {

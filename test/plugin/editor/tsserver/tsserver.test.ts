@@ -38,7 +38,7 @@ beforeAll(() => {
   mkdirSync(join(project, "later"));
   writeFileSync(join(project, "later/protocol.ts"), LEDGER);
   write("later/tsconfig.json", { extends: "../tsconfig.json" });
-}, 60_000);
+});
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -93,20 +93,16 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     return (await Promise.all(parts)).flat().filter(({ source }) => source === "riven");
   };
 
-  test.each(FIXTURES)(
-    "says of %s what riven check says",
-    async (name) => {
-      const { findings } = compile(join(project, name));
-      for (const part of ["protocol.ts", "riven.plan.ts"]) {
-        const file = join(project, name, part);
-        server.tell("open", { file });
-        const expected = findings.filter(({ span }) => span.file === `${name}/${part}`);
-        expect(await ours(file)).toMatchObject(expected.map(sent));
-      }
-      expect(findings.length).toBeGreaterThan(0);
-    },
-    60_000,
-  );
+  test.each(FIXTURES)("says of %s what riven check says", async (name) => {
+    const { findings } = compile(join(project, name));
+    for (const part of ["protocol.ts", "riven.plan.ts"]) {
+      const file = join(project, name, part);
+      server.tell("open", { file });
+      const expected = findings.filter(({ span }) => span.file === `${name}/${part}`);
+      expect(await ours(file)).toMatchObject(expected.map(sent));
+    }
+    expect(findings.length).toBeGreaterThan(0);
+  });
 
   test("mends what it finds, and sees that it is gone", async () => {
     const file = join(project, "ledger/protocol.ts");
@@ -137,7 +133,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
 
     server.tell("open", { file, fileContent: texts[0] });
     expect(await ours(file)).toEqual([]);
-  }, 60_000);
+  });
 
   test("is silent while an editor has switched it off, before and after a project is open", async () => {
     const file = join(project, "ledger/protocol.ts");
@@ -155,7 +151,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     expect(await ours(later)).toEqual([]);
     await configure(true);
     expect(await ours(later)).toHaveLength(1);
-  }, 60_000);
+  });
 
   test("keeps the server working when its analysis fails, and says in the log what happened", async () => {
     const file = join(project, "ledger/protocol.ts");
@@ -168,7 +164,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     expect(hover.displayString).toContain("Ledger.total: number");
     server.tell("open", { file, fileContent: LEDGER });
     expect(await ours(file)).toHaveLength(1);
-  }, 60_000);
+  });
 
   test("offers fixes for its codes, and says what it runs on", async () => {
     const codes = await server.ask<readonly string[]>("getSupportedCodeFixes", {

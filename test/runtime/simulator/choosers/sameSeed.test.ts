@@ -15,4 +15,4 @@ it("has the same trace hash, under every chooser, whenever and wherever it runs"
   );
   expect(JSON.parse(printed) as readonly Digest[]).toEqual(digests);
   expect(new Set(digests.map(({ hash }) => hash)).size).toBeGreaterThan(digests.length / 2);
-}, 120_000);
+});

@@ -156,8 +156,12 @@ function narrowedColumns(identifiers: readonly Identifier[]): { readonly [column
     const actual = partsOf(access.getType(), access);
     // Under exactOptionalPropertyTypes the type of a property that may be missing does not say so.
     const readable = property?.isOptional() === true ? [...declared, "undefined"] : declared;
-    if (!readable.every((part) => actual.includes(part)))
-      narrowed.set(access.getName(), exactType(access.getType(), access));
+    const excluded = readable.filter((part) => !actual.includes(part));
+    if (excluded.length === 0) continue;
+    // The name of an object's type may not be imported here; that of what it is a column of has to be.
+    const isThere = access.getType().isObject() && excluded.every((part) => part === "undefined" || part === "null");
+    const column = `(${declaredType(identifier)})[${JSON.stringify(access.getName())}]`;
+    narrowed.set(access.getName(), isThere ? `NonNullable<${column}>` : exactType(access.getType(), access));
   }
   return Object.fromEntries(narrowed);
 }
@@ -193,7 +197,8 @@ function columnsOf(identifiers: readonly Identifier[]): readonly string[] | unde
       parent.hasQuestionDotToken()
     )
       return undefined;
-    // Methods that every object has are no columns.
+    // Methods are no columns, whether the type declares them or every object has them.
+    if (parent.getType().getCallSignatures().length > 0) return undefined;
     if (identifier.getType().getNonNullableType().getProperty(parent.getName()) === undefined) return undefined;
     names.add(parent.getName());
   }

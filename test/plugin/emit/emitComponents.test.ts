@@ -337,6 +337,64 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
   });
 });
 
+describe("a forward of an intersection type-checks, and carries", () => {
+  it.each([
+    ["the columns that are used", "Named & Sized", "", "m.id", "m: { id: m.id }"],
+    ["those of types without names", "{ id: string } & { size: number }", "", "m.size", "m: { size: m.size }"],
+    ["an optional column", "Named & Sized", "", "m.note ?? m.id", "m: { note: m.note, id: m.id }"],
+    ["one that is there", "Named & Sized", "if (m.note === undefined) return;", "m.note", "m: { note: m.note }"],
+    ["one that `in` has found", "Named & Sized", 'if (!("note" in m)) return;', "m.note", "m: { note: m.note }"],
+    ["one of a variant", "Named & ({ ok: true; n: 1 } | { ok: false })", "if (!m.ok) return;", "m.n", "m: { n: m.n }"],
+    ["one whose type is not imported", "Named & Placed", "if (!m.place) return;", "m.place.x", "m: { place: m.place }"],
+    [
+      "all, for a method",
+      "{ all: string[] }",
+      "const s: { length: number } & { join(): string } = m.all;",
+      "s.join()",
+      "s",
+    ],
+    ["the id of a node", "Named", "const node = this.clients.at(m.id);", "node.id", "node: { id: node.id }"],
+    ["all, for an index signature", "Named & Record<string, string>", "", "m.other ?? m.id", "m"],
+    ["all of a branded string", "{ text: string & Brand }", "const { text } = m;", "text.length", "text"],
+    ["all of a branded array", "{ list: readonly string[] & Brand }", "const { list } = m;", "list.join()", "list"],
+  ])("%s", (_, type, before, value, carried) => {
+    const open = openInMemory({
+      "placed.ts": "export interface Place { x: number }\nexport interface Placed { place?: Place }\n",
+      "protocol.ts": `import { On, peers, Role, type Ref } from "riven";
+import type { Placed } from "./placed.ts";
+export interface Named { id: string }
+export interface Sized { size: number; note?: string }
+export interface Brand { readonly brand?: true }
+
+@Role({ external: true })
+export abstract class Client {
+  abstract done(m: { value: string | number }): void;
+}
+
+@Role()
+export class Hub {
+  private readonly clients = peers(() => Client);
+
+  @On() submit(m: ${type}, from: Ref<Client>): void {
+    ${before}
+    from.done({ value: ${value} });
+  }
+}
+`,
+    });
+    const protocol = readProtocol(open);
+    const rewrite = rewriteByHand(protocol, {
+      Hub: [
+        { name: "main", handlers: ["submit"] },
+        { name: "answers", forwards: [{ name: "submitDone", handler: "submit", region: "from.done" }] },
+      ],
+    });
+    const files = emitComponents(protocol, rewrite, { folder });
+    expect(files.find(({ path }) => path.endsWith("hub.main.ts"))?.text).toContain(`.submitDone({ ${carried} });`);
+    expect(checkEmitted(open, files)).toEqual([]);
+  });
+});
+
 function emit(fixture: string, sources: { readonly [path: string]: string }): readonly EmittedFile[] {
   const protocol = readProtocol(openInMemory(sources));
   return emitComponents(protocol, rewriteByHand(protocol, plans[fixture] ?? {}), { folder });

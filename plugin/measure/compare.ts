@@ -63,11 +63,11 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
     if (!(error instanceof Error) || error.constructor !== Error) throw error;
     problem = error.message;
   } finally {
-    await contest.end();
-    await groups?.close();
-    save(soFar(problem));
-    if (problem !== null) options.onStopped(problem);
-    signals.release();
+    await contest.end().finally(() => {
+      save(soFar(problem));
+      if (problem !== null) options.onStopped(problem);
+      signals.release();
+    });
   }
   return soFar(problem);
 }
@@ -111,9 +111,10 @@ class Contest {
     this.trials.push({ ...trial, ...(profile && { profile }) });
   }
 
-  /** Leaves no process and no file. */
+  /** Leaves no process, no group and no file. */
   async end(): Promise<void> {
     await Promise.all([...this.#systems.values()].map((system) => system.stop()));
+    await this.#groups?.close();
     for (const directory of this.#directories) rmSync(directory, { recursive: true, force: true });
   }
 
@@ -136,13 +137,10 @@ class Contest {
   }
 
   async #conclude(contender: Contender, system: MeasuredSystem): Promise<Profile | undefined> {
-    await system.measureLatency();
     const own = this.trials.filter((trial) => trial.contender === contender.name);
-    const busiest = middle(own, "cost")?.busiest;
-    const profile = busiest && (await system.profile(busiest.name));
-    this.#systems.delete(contender);
-    await system.stop();
-    return profile;
+    const [peak, cost] = [middle(own, "peak"), middle(own, "cost")];
+    if (peak !== undefined) await system.measureLatency(peak.commandsPerSecond);
+    return cost && system.profile(cost.busiest.name);
   }
 
   get #seconds(): number {

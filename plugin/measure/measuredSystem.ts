@@ -108,10 +108,8 @@ export class MeasuredSystem {
     await this.#rest();
   }
 
-  /** At half the peak, and with next to no load. */
-  async measureLatency(): Promise<void> {
-    const peak = this.#fastest?.commandsPerSecond;
-    if (peak === undefined) return;
+  /** At half the peak, and with next to no load. @param peak in commands per second */
+  async measureLatency(peak: number): Promise<void> {
     await this.#withLimits(() => this.#countingWindow("half", open(peak / 2), undefined));
     await this.#rest();
     await this.#withLimits(() => this.#countingWindow("unloaded", open(peak * UNLOADED_PART), undefined));
@@ -120,7 +118,9 @@ export class MeasuredSystem {
   /** Of the process that needs most for a command. To be taken last, for a profiler changes what it looks at. */
   async profile(process: string): Promise<Profile> {
     this.#running.load(this.#cheapest?.load ?? closed(SEARCH.from));
-    return { process, entries: await this.#running.profile(process, 2 * this.#options.settings.seconds) };
+    const entries = await this.#running.profile(process, 2 * this.#options.settings.seconds);
+    await this.#rest();
+    return { process, entries };
   }
 
   /** Stops every process, for certain. */

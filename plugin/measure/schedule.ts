@@ -1,6 +1,6 @@
 /** In which order trials are made. */
 
-/** What a trial is for: to start a contender and find its loads; a round; or its latency and profile, after which it is stopped. */
+/** What a trial is for: to start a contender and find its loads; a round; or its latency and profile. */
 export type Stage = "preparation" | "round" | "conclusion";
 
 export interface Planned<C> {

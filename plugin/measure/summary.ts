@@ -90,10 +90,17 @@ function inverse(value: number | undefined): number | undefined {
   return value === undefined ? undefined : 1 / value;
 }
 
-/** Of the windows of a kind, the one whose median latency or, under a closed load, whose busiest process is in the middle. */
-export function middle(trials: readonly Trial[], purpose: Purpose): Window | undefined {
-  const worth = ({ load, latency, busiest }: Window): number =>
-    load.kind === "closed" ? busiest.microsecondsPerCommand : latency.p50Microseconds;
+/** What the windows of each kind are measured for. */
+const WORTH: Readonly<Record<Exclude<Purpose, "ramp">, (window: Window) => number>> = {
+  cost: ({ busiest }) => busiest.microsecondsPerCommand,
+  peak: ({ commandsPerSecond }) => commandsPerSecond,
+  half: ({ latency }) => latency.p50Microseconds,
+  unloaded: ({ latency }) => latency.p50Microseconds,
+};
+
+/** Of the windows of a kind that count, the one in the middle. */
+export function middle(trials: readonly Trial[], purpose: keyof typeof WORTH): Window | undefined {
+  const worth = WORTH[purpose];
   const windows = trials.flatMap((trial) => windowOf(trial, purpose) ?? []).sort((a, b) => worth(a) - worth(b));
   return windows[Math.floor((windows.length - 1) / 2)];
 }

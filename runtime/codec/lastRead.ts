@@ -1,7 +1,8 @@
 /**
  * The small records of the payload that was decoded last, and where their bytes are. Handlers pass on, and store, much of what
  * they get: nothing in such a record can have changed, so its bytes are copied instead of being made again. Only that payload
- * is remembered, so records that are kept hold on to no bytes.
+ * is remembered, so records that are kept hold on to no bytes. What a foreign encoder has spelled longer than ours
+ * would is passed on as it came, and means the same.
  */
 
 /** A record is small when it has no more properties than this, those of the records in it included. */

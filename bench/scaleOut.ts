@@ -1,9 +1,11 @@
 /**
  * How much more the samples can take when they are rewritten: all of it overnight (`npm run bench:all`), or the most telling
  * part in ten minutes (`npm run bench:short`). Names limit it to those, and --pairs says how often each is measured:
- * `npm run bench:all -- voting paxos --pairs 3`. Results are kept in bench/results, a folder for each;
+ * `npm run bench:all -- voting paxos --pairs 3`. Results are kept in bench/results, a folder for each, and those
+ * of the short version in riven-bench, where they replace nothing better;
  * docs/reference/benchmarks.md says how they are measured.
  */
+import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { compare } from "../plugin/measure/compare.ts";
@@ -26,13 +28,17 @@ if (!Number.isSafeInteger(PAIRS) || PAIRS < 1) throw new Error("--pairs takes a 
 /** So little that the machine has time for forty processes of which one is busy all the time. */
 const CPU_SHARE = 0.06;
 
+const RESULTS = mode === "all" ? "./results" : "../riven-bench";
+/** What belongs to all of it, and is a program of its own. */
+const CONTEXT = ["messageCost.ts", "handWrittenPaxos.ts", "leaderChange.ts", "etcd.ts"];
+
 function unknownNames(): readonly string[] {
   return names.filter((name) => !SUITE.some((entry) => entry.name === name));
 }
 
 async function measure(entry: Entry): Promise<boolean> {
   const say = (text: string): void => void process.stderr.write(`${entry.name}: ${text}\n`);
-  const directory = fileURLToPath(new URL(`./results/${entry.name}`, import.meta.url));
+  const directory = fileURLToPath(new URL(`${RESULTS}/${entry.name}`, import.meta.url));
   const partitions = mode === "short" ? entry.partitions.slice(-1) : entry.partitions;
   const comparison = await compare({
     name: entry.title,
@@ -73,4 +79,9 @@ for (const entry of chosen) {
   // One that fails is reported, and says nothing of the others.
   if (!(await measure(entry))) process.exitCode = 1;
 }
-writeReport();
+if (mode === "all") writeReport();
+for (const file of mode === "all" && names.length === 0 ? CONTEXT : []) {
+  const program = fileURLToPath(new URL(file, import.meta.url));
+  if (spawnSync(process.execPath, [...process.execArgv, program], { stdio: "inherit" }).status !== 0)
+    process.exitCode = 1;
+}

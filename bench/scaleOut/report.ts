@@ -2,10 +2,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { renderMarkdown } from "../../plugin/measure/renderSummary.ts";
+import { printSpread, renderMarkdown } from "../../plugin/measure/renderSummary.ts";
 import type { Comparison } from "../../plugin/measure/result.ts";
 import { readResult } from "../../plugin/measure/resultFiles.ts";
-import { summarise, type Spread } from "../../plugin/measure/summary.ts";
+import { summarise, type Row } from "../../plugin/measure/summary.ts";
 import { SUITE } from "./suite.ts";
 
 const results = fileURLToPath(new URL("../results/", import.meta.url));
@@ -15,14 +15,18 @@ const END = "<!-- end of benchmarks -->";
 
 interface Kept {
   readonly name: string;
+  readonly goal: number | undefined;
   readonly comparison: Comparison;
 }
 
 export function writeReport(): void {
-  const kept = SUITE.filter(({ name }) => existsSync(join(results, name, "result.json"))).map(({ name }): Kept => ({
-    name,
-    comparison: readResult(join(results, name)),
-  }));
+  const kept = SUITE.filter(({ name }) => existsSync(join(results, name, "result.json"))).map(
+    ({ name, goal }): Kept => ({
+      name,
+      goal,
+      comparison: readResult(join(results, name)),
+    }),
+  );
   writeFileSync(join(results, "README.md"), printPage(kept));
   const text = readFileSync(readme, "utf8");
   const [begin, end] = [text.indexOf(BEGIN), text.indexOf(END)];
@@ -49,20 +53,29 @@ function printPage(kept: readonly Kept[]): string {
 
 /** Each protocol with the most partitions that it was measured with. */
 function printTable(kept: readonly Kept[]): string {
-  const rows = kept.flatMap(({ name, comparison }) => {
+  const rows = kept.flatMap(({ name, goal, comparison }) => {
     const row = summarise(comparison).at(-1);
     if (row === undefined) return [];
-    const { contender, processes, peakFactor, costFactor } = row;
-    const link = `[${comparison.name}](bench/results/${name}/README.md)`;
-    return [`| ${link} | ${contender} | ${String(processes)} | ${print(peakFactor)} | ${print(costFactor)} |`];
+    const cells = [
+      `[${comparison.name}](bench/results/${name}/README.md)`,
+      row.contender,
+      row.processes,
+      printSpread(row.peakFactor, 2),
+      printSpread(row.costFactor, 2),
+      goal === undefined ? "" : `${String(goal)}: ${judge(row, goal)}`,
+      `${String(comparison.settings.pairs)}, ${comparison.machine.date.slice(0, 10)}`,
+    ];
+    return [`| ${cells.join(" | ")} |`];
   });
   return [
-    "| | | processes | peak of equal small machines | CPU of the busiest process |",
-    "| --- | --- | ---: | ---: | ---: |",
+    "| | | processes | factor by the peak of equal small machines | by CPU of the busiest process | goal | rounds, date |",
+    "| --- | --- | ---: | ---: | ---: | --- | --- |",
     ...rows,
   ].join("\n");
 }
 
-function print(factor: Spread | undefined): string {
-  return factor === undefined ? "-" : `× ${factor.median.toFixed(2)}`;
+function judge({ peakFactor, costFactor }: Row, goal: number): string {
+  const [byPeak, byCost] = [(peakFactor?.median ?? 0) >= goal, (costFactor?.median ?? 0) >= goal];
+  if (byPeak) return byCost ? "met" : "by the peak only";
+  return byCost ? "by CPU only" : "missed";
 }

@@ -19,6 +19,8 @@ export interface Entry {
   readonly short: boolean;
   /** The part of a core that each process gets; so little unless said that the machine has time for forty of them. */
   readonly cpuShare?: number;
+  /** The factor that it should reach with the most partitions, by both methods. */
+  readonly goal?: number;
 }
 
 /** Where a sync costs nothing: of machines that share one disk nobody would learn anything else. */
@@ -41,10 +43,29 @@ function wholeRoles(leader: string): string {
   ].join("\n");
 }
 
-const RULES = ["functional", "monotonic", "mutually-independent", "co-hashing", "dependencies", "partial"];
+/** With the factors that the paper reports for them. */
+const RULES = {
+  functional: 1.71,
+  monotonic: 1.7,
+  "mutually-independent": 1.93,
+  "co-hashing": 1.94,
+  dependencies: 1.87,
+  partial: 1.92,
+};
+
+/** Linear to eight partitions, within a tenth. */
+const LINEAR = 7.2;
 
 export const SUITE: readonly Entry[] = [
-  { name: "voting", title: "Voting", folder: "samples/voting", partitions: PARTITIONS, data: MEMORY, short: true },
+  {
+    name: "voting",
+    title: "Voting",
+    folder: "samples/voting",
+    partitions: PARTITIONS,
+    data: MEMORY,
+    short: true,
+    goal: 3.6,
+  },
   {
     name: "twopc",
     title: "Two-phase commit, logs in memory",
@@ -53,6 +74,7 @@ export const SUITE: readonly Entry[] = [
     data: MEMORY,
     short: true,
     cpuShare: LITTLE,
+    goal: 6.3,
   },
   {
     name: "twopc-disk",
@@ -70,6 +92,7 @@ export const SUITE: readonly Entry[] = [
     partitions: PARTITIONS,
     data: MEMORY,
     short: true,
+    goal: 4.5,
   },
   {
     name: "paxos-20-machines",
@@ -88,7 +111,7 @@ export const SUITE: readonly Entry[] = [
     data: MEMORY,
     short: true,
   },
-  ...RULES.map((rule): Entry => ({
+  ...Object.entries(RULES).map(([rule, goal]): Entry => ({
     name: `rule-${rule}`,
     title: `One rule alone: ${rule}`,
     folder: `samples/rset/${rule}`,
@@ -97,12 +120,14 @@ export const SUITE: readonly Entry[] = [
     short: rule === "functional" || rule === "co-hashing", // one that decouples, and one that partitions
     // Few processes, and commands that take long: with less they would wait for more than their clients do.
     cpuShare: 0.3,
+    goal,
   })),
   {
     name: "voting-whole-roles",
     title: "Voting, the leader partitioned as a whole",
     folder: "samples/voting",
     plan: wholeRoles("Leader"),
+    goal: LINEAR,
     partitions: [1, 2, 4, 8],
     data: MEMORY,
     short: false,
@@ -112,6 +137,7 @@ export const SUITE: readonly Entry[] = [
     title: "Two-phase commit, the coordinator partitioned as a whole",
     folder: "samples/twopc",
     plan: wholeRoles("Coordinator"),
+    goal: LINEAR,
     partitions: [1, 2, 4, 8],
     data: MEMORY,
     short: false,

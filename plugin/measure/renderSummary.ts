@@ -44,7 +44,8 @@ function cellsOf(row: Row): readonly string[] {
   ];
 }
 
-function printSpread(spread: Spread | undefined, digits: number): string {
+/** The median, and the range where there are several rounds. */
+export function printSpread(spread: Spread | undefined, digits: number): string {
   if (spread === undefined) return "-";
   const { median, least, most, rounds } = spread;
   const middle = median.toFixed(digits);

@@ -23,9 +23,14 @@ async function obey(program: ChildProgram, message: ToChild): Promise<void> {
   try {
     if (!(await program.obey(message))) process.disconnect();
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    tell({ kind: "failed", message, isOfAnother: error instanceof UnreachableError });
+    tell({ kind: "failed", message: explain(error), isOfAnother: error instanceof UnreachableError });
     process.exitCode = 1;
     process.disconnect();
   }
+}
+
+function explain(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  if ((error as NodeJS.ErrnoException).code !== "ERR_UNKNOWN_FILE_EXTENSION") return error.message;
+  return `${error.message}. A system is compiled before its processes start: import TypeScript by a path that is written out, not computed, and from outside node_modules.`;
 }

@@ -66,6 +66,15 @@ describe("the program of a run", () => {
     );
   });
 
+  it("says what to do about a module that is found too late to be compiled", async () => {
+    write({
+      "tsconfig.json": "{}",
+      "late.tsx": "export {};\n",
+      "system.ts": 'await import(new URL("late.tsx", import.meta.url).href);\nexport {};\n',
+    });
+    expect(await complaintOf(join(project, "system.ts"))).toMatch(/late\.tsx.*a path that is written out/);
+  });
+
   it("names the place of what cannot be compiled, and leaves nothing behind", async () => {
     write({ "system.ts": 'import "./missing.ts";\n' });
     await expect(writeProgram([join(project, "system.ts")], undefined)).rejects.toThrow(

@@ -1,8 +1,10 @@
 /** A sample as processes that are killed, with -9, at moments that depend on a seed and on how far the clients are. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { historyInvariants } from "../../../runtime/snapshot.ts";
+import { temporaryDirectory } from "../../../runtime/storage/temporaryDirectory.ts";
 import { launch } from "../../../runtime/supervisor/launch.ts";
 import type { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
 import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/system.ts";
@@ -30,7 +32,15 @@ const MESSAGES_BETWEEN_KILLS = 60;
 const MESSAGES_AFTERWARDS = 40;
 
 const samples = join(process.cwd(), "samples");
-const recorded = join(process.cwd(), "test/samples/crashes/recorded.run.ts");
+
+/** The module that the processes import: a sample, with clients that tell what they see. */
+function printRecorded(sample: string): string {
+  const here = (file: string): string => JSON.stringify(join(process.cwd(), "test/samples/crashes", file));
+  return `import sample from ${JSON.stringify(join(samples, sample, "run.ts"))};
+    import { tellEvent } from ${here("recordedEvent.ts")};
+    import { withRecordingClients } from ${here("recordingClients.ts")};
+    export default withRecordingClients(sample, tellEvent);`;
+}
 
 /**
  * Runs a sample, kills its processes and starts them again, and checks the sample's invariants on all that its clients saw.
@@ -42,8 +52,10 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
   const killed: string[] = [];
   const view = new ClientsView();
   const said: string[] = [];
-  process.env["CRASHED_SAMPLE"] = run.sample; // the processes inherit it
+  const directory = temporaryDirectory("riven-recorded-");
+  const recorded = join(directory.path, "run.ts");
   try {
+    writeFileSync(recorded, printRecorded(run.sample));
     const { processes } = await launch(run.system, {
       modulePath: recorded,
       ...(run.rewritten !== undefined && {
@@ -73,6 +85,8 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
     const victims = `Killed: ${killed.join(", ")}.`;
     const why = error instanceof Error ? error.message : String(error);
     throw new Error([`${what}: ${why}`, victims, ...said.slice(-20)].join("\n"), { cause: error });
+  } finally {
+    directory.release();
   }
 }
 

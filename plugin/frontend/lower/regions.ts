@@ -179,6 +179,7 @@ function exactType(type: Type, at: Node): string {
 /** Whether reading `value.property` reads a part of plain data, so that the value may be narrowed to it. */
 function hasColumns(type: Type): boolean {
   const bare = type.getNonNullableType();
+  if (bare.getAliasSymbol()?.getName() === "Ref") return false; // a node travels by its id, and is a node again there
   if (bare.isIntersection()) return bare.getIntersectionTypes().every(hasColumns);
   return (
     bare.isObject() &&

@@ -353,7 +353,6 @@ describe("a forward of an intersection type-checks, and carries", () => {
       "s.join()",
       "s",
     ],
-    ["the id of a node", "Named", "const node = this.clients.at(m.id);", "node.id", "node: { id: node.id }"],
     ["all, for an index signature", "Named & Record<string, string>", "", "m.other ?? m.id", "m"],
     ["all of a branded string", "{ text: string & Brand }", "const { text } = m;", "text.length", "text"],
     ["all of a branded array", "{ list: readonly string[] & Brand }", "const { list } = m;", "list.join()", "list"],

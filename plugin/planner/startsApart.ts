@@ -1,8 +1,8 @@
 /**
  * What a start or recovery handler writes down is there before anything else that the node does in that life, and so it is after a crash:
- * one node has one log, of which a crash leaves the beginning. Components have a log each. If what one of them wrote survives, and
- * what such a handler wrote in another one does not, the node comes back as it never was. Messages that were not handled can be taken
- * for lost; these handlers have none.
+ * one node has one log, of which a crash leaves the beginning. Components have a log each, and so have partitions. If what one of them
+ * wrote survives, and what such a handler wrote in another one does not, the node comes back as it never was. Messages that were not
+ * handled can be taken for lost; these handlers have none.
  */
 import { quote } from "../analysis/quote.ts";
 import { createFinding } from "../diagnostics/createFinding.ts";
@@ -29,7 +29,10 @@ export function refuseStartsApart(
     return kind === "start" || kind === "recover";
   };
   for (const first of written.filter(isFirst)) {
-    const other = written.find(({ component }) => component !== first.component);
+    const isSpread = components.some(
+      ({ name, partitioning }) => name === first.component && partitioning !== undefined,
+    );
+    const other = written.find((one) => one.component !== first.component || (isSpread && !isFirst(one)));
     if (other !== undefined) return [refuse(protocol, first, other)];
   }
   return [];
@@ -55,18 +58,20 @@ function durablyWritten(role: Role, component: Component, all: readonly Componen
 
 function refuse(protocol: Protocol, first: Written, other: Written): Finding {
   const text = ({ effect }: Written): string => quote(protocol, effect.span, printEffect(effect));
+  const isSpread = other.component === first.component;
+  const there = isSpread ? "another partition" : `\`${other.component}\``;
   return createFinding(
     "RVN213",
     `\`${first.handler}\` writes ${text(first)} in \`${first.component}\` before everything else that the node does, and \`${other.handler}\` ` +
-      `writes ${text(other)} in \`${other.component}\`: after a crash the later one may be there without the first.`,
+      `writes ${text(other)} in ${there}: after a crash the later one may be there without the first.`,
     first.effect.span,
     {
-      related: [{ message: `This is durable in \`${other.component}\`.`, span: other.effect.span }],
+      related: [{ message: `This is durable in ${there}.`, span: other.effect.span }],
       scenario: [
-        `The node is up: \`${first.component}\` runs \`${first.handler}\`, and its disk is slow. \`${other.component}\` handles \`${other.handler}\`, and has written it down.`,
+        `The node is up: \`${first.component}\` runs \`${first.handler}\`, and its disk is slow; ${there} handles \`${other.handler}\`, and has written it down.`,
         `The node crashes, and comes back: what \`${first.handler}\` did before that is not there.`,
       ],
-      advice: `Keep \`${first.handler}\` in one component with all that is durable.`,
+      advice: `Keep \`${first.handler}\` in one component with all that is durable${isSpread ? ", and do not partition that" : ""}.`,
     },
   );
 }

@@ -23,7 +23,9 @@ export function renderExact({ verdict, checks }: ExactVerification, system: stri
     case "nothing exercised":
       return [
         wrap(`${unverified}: no operation completes on a rewritten path, so nothing was shown.`),
-        "What to do: see to it that the clients of run.ts issue operations that complete.",
+        wrap(
+          "What to do: see to it that the clients of run.ts issue operations that complete, and that reach several parts of a node: more --operations, or more keys.",
+        ),
       ].join("\n");
   }
 }

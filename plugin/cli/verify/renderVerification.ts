@@ -37,7 +37,9 @@ export function renderVerification(
         wrap(
           `${colours.red("not verified")} ${colours.bold(system)}: no run completed an operation on a rewritten path, so nothing was shown.`,
         ),
-        "What to do: see to it that the clients of run.ts issue operations that complete.",
+        wrap(
+          "What to do: see to it that the clients of run.ts issue operations that complete, and that reach several parts of a node: more --operations, or more keys.",
+        ),
       ].join("\n\n");
   }
 }

@@ -1,5 +1,6 @@
 import { Node, type BindingName } from "ts-morph";
 import { sameTerm } from "../../model/term.ts";
+import { withDefault } from "./evaluateIf.ts";
 import type { Frame } from "./frames.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { iterate } from "./iteration.ts";
@@ -84,15 +85,6 @@ function hasNoPositions(value: Value): boolean {
     case "closure":
       return false;
   }
-}
-
-function withDefault(
-  interpreter: Interpreter,
-  value: Value,
-  initializer: Parameters<Interpreter["evaluate"]>[0] | undefined,
-  frame: Frame,
-): Value {
-  return initializer === undefined ? value : either(undefined, [value, interpreter.evaluate(initializer, frame)]);
 }
 
 /** The names that a pattern declares. */

@@ -7,6 +7,7 @@ import { attribute } from "./attribute.ts";
 import { assignTo } from "./assignments.ts";
 import { evaluateCall } from "./calls.ts";
 import { evaluateNew } from "./construction.ts";
+import { evaluateIf, whenMissing } from "./evaluateIf.ts";
 import type { Frame } from "./frames.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { compareObjects } from "./identity.ts";
@@ -264,20 +265,8 @@ function binary(interpreter: Interpreter, node: BinaryExpression, frame: Frame):
       return shortCircuit(interpreter, node, operator, frame);
     case "&&=":
     case "||=":
-    case "??=": {
-      const before = frame.save();
-      const old = interpreter.evaluate(left, frame);
-      const condition: Condition = { term: termOf(old), negated: operator !== "&&=", span: context.span(left) };
-      return context.under(condition, () => {
-        const value = interpreter.evaluate(right, frame);
-        const combined = either(operator === "??=" ? undefined : termOf(old), [old, value]);
-        // The variable may have kept its value: what it may hold is both.
-        const stored = Node.isIdentifier(left) ? combined : value;
-        if (Node.isIdentifier(left)) frame.restore(before);
-        assignTo(interpreter, left, stored, operator === "??=" ? "putIfAbsent" : "set", frame, node);
-        return combined;
-      });
-    }
+    case "??=":
+      return assignIf(interpreter, node, operator, frame);
     case ",":
       interpreter.evaluate(left, frame);
       return interpreter.evaluate(right, frame);
@@ -329,13 +318,39 @@ function shortCircuit(
   const on = alternatives(left).some((one) => one.kind === "peers" || one.kind === "this")
     ? interpreter.observe(left, node.getLeft())
     : termOf(left);
-  const before = frame.save();
-  const condition: Condition = { term: on, negated: operator !== "&&", span: context.span(node.getLeft()) };
-  const right = context.under(condition, () => interpreter.evaluate(node.getRight(), frame));
-  frame.merge(on, frame.save(), before);
+  const span = context.span(node.getLeft());
+  const condition =
+    operator === "??" && left.kind === "data"
+      ? whenMissing(left, "==", span)
+      : { term: on, negated: operator !== "&&", span };
+  const right = evaluateIf(interpreter, condition, node.getRight(), frame);
   if (left.kind === "data" && right.kind === "data") return certain(pure(operator, [left.term, right.term]));
   if (operator === "&&") return either(on, [right, left]);
   return either(operator === "??" ? undefined : on, [left, right]);
+}
+
+function assignIf(
+  interpreter: Interpreter,
+  node: BinaryExpression,
+  operator: "&&=" | "||=" | "??=",
+  frame: Frame,
+): Value {
+  const { context } = interpreter;
+  const left = node.getLeft();
+  const old = interpreter.evaluate(left, frame);
+  const condition: Condition = { term: termOf(old), negated: operator !== "&&=", span: context.span(left) };
+  const isDefault = operator === "??=";
+  const value = evaluateIf(
+    interpreter,
+    isDefault ? whenMissing(old, "==", condition.span) : condition,
+    node.getRight(),
+    frame,
+  );
+  const combined = either(isDefault ? undefined : condition.term, operator === "&&=" ? [value, old] : [old, value]);
+  // The variable may have kept its value: what it may hold is both.
+  const stored = Node.isIdentifier(left) ? combined : value;
+  context.under(condition, () => assignTo(interpreter, left, stored, isDefault ? "putIfAbsent" : "set", frame, node));
+  return combined;
 }
 
 function increment(

@@ -2,6 +2,7 @@ import { Node, type ParameterDeclaration } from "ts-morph";
 import type { Region } from "../../model/effect.ts";
 import { alternatives, data, either, pure, termOf, UNDEFINED, type Fresh, type Value } from "./values.ts";
 import { argumentOr, bindPattern } from "./bindings.ts";
+import { withDefault } from "./evaluateIf.ts";
 import { Frame } from "./frames.ts";
 import type { Callee, Interpreter } from "./interpreter.ts";
 import type { Returned } from "./exits.ts";
@@ -119,10 +120,7 @@ function bindParameters(
       bindPattern(interpreter, parameter.getNameNode(), data(pure("array", rest)), frame);
       return;
     }
-    const given = argumentOr(args, i);
-    const initializer = parameter.getInitializer();
-    const value =
-      initializer === undefined ? given : either(undefined, [given, interpreter.evaluate(initializer, frame)]);
+    const value = withDefault(interpreter, argumentOr(args, i), parameter.getInitializer(), frame);
     bindPattern(interpreter, parameter.getNameNode(), value, frame);
   });
 }

@@ -249,7 +249,7 @@ function ifStatement(interpreter: Interpreter, statement: IfStatement, frame: Fr
     frame.merge(on, afterYes, afterNo);
   } else if (no.leaves) {
     frame.restore(afterYes);
-    frame.mergeLeft(on, afterNo, leavesLoop(no));
+    frame.mergeLeft(pure("!", [on]), afterNo, leavesLoop(no));
   } else {
     frame.mergeLeft(on, afterYes, leavesLoop(yes));
   }

@@ -10,7 +10,23 @@ export function neverBoth(one: readonly Condition[], other: readonly Condition[]
 
 /** The two branches of an `if`: its condition is evaluated once. */
 function areBranches(a: Condition, b: Condition): boolean {
-  return a.negated !== b.negated && contains(a.span, b.span) && contains(b.span, a.span);
+  return a.negated !== b.negated && isSameQuestion(a, b);
+}
+
+/** Whether two conditions ask the same, whichever answer they want. The place alone does not say so: a helper is called twice. */
+export function isSameQuestion(a: Condition, b: Condition): boolean {
+  return contains(a.span, b.span) && contains(b.span, a.span) && isSameValue(a.term, b.term);
+}
+
+/** What is read is known by the identity of its cell. */
+function isSameValue(a: Term, b: Term): boolean {
+  if (a.kind === "read" && b.kind === "read") return a.cell === b.cell;
+  if (a.kind !== "pure" || b.kind !== "pure") return a === b || sameTerm(a, b);
+  return (
+    a.name === b.name &&
+    a.args.length === b.args.length &&
+    a.args.every((arg, i) => isSameValue(arg, b.args[i] as Term))
+  );
 }
 
 /** Clauses of a `switch`, or tests of one value, that ask for different values. One that is fallen into asks for several. */

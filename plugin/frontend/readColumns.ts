@@ -1,7 +1,7 @@
 import type { Node, Type } from "ts-morph";
 import type { Column } from "../model/protocol.ts";
 import { typeText } from "./lower/typeText.ts";
-import { gives, isScalar, mayBeNull } from "./lower/shapes.ts";
+import { gives, isScalar, mayBeNull, shapeOf } from "./lower/shapes.ts";
 
 /** How deep columns are told apart. */
 const MAX_COLUMN_DEPTH = 4;
@@ -28,6 +28,7 @@ export function columnsOf(type: Type, at: Node, path: readonly string[] = []): r
         optional: property.isOptional() || column.isNullable(),
         ...(mayBeNull(column) ? { orNull: true } : {}),
         ...(isPartial ? { partial: true } : {}),
+        ...(present.isArray() || present.isTuple() ? { list: shapeOf(present, at) } : {}),
       },
       ...(isScalar(present) ? [] : columnsOf(column, at, own)),
     ];

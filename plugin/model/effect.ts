@@ -21,6 +21,8 @@ export interface Condition {
   readonly term: Term;
   /** The effect happens when the condition is false. */
   readonly negated: boolean;
+  /** It says which turns a loop has: of a list that is not whether it is there. Left out: it is asked as a truth value. */
+  readonly ofLoop?: true;
   readonly span: Span;
 }
 

@@ -1,7 +1,7 @@
 /** Conditions in one form, whatever the spelling: `and` and `or` over tests, negation at the tests only. */
 import type { Condition } from "../../model/effect.ts";
 import { writtenKey, type Cell, type Term } from "../../model/term.ts";
-import { nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
+import { isFixed, nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
 
 export type Comparison = "<" | "<=" | ">" | ">=" | "===" | "!==";
 
@@ -223,8 +223,12 @@ export function nameFormula(formula: Formula, bindings: readonly Binding[]): str
       const cell: Cell = { ...one.cell, aspect: "has" };
       return `${one.negated ? "not " : ""}${name({ kind: "read", cell })}`;
     }
-    case "compare":
-      return `${name(one.left)}${one.is}${name(one.right)}`;
+    case "compare": {
+      // What a message brings may be missing, or null: then `!(n < 3)` is not `n >= 3`, and `==` is not `===`.
+      const isOfMessage = [one.left, one.right].some((side) => !readsState(side) && !isFixed(side));
+      const manner = isOfMessage && (one.orMissing ?? one.loose) === true ? "~" : "";
+      return `${name(one.left)}${manner}${one.is}${name(one.right)}`;
+    }
     case "each":
       return `${one.quantifier}(${name(one.over)},${nameFormula(one.of, bindings)})`;
     case "truth":

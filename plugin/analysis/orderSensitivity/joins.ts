@@ -63,14 +63,15 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     }
   }
 
-  function count(amount: Term | undefined, defaults: readonly Term[] = []): ClassifiedWrite {
+  function count(amount: Term | undefined, defaults: readonly Term[] = [], guards = own): ClassifiedWrite {
     const by = amount?.kind === "literal" ? amount.value : undefined;
     // Sums of fractions depend on their order, and so do texts.
     const shape = shapeAt(role, cell);
     const isSum =
       typeof by === "number" && Number.isInteger(by) && shape?.kind === "scalar" && shape.gives === "number";
     const from = defaults.map((term) => nameTerm(term, [])).join();
-    if (isSum && by > 0 && !handler.forwarded) return is({ kind: "count", by, from });
+    if (isSum && by > 0 && !handler.forwarded)
+      return isIfAbsent ? noJoin("first-wins") : is({ kind: "count", by, from }, guards);
     return refuse({ kind: "counts", ...place, other: undefined });
   }
 
@@ -78,12 +79,15 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     const { value, tests, isPutBack } = splitOwn(effect, locationOf(role, cell).at(-1) === "*", meaning);
     if (value === undefined) return is({ kind: "nothing" });
     const amount = addedTo(value, cell);
-    if (amount !== undefined) return count(amount, defaultsIn(value, [{ kept: cell }]));
-    const maximum = writtenMaximum(role, view, value, tests);
+    // `n = ok ? n + 1 : n` is `if (ok) n = n + 1`.
+    const chosen = tests.map((formula) => guardOf(formula, span));
+    if (amount !== undefined && !isPutBack)
+      return count(amount, defaultsIn(value, [{ kept: cell }]), [...own, ...chosen]);
+    const maximum = isIfAbsent || isPutBack ? undefined : writtenMaximum(role, view, value, chosen);
     if (maximum !== undefined)
       return is(
         { kind: "max", of: maximum.of },
-        own.filter((guard) => !maximum.asking.includes(guard)),
+        [...own, ...chosen].filter((guard) => !maximum.asking.includes(guard)),
       );
     const foreign = cellsRead(value)[0];
     if (foreign !== undefined) {

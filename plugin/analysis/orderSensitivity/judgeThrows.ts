@@ -3,11 +3,10 @@ import type { Access, ThrowSite } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import { cellsRead, type Cell } from "../../model/term.ts";
 import type { ComponentView } from "./component.ts";
-import { conjuncts, nameFormula } from "./formula.ts";
 import { isPresenceOf } from "./joins.ts";
 import { isSamePlace, readsState } from "./normaliseTerms.ts";
 import type { OrderObstacle } from "./orderObstacle.ts";
-import type { HandlerView } from "./views.ts";
+import { guardsOf, impliedBy, type HandlerView } from "./views.ts";
 
 export function judgeThrows(component: ComponentView, view: HandlerView): readonly OrderObstacle[] {
   const { body, name } = view.handler;
@@ -29,20 +28,20 @@ function dependsOnState(
     const isOnState = reads.some(({ span }) => contains(site.span, span));
     return isOnState || guard.some(({ term }) => readsState(term));
   }
-  const present = guard.flatMap((condition) => conjuncts(condition, component.growing.meaning));
+  const present = guard.flatMap((condition) => guardsOf(condition, component.growing.meaning));
   const observedAfter = (cell: Cell): number => {
     const here = reads.find((access) => contains(site.span, access.span) && isSamePlace(access.cell, cell));
     return here?.after ?? view.after(cell);
   };
   const isThere = (cell: Cell): boolean =>
-    present.some((formula) => isPresenceOf(formula, cell)) ||
+    present.some(({ formula }) => isPresenceOf(formula, cell)) ||
     component.writes.some(
       ({ handler, effect, guards }) =>
         handler === view &&
         (effect.operation === "set" || effect.operation === "putIfAbsent") &&
         isSamePlace(effect.cell, cell) &&
         effect.id < observedAfter(cell) &&
-        guards.every(({ name }) => present.some((formula) => nameFormula(formula, []) === name)),
+        impliedBy(guards, present),
     );
   return !cellsRead(site.unless).every(isThere);
 }

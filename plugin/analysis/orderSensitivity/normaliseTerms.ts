@@ -88,6 +88,11 @@ export function isUndefined(term: Term | undefined): boolean {
   return term?.kind === "literal" && (term.value === undefined || term.value === null);
 }
 
+/** `{ n = 0 } = m`, or the default of a parameter: unlike `m.n ?? 0` it leaves null as it is. */
+export function isDefaultForUndefined({ name, certain }: Extract<Term, { kind: "pure" }>): boolean {
+  return name === "??" && certain !== true;
+}
+
 /** What a list is a copy of. */
 function withoutCopies(term: Term): Term {
   const [only, ...others] = term.kind === "pure" ? term.args : [];
@@ -139,7 +144,7 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
       case "read":
         return nameCellBy(one.cell, name);
       case "pure":
-        return `${one.name}(${one.args.map(name).join(",")})`;
+        return `${isDefaultForUndefined(one) ? "default" : one.name}(${one.args.map(name).join(",")})`;
       case "record": {
         const fields = Object.entries(one.fields)
           .toSorted(([a], [b]) => (a < b ? -1 : 1))

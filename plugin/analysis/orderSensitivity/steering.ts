@@ -125,7 +125,7 @@ function isCertain(component: ComponentView, item: EffectView, cell: Cell): bool
         isSamePlace({ field, keys: keys.slice(0, place.keys.length) }, place) &&
         handler.after(cell) > write.effect.id &&
         // Nothing may have become the maximum.
-        impliedBy(write.growth.kind === "max" ? writtenGuards(write) : write.guards, guards)
+        impliedBy(write.growth.kind === "max" ? [...writtenGuards(write), ...write.guards] : write.guards, guards)
       );
     });
   const entry = locationOf(component.role, cell).lastIndexOf("*");

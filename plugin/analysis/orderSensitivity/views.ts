@@ -1,8 +1,9 @@
 /** The handlers of a component as the analysis looks at them: every effect with the tests that have to hold for it. */
 import type { Condition, Effect, WriteEffect } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { contains, type Span } from "../../model/span.ts";
+import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
+import { isSameQuestion } from "../neverBoth.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./formula.ts";
 import { nameCell, readsState } from "./normaliseTerms.ts";
 import type { Parking } from "./orderObstacle.ts";
@@ -76,9 +77,7 @@ export function viewHandler(
   for (const effect of handler.body?.effects ?? []) {
     const kept = [...written].filter(([, { by }]) => by.guard.every((one) => isAmong(one, effect.guard)));
     const guards = effect.guard.flatMap((condition) =>
-      conjuncts({ ...condition, term: asStored(condition.term, keptBeside(condition, kept)) }, meaning).map((formula) =>
-        guardOf(formula, condition.span),
-      ),
+      guardsOf({ ...condition, term: asStored(condition.term, keptBeside(condition, kept)) }, meaning),
     );
     const distinct = guards.filter(
       (guard, i) => guard.name !== waits && guards.findIndex((other) => isSameTest(other, guard)) === i,
@@ -86,6 +85,13 @@ export function viewHandler(
     effects.push({ handler: view, effect, guards: distinct });
   }
   return view;
+}
+
+/** That a loop over a list has a turn is another test than that the list is there. */
+export function guardsOf(condition: Condition, meaning: CellMeaning): readonly Guard[] {
+  return conjuncts(condition, meaning)
+    .map((formula) => guardOf(formula, condition.span))
+    .map((guard) => (condition.ofLoop === true ? { ...guard, name: `turn of ${guard.name}` } : guard));
 }
 
 export function guardOf(formula: Formula, span: Span): Guard {
@@ -99,8 +105,8 @@ interface Stored {
   readonly by: WriteEffect;
 }
 
-function isAmong({ span, negated }: Condition, others: readonly Condition[]): boolean {
-  return others.some((one) => one.negated === negated && contains(one.span, span) && contains(span, one.span));
+function isAmong(condition: Condition, others: readonly Condition[]): boolean {
+  return others.some((one) => one.negated === condition.negated && isSameQuestion(one, condition));
 }
 
 /** What is kept whenever a condition is asked. What is only kept if it holds is compared with what was there before. */

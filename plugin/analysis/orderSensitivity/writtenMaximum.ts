@@ -1,12 +1,13 @@
 /** Writes that keep the largest of what comes: by a test before them, or by `Math.max`. */
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, subterms, type Term } from "../../model/term.ts";
-import { termsIn, type Formula } from "./formula.ts";
+import { termsIn } from "./formula.ts";
+import { isDoubtful } from "./isDoubtful.ts";
 import { leavesOf, type Leaf } from "./leaves.ts";
 import { isOptional, locationOf, shapeAt } from "./locations.ts";
 import { defaultsIn, findMaximum, isKept, type Maximum } from "./maximum.ts";
 import { isNeverNaN } from "./notANumber.ts";
-import { isSamePlace, isUndefined, nameTerm, readsState, sameKeys } from "./normaliseTerms.ts";
+import { isDefaultForUndefined, isSamePlace, nameTerm, readsState, sameKeys } from "./normaliseTerms.ts";
 import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 
 export interface WrittenMaximum {
@@ -21,12 +22,12 @@ export function writtenMaximum(
   role: Role,
   view: WriteView,
   value: Term,
-  tests: readonly Formula[],
+  tests: readonly Guard[],
 ): WrittenMaximum | undefined {
   const { cell } = view.effect;
   if (value.kind === "pure" && value.name === "Math.max") {
     const others = value.args.filter((arg) => !isKept(arg, { kept: cell }));
-    if (others.length !== value.args.length - 1 || others.some(readsState)) return undefined;
+    if (others.length !== value.args.length - 1 || others.some(readsState) || leavesNull(role, value)) return undefined;
     const parts = others.map((next) => ({ kept: cell, next }));
     if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
     const [start] = defaultsIn(value, parts);
@@ -48,18 +49,14 @@ export function writtenMaximum(
   const asking = view.guards.filter(({ formula }) =>
     termsIn(formula).some((term) => leaves.flat().some((leaf) => leaf !== undefined && asks(term, leaf))),
   );
-  const formulas = [...asking.map(({ formula }) => formula), ...tests];
+  const formulas = [...asking, ...tests].map(({ formula }) => formula);
   const asked = formulas.flatMap(termsIn);
+  if (asked.some((term) => leavesNull(role, term))) return undefined;
   const group = leaves.map((parts) => (parts?.every((leaf) => asked.some((term) => asks(term, leaf))) ? parts : []));
   const own = group[beside.findIndex(({ effect }) => effect === view.effect)] ?? [];
-  const parts = group.flat().map((part) => {
-    const shape = shapeAt(role, part.kept);
-    return {
-      ...part,
-      isOptional: isOptional(role, part.kept),
-      orNull: shape?.kind === "scalar" && shape.orNull === true,
-    };
-  });
+  const parts = group
+    .flat()
+    .map((part) => ({ ...part, isOptional: isOptional(role, part.kept), orNull: mayBeNull(role, part.kept) }));
   if (own.length === 0 || !parts.every((part) => isOrdered(role, view, part))) return undefined;
   if (parts.length > 1 && !belongTogether(role, parts)) return undefined;
   const maximum = findMaximum(parts, formulas);
@@ -68,7 +65,7 @@ export function writtenMaximum(
   const defaults = ordered.map((part) => distinct(asked.flatMap((term) => defaultsIn(term, [part]))));
   // Which of several begins it is another question.
   if (defaults.some((terms) => terms.length > 1)) return undefined;
-  return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), asking };
+  return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), asking: [...asking, ...tests] };
 }
 
 /** Whether parts are there together, and of the same entry: otherwise what counts first says nothing about the second. */
@@ -107,48 +104,16 @@ function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
   return shape?.kind === "scalar" && shape.gives !== undefined && isNeverNaN(next) && !isDoubtful(view, next);
 }
 
-/**
- * Whether a column may be missing where it is used, or is of several types after all: there are casts.
- *
- * @param covered What something else is taken for: `m.n ?? 0` does so for null, and `{ n = 0 }` for undefined only.
- */
-function isDoubtful(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
-  if (term.kind === "pure" && (term.name === "??" || term.name === "?:")) {
-    const [first, ...others] = term.args;
-    const isDefault = term.name === "??" && first !== undefined;
-    return (
-      (isDefault && isDoubtful(view, first, term.certain === true ? "null" : "undefined")) ||
-      others.some((part) => isDoubtful(view, part, covered))
-    );
-  }
-  if (term.kind !== "payload") return subterms(term).some((part) => isDoubtful(view, part));
-  const columns = view.handler.handler.payload?.columns ?? [];
-  const column = columns.find(({ path }) => path.join(".") === term.path.join("."));
-  if (column === undefined) return false;
-  const orNull = column.orNull === true;
-  const mayLack = column.optional && (orNull ? covered !== "null" : covered === undefined);
+/** Whether what is kept may be null, and gets a default that does not stand for that. */
+function leavesNull(role: Role, term: Term): boolean {
+  const [first] = term.kind === "pure" && isDefaultForUndefined(term) ? term.args : [];
   return (
-    (column.keyable && column.gives === undefined) ||
-    (mayLack && !view.guards.some((guard) => demands(guard, term, orNull)))
+    (first !== undefined && cellsRead(first).some((cell) => mayBeNull(role, cell))) ||
+    subterms(term).some((part) => leavesNull(role, part))
   );
 }
 
-/** `if (m.n !== undefined)`, unless it may be null; `if (m.n != null)`, `if (m.n)`, `if (typeof m.n === "number")` */
-function demands({ formula }: Guard, column: Term, orNull: boolean): boolean {
-  if (formula.kind !== "test") return false;
-  const { test } = formula;
-  if (test.kind === "truth") return !test.negated && sameTerm(test.term, column);
-  if (test.kind !== "compare") return false;
-  const { left, is, right } = test;
-  const isSomething = is === "===" && right.kind === "literal" && !isUndefined(right);
-  if (left.kind === "pure" && left.name === "typeof")
-    return (
-      isSomething &&
-      right.value !== "undefined" &&
-      right.value !== "object" &&
-      left.args.some((arg) => sameTerm(arg, column))
-    );
-  const isNotNothing =
-    is === "!==" && right.kind === "literal" && right.value === undefined && (test.loose === true || !orNull);
-  return sameTerm(left, column) && (isSomething || isNotNothing);
+function mayBeNull(role: Role, kept: Leaf["kept"]): boolean {
+  const shape = shapeAt(role, kept);
+  return shape?.kind === "scalar" && shape.orNull === true;
 }

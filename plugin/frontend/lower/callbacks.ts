@@ -50,7 +50,7 @@ export function callPerKey(
     repeated: true,
   };
   const run = (): Value =>
-    context.under({ term: turn.over, negated: false, span: context.span(call) }, () =>
+    context.under({ term: turn.over, negated: false, ofLoop: true, span: context.span(call) }, () =>
       context.inTurn(() => interpreter.execute(callee, parameters, call)),
     );
   callForNothing(interpreter, run);
@@ -98,7 +98,9 @@ export function callPerElement(
   const inTurn = (parameters: readonly Value[]): Value =>
     turn.fixed
       ? run(parameters)
-      : context.under({ term: turn.over, negated: false, span: context.span(call) }, () => run(parameters));
+      : context.under({ term: turn.over, negated: false, ofLoop: true, span: context.span(call) }, () =>
+          run(parameters),
+        );
 
   const index = data(pure("index", [turn.over]));
   const isFold = method === "reduce" || method === "reduceRight";

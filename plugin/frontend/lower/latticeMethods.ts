@@ -56,7 +56,7 @@ function callOnGrowSet(
         });
       };
       if (turn.fixed) add();
-      else context.under({ term: turn.over, negated: false, span: context.span(call) }, add);
+      else context.under({ term: turn.over, negated: false, ofLoop: true, span: context.span(call) }, add);
       return UNDEFINED;
     }
     default:

@@ -73,7 +73,14 @@ export function executeLoop(
     const conditions = [
       ...(header.condition === undefined
         ? []
-        : [{ term: header.condition, negated: false, span: context.span(header.expression ?? loop) }]),
+        : [
+            {
+              term: header.condition,
+              negated: false,
+              ofLoop: true,
+              span: context.span(header.expression ?? loop),
+            } as const,
+          ]),
       ...left.map((term) => ({ term, negated: true, span: context.span(loop) })),
     ];
     return context.scoped(() => {

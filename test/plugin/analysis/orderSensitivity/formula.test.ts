@@ -73,7 +73,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["m.n > this.a.size", "size of a<m.n"],
   ["m.n >= this.a.size", "size of a<=m.n"],
   ["m.n === this.a.size", "size of a===m.n"],
-  ["m.n != this.a.size", "size of a!==m.n"],
+  ["m.n != this.a.size", "size of a~!==m.n"],
   ["!(this.a.size < 2)", "size of a>=2"],
   ["!(this.a.size <= 2)", "size of a>2"],
   ["!(this.a.size > 2)", "size of a<=2"],

@@ -95,7 +95,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     "if (m.maybe !== 3 && m.maybe! > this.high) this.high = m.maybe!;",
     "obstacle: overwrites if m.maybe!==3 if value of high<m.maybe",
   ],
-  ["if (m.maybe != null && m.maybe > this.high) this.high = m.maybe;", "max high if m.maybe!==undefined"],
+  ["if (m.maybe != null && m.maybe > this.high) this.high = m.maybe;", "max high if m.maybe~!==undefined"],
   ["this.high = Math.max(this.high, m.maybe ?? 0);", "max high"],
   ["if (m.maybe === 3 && m.maybe > this.high) this.high = m.maybe;", "max high if m.maybe===3"],
   ...[
@@ -144,7 +144,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     ([start = "", name = ""]) =>
       [
         `if (!(m.n <= (this.highs.get(m.id) ?? ${start}))) this.highs.set(m.id, m.n);`,
-        `obstacle: overwrites if ??(value of highs[m.id],${name})<m.n`,
+        `obstacle: overwrites if ??(value of highs[m.id],${name})~<m.n`,
       ] as const,
   ),
   [

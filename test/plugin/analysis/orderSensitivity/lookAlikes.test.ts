@@ -1,0 +1,141 @@
+/** Pairs of components that are nearly the same, and of which only one does the same in every order. */
+import { componentsOf, linesOf, sensitivityOf } from "./component.ts";
+
+const M = `m: {
+  s: string; n: number; k: number; ok: boolean; also?: number; maybe?: number | null; more?: { n: number }; inner: { n: number };
+  list: number[]; holes: (number | undefined)[]; rows: { n: number; also?: number }[]; pair: [number, number?];
+  table: Record<string, number>; perhaps: { n: number } | null
+}`;
+const FIELDS = `private count = 0; private high = 0; private isDone = false; private most: number | undefined;
+  private last: string | null = null; private level: number | null = null; private readonly counts = new Map<string, number>();`;
+
+const TELL = `{ this.isDone = true; this.only.take({ id: "x" }); }`;
+const COUNT = "this.count++;";
+const ASK = `{ if (this.count >= 2 && !this.isDone) ${TELL} }`;
+const FIRST = `{ if (this.count === 1) this.only.take({ id: "x" }); }`;
+const WHEN = "const when = (is: boolean, yes: () => void, no: () => void) => { if (is) yes(); else no(); };";
+const max = (of: string): string => `this.high = Math.max(this.high, ${of});`;
+
+/** The body of a handler, what makes it right, and what makes it wrong. */
+type Pair = readonly [body: (detail: string) => string, right: string, wrong: string];
+
+const PAIRS: { readonly [name: string]: Pair } = {
+  "a count that is chosen by the message": [(x) => `this.count = m.ok ? this.count + 1 : this.count; ${x}`, ASK, FIRST],
+  "a maximum that is chosen": [
+    (x) => `this.high = ${x} ? this.high : Math.max(this.high, m.n);`,
+    "m.ok",
+    "this.high > 0",
+  ],
+  "a maximum that may not have been chosen": [
+    (x) => `this.most = ${x} Math.max(this.most ?? 0, m.n); if (!(this.most! < 2) && !this.isDone) ${TELL}`,
+    "",
+    "m.ok ? this.most :",
+  ],
+  "a count of the first only": [
+    (x) => `if (${x}) this.counts.set(m.s, (this.counts.get(m.s) ?? 0) + 1);`,
+    "m.ok",
+    "!this.counts.has(m.s)",
+  ],
+  "a count that is put back": [(x) => `this.most = ${x} (this.most ?? 0) + 1;`, "", "this.most ??"],
+  "a maximum of the first only": [
+    (x) => `if (${x}) this.counts.set(m.s, Math.max(this.counts.get(m.s) ?? 0, m.n));`,
+    "m.ok",
+    "!this.counts.has(m.s)",
+  ],
+  "a maximum that is put back": [(x) => `if (m.n > (this.most ?? 0)) this.most = ${x} m.n;`, "", "this.most ??"],
+
+  "one `if` in two calls": [
+    (x) =>
+      `${WHEN} const next = this.count + 1; when(m.n > 0, () => { this.count = next; }, () => {}); when(${x}, () => { if (next >= 2 && !this.isDone) ${TELL} }, () => {});`,
+    "m.n > 0",
+    "true",
+  ],
+  "the branches of one `if` in two calls": [
+    (x) =>
+      `${WHEN} const old = this.high; when(m.n > 0, () => { if (m.n > old) this.high = m.n; }, () => {}); when(${x}, () => {}, () => { if (m.k > old) this.high = m.k; });`,
+    "m.n > 0",
+    "m.n > 1",
+  ],
+  "not below, and at least": [(x) => `if (${x}) ${COUNT} if (m.also! >= 2) ${ASK}`, "m.also! >= 2", "!(m.also! < 2)"],
+  "not null, and not undefined": [
+    (x) => `if (m.maybe ${x}) ${COUNT} if (m.maybe != null) ${ASK}`,
+    "!= undefined",
+    "!== undefined",
+  ],
+  "two kinds of defaults": [
+    (x) => `const { maybe = 3 } = m; if (${x} > 2) ${COUNT} if (maybe! > 2) ${ASK}`,
+    "maybe!",
+    "(m.maybe ?? 3)",
+  ],
+  "a list that is there, and its elements": [
+    (x) => `${x} ${COUNT} for (const n of m.list) ${ASK}`,
+    "for (const n of m.list)",
+    "if (m.list)",
+  ],
+  "a list that is there, and a callback": [
+    (x) => `${x} ${COUNT} m.list.forEach(() => ${ASK});`,
+    "for (const n of m.list)",
+    "if (m.list)",
+  ],
+
+  "what the right side of `||` assigns": [
+    (x) => `${COUNT} let is = false; this.count >= 2 ${x} (is = true); if (is && !this.isDone) ${TELL}`,
+    "&&",
+    "||",
+  ],
+  "`&&=`": [(x) => `let is = m.ok; is &&= m.n > 0; if (m.ok ${x} m.n > 0) ${COUNT} if (is) ${ASK}`, "&&", "||"],
+  "what the right side of `??` does": [(x) => `m.also ?? ${COUNT} if (${x}) ${FIRST}`, "m.also == null", "!m.also"],
+  "what the right side of `??=` does": [
+    (x) => `let n = m.also; n ??= ${COUNT} if (${x}) ${FIRST}`,
+    "m.also == null",
+    "!m.also",
+  ],
+  "what a default does": [(x) => `const { also = this.count++ } = m; ${x} ${FIRST}`, "if (m.also === undefined)", ""],
+  "what the default of a parameter does": [
+    (x) => `const use = (n = this.count++) => {}; use(m.also); ${x} ${FIRST}`,
+    "if (m.also === undefined)",
+    "",
+  ],
+
+  "a default for a text that is null": [
+    (x) => `const ${x}; if (m.s > last!) this.last = m.s;`,
+    `last = this.last ?? ""`,
+    `{ last = "" } = this`,
+  ],
+  "a default for a number that is null": [
+    (x) => `const { ${x} = -5 } = this; this.${x} = Math.max(${x}!, m.n);`,
+    "most",
+    "level",
+  ],
+  "the first of a list": [max, "m.list[0] ?? 0", "m.list[0]!"],
+  "the length of a list": [max, "m.list.length", "m.rows[0]?.n!"],
+  "all of a list": [max, "...m.list", "...(m.holes as number[])"],
+  "a part of a tuple": [max, "m.pair[0]", "m.pair[1]!"],
+  "an entry of a table": [max, "m.table.a ?? 0", "m.table.a!"],
+  "a part of what may be missing": [max, "m.inner.n", "m.more?.n!"],
+  "a part of what has been asked for": [
+    (x) => `if (${x}) ${max("m.perhaps?.n!")}`,
+    "m.perhaps",
+    "m.perhaps !== undefined",
+  ],
+  "a part that has been asked for": [(x) => `if (${x}) ${max("m.more?.n!")}`, "m.more?.n !== undefined", "m.ok"],
+  "each of a list": [(x) => `for (const n of ${x}) ${max("n!")}`, "m.list", "m.holes"],
+  "a part of each of a list": [(x) => `for (const row of m.rows) ${max(x)}`, "row.n", "row.also!"],
+  "a variable that may have no value": [
+    (x) => `let n: number | undefined; if (m.ok) n = m.n; ${max(x)}`,
+    "n ?? 0",
+    "n!",
+  ],
+};
+
+const components = componentsOf(
+  Object.values(PAIRS).flatMap(([body, ...details]) =>
+    details.map((detail) => `${FIELDS} @On() h(${M}) { ${body(detail)} }`),
+  ),
+);
+
+test.each(Object.keys(PAIRS).map((name, i) => [name, i] as const))("%s", (_, i) => {
+  const [right, wrong] = components.slice(2 * i, 2 * i + 2).map((one) => linesOf(one, sensitivityOf(one, ["h"])));
+  expect(right).toEqual([]);
+  expect(wrong).not.toEqual([]);
+});

@@ -59,3 +59,14 @@ it.each<[string, Condition, Condition]>([
   expect(neverBoth([BOTH, one], [BOTH, other])).toBe(false);
   expect(neverBoth([other, BOTH], [one, BOTH])).toBe(false);
 });
+
+const SOME: Term = { kind: "choice", of: [KIND, SEEN] };
+
+it.each<[string, Term, Term, boolean]>([
+  ["one value of which little is known", SOME, SOME, true],
+  ["two looks at the state", SEEN, { ...SEEN, cell: { ...SEEN.cell } }, false],
+  ["two operators", pure("&&", KIND, SEEN), pure("||", KIND, SEEN), false],
+  ["more operands", pure("||", KIND), pure("||", KIND, SEEN), false],
+])("the branches of a helper that is called with %s", (_what, one, other, isOne) => {
+  expect(neverBoth([when(one, { start: 3 })], [when(other, { start: 3, negated: true })])).toBe(isOne);
+});

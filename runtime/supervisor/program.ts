@@ -32,7 +32,7 @@ export async function writeProgram(modules: readonly string[], tsconfig: string 
   const contents = `import { runChild } from ${JSON.stringify(childMainPath)};
     const modules = { ${imports.join(", ")} };
     runChild((path) => modules[path]());`;
-  const { build } = await import("esbuild"); // applications import this module, and most never get here
+  const { build } = await import(/* webpackIgnore: true */ "esbuild"); // applications import this module, and most never get here
   try {
     const { outputFiles } = await build({
       stdin: { contents, resolveDir: dirname(childMainPath), sourcefile: "program" },

@@ -16,7 +16,7 @@ export interface DiagnosticEntry {
   readonly explanation: string;
   /** What to do. Markdown. */
   readonly remedy: string;
-  /** What may happen, where it takes no rewrite for it to go wrong; the runs of refused rewrites are recorded. */
+  /** What may happen, written by hand: where it takes no rewrite to go wrong, or no run of the refused one can be recorded. */
   readonly scenario?: Scenario;
   /** Why no run of the refused rewrite shows that it is wrong, where none does. Markdown. */
   readonly notShown?: string;

@@ -28,7 +28,7 @@ export function renderEntry(code: Code, colour: boolean): string {
             .map((line) => wrap(line, "  ", "    "))
             .join("\n")}`,
         ]),
-    ...(entry.notShown === undefined ? [] : [`${c.bold("What goes wrong")}\n${prose(entry.notShown)}`]),
+    ...(entry.notShown === undefined ? [] : [prose(entry.notShown)]),
     `${c.bold("What to do")}\n${prose(entry.remedy)}`,
     `${c.bold("Wrong")}\n${indented(printFiles(wrong), "  ")}`,
     `${c.bold("Right")}\n${indented(printFiles(right, wrong), "  ")}`,

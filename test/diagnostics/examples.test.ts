@@ -62,4 +62,5 @@ it("shows what goes wrong with each rewrite that is refused, or says why no run 
     return (example.run === undefined) !== (notShown === undefined);
   });
   expect(either).toEqual(refusals);
+  expect(refusals.filter((code) => !readPage(`${code}.md`).includes("sequenceDiagram"))).toEqual([]);
 });

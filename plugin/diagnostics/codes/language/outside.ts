@@ -29,6 +29,22 @@ export const outsideCodes = {
       "between, and what it sends after that would belong to no activation. Time and chance are inputs: what " +
       "has to happen later is started by a timer or by another message.",
     remedy: "Answer with a message when the result is there, or continue in a method marked with `@Every`.",
+    scenario: {
+      participants: ["client-1", "leader", "client-2"],
+      steps: [
+        { from: "client-1", to: "leader", message: 'propose({ id: "a" })' },
+        { at: "leader", notes: ['begins with "a", and waits'] },
+        { from: "client-2", to: "leader", message: 'propose({ id: "b" })' },
+        {
+          at: "leader",
+          notes: [
+            'begins with "b", on state that "a" has left half changed',
+            'goes on with "a", outside of any activation',
+          ],
+        },
+      ],
+      outcome: "Every proof of a rewrite takes a handler for one step; this one is two, with another in between.",
+    },
     example: exampleOf({
       wrong: {
         members: ts`
@@ -60,6 +76,17 @@ export const outsideCodes = {
       "Let the value come in a message (a client can choose an id, or say what time it is), or use `@Every` for " +
       "what is to happen from time to time. A value that is the same for the whole run may be a parameter of " +
       "the constructor.",
+    scenario: {
+      participants: ["client-1", "leader", "leader, replayed"],
+      steps: [
+        { from: "client-1", to: "leader", message: 'propose({ id: "a" })' },
+        { from: "leader", to: "client-1", message: 'decided({ id: "a/1000" })' },
+        { from: "client-1", to: "leader, replayed", message: 'propose({ id: "a" })' },
+        { from: "leader, replayed", to: "client-1", message: 'decided({ id: "a/1007" })' },
+      ],
+      outcome:
+        "The same message in the same state has two answers: no replay can tell whether a rewrite has changed something.",
+    },
     example: exampleOf({
       wrong: {
         members: ts`
@@ -87,6 +114,16 @@ export const outsideCodes = {
       "again. Neither holds for a file, a socket or a request. A node may also be spread over processes that do " +
       "not share a disk.",
     remedy: "Make what is outside an external role, and talk to it with messages.",
+    scenario: {
+      participants: ["client-1", "leader", "audit"],
+      steps: [
+        { from: "client-1", to: "leader", message: 'propose({ id: "a" })' },
+        { from: "leader", to: "audit", message: "GET /a" },
+        { at: "leader", notes: ["the run is replayed"] },
+        { from: "leader", to: "audit", message: "GET /a" },
+      ],
+      outcome: "The audit has heard twice of what happened once.",
+    },
     example: exampleOf({
       wrong: {
         members: ts`
@@ -143,6 +180,16 @@ export const outsideCodes = {
     remedy:
       "Use what does not depend on it: `<` on strings, `toUpperCase`, `toISOString`, UTC methods, " +
       "`localeCompare` with a locale.",
+    scenario: {
+      participants: ["client-1", "node in Germany", "node in Sweden"],
+      steps: [
+        { from: "client-1", to: "node in Germany", message: 'join({ name: "z" }), join({ name: "ä" })' },
+        { at: "node in Germany", notes: ['sets names to ["ä", "z"]'] },
+        { from: "client-1", to: "node in Sweden", message: 'join({ name: "z" }), join({ name: "ä" })' },
+        { at: "node in Sweden", notes: ['sets names to ["z", "ä"]'] },
+      ],
+      outcome: "The same messages in the same order have left two nodes in different states.",
+    },
     example: exampleOf({
       wrong: {
         members: ts`

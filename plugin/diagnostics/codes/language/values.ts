@@ -126,6 +126,16 @@ export const valueCodes = {
       "A `Ref` is a handle of the runtime, not data: it cannot be recorded or restored, and as a key of a `Map` " +
       "or an element of a `Set` two handles of the same node count twice.",
     remedy: "Keep `ref.id`, and get back to the node with `.at(id)` of a membership.",
+    scenario: {
+      participants: ["participant-1", "leader"],
+      steps: [
+        { from: "participant-1", to: "leader", message: 'voted({ id: "a" })' },
+        { at: "leader", notes: ["voters.size is 1"] },
+        { from: "participant-1", to: "leader", message: 'voted({ id: "a" })' },
+        { at: "leader", notes: ["from is another handle of the same node", "voters.size is 2"] },
+      ],
+      outcome: "One participant counts as two.",
+    },
     example: exampleOf({
       wrong: {
         members: ts`

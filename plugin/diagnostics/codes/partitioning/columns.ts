@@ -136,6 +136,14 @@ export const columnCodes = {
     explanation:
       "Keys are strings, numbers, bigints and booleans. Objects that look alike are different objects once they have travelled, so they are not equal.",
     remedy: "Partition by a column inside it.",
+    scenario: {
+      participants: ["customer-1", "shop"],
+      steps: [
+        { at: "customer-1", notes: ['looks for the partition of { id: "a" }', "throws: an object is no key"] },
+        { from: "customer-1", to: "shop", message: 'add({ order: { id: "a" } }), which never leaves' },
+      ],
+      outcome: "As it is written, the protocol answers with placed({ articles: 1 }).",
+    },
     notShown:
       "No run shows what comes of it, because no message gets as far as a partition: an object chooses none, and the sender throws.",
     example: exampleOf({
@@ -185,6 +193,15 @@ export const columnCodes = {
     title: "The component has no message that could be routed by a key.",
     explanation: "Everything would go to the first partition, and the others would be idle.",
     remedy: "Leave out `into`, or add a column that says what a message is about.",
+    scenario: {
+      participants: ["clock, partition 0", "listener-1", "clock, partition 1"],
+      steps: [
+        { at: "clock, partition 0", notes: ["timer tick", "sets ticks to 1"] },
+        { from: "clock, partition 0", to: "listener-1", message: "time({ ticks: 1 })" },
+        { at: "clock, partition 1", notes: ["never has anything to do"] },
+      ],
+      outcome: "One process does all the work, as before.",
+    },
     notShown:
       "No run shows anything wrong: the example does what it did before, in two processes, of which one has nothing to do.",
     example: exampleOf({

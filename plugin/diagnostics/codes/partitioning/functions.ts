@@ -50,6 +50,22 @@ export const keyFunctionCodes = {
       "are strings, numbers, bigints or booleans, which has a result for all of them. If it threw, the sender would fail where the receiver would have.",
     remedy:
       "Export the function, let it have a result for every argument, or let the message carry the result as a column.",
+    scenario: {
+      participants: ["sender", "receiver"],
+      steps: [
+        {
+          at: "sender",
+          notes: [
+            "computes the key of a message",
+            "the function throws for this one",
+            "everything that the handler did is undone",
+          ],
+        },
+        { from: "sender", to: "receiver", message: "the message, which never leaves" },
+      ],
+      outcome:
+        "That is with a function that can throw. As the protocol is written, the receiver fails, and what the sender has done stands.",
+    },
     notShown:
       "No run of the example below shows anything wrong: its function has a result for every text, and the senders get the same as the receiver. The compiler " +
       "knows that of some operations only, and a list's length is not among them.",
@@ -142,6 +158,19 @@ export const keyFunctionCodes = {
       "`@Determines` says that the senders see to it. When they can do so only because the component always answers the same (the first writer wins), then " +
       "partitions, each of which has a first writer, would make it false: the promise cannot be used to make them.",
     remedy: "Partition by the column that determines the other one.",
+    scenario: {
+      participants: ["client-1", "register, partition 0", "client-2", "register, partition 1"],
+      steps: [
+        { from: "client-1", to: "register, partition 0", message: 'claim({ slot: 1, value: "a" })' },
+        { at: "register, partition 0", notes: ['sets first[1] to "a"'] },
+        { from: "register, partition 0", to: "client-1", message: 'granted({ slot: 1, value: "a" })' },
+        { from: "client-2", to: "register, partition 1", message: 'claim({ slot: 1, value: "b" })' },
+        { at: "register, partition 1", notes: ["first[1] is undefined", 'sets first[1] to "b"'] },
+        { from: "register, partition 1", to: "client-2", message: 'granted({ slot: 1, value: "b" })' },
+      ],
+      outcome:
+        'As it is written, the protocol grants "a" to both: clients that count on that to agree on a value no longer do.',
+    },
     notShown:
       "No run shows it: for partitions to go wrong it takes two messages with one slot and two values, and these break the promise in the protocol as it is " +
       "written, too. The proof is what fails: the partitions would be right if the promise held, and it would hold if they were right.",
@@ -176,6 +205,20 @@ export const keyFunctionCodes = {
       "Data on storage has to be moved when the number of partitions changes. Which partition an entry belongs to must follow from its key, by something " +
       "that can be computed: a part of a template can be read again, the arguments of an `injective` function cannot.",
     remedy: "Keep the state in nested maps, first by what it is spread by.",
+    scenario: {
+      participants: ["client-1", "log, partition 1", "log, partition 2"],
+      steps: [
+        { from: "client-1", to: "log, partition 1", message: 'accept({ slot: 5, ballot: 1, value: "a" })' },
+        { at: "log, partition 1", notes: ['stores "a" under place(5, 1)'] },
+        { from: "log, partition 1", to: "client-1", message: "accepted({ slot: 5 })" },
+        {
+          at: "log, partition 1",
+          notes: ["starts again, as one of three partitions", "cannot tell the slot of the entry from its key"],
+        },
+        { at: "log, partition 2", notes: ["gets the messages about slot 5 now", "has no entry for it"] },
+      ],
+      outcome: "What was accepted is not where it would be looked for.",
+    },
     notShown:
       "No run shows it, because the number of partitions does not change while the system runs: it goes wrong when the files of two partitions are given to three.",
     example: exampleOf({

@@ -28,9 +28,7 @@ export function describesSystem(file: string): boolean {
 
 /** @throws Error when the default export of the module is not where it can be seen. */
 export function adaptSystem(text: string, file: string, { rewrite = true }: RivenOptions): AdaptedModule {
-  const code = new MagicString(text);
-  // All modules of a bundle have one address, that of the program: this one would take itself for it, and run its load.
-  code.replace(/(?<=\brunWhenExecuted\(\s*)import\.meta\.url/g, '""');
+  const code = withoutOwnLoad(new MagicString(text));
   if (rewrite) {
     const [found, another] = text.matchAll(/^export default /gm);
     if (found === undefined || another !== undefined) {
@@ -42,6 +40,15 @@ export function adaptSystem(text: string, file: string, { rewrite = true }: Rive
         "export default { ...systemAsWritten, rewritten: rewrittenSystem };\n",
     );
   }
+  return withMap(code, file);
+}
+
+/** All modules of a bundle have one address, that of the program: this one would take itself for it, and run its load. */
+export function withoutOwnLoad(code: MagicString): MagicString {
+  return code.replace(/(?<=\brunWhenExecuted\(\s*)import\.meta\.url/g, '""');
+}
+
+export function withMap(code: MagicString, file: string): AdaptedModule {
   const map = code.generateMap({ source: basename(file), includeContent: true, hires: "boundary" });
   return { code: code.toString(), map: map.toString() };
 }

@@ -7,10 +7,15 @@ import { relativePath } from "../frontend/syntax/relativePath.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
 
 export interface BuiltProtocol {
+  /** Absolute. */
+  readonly folder: string;
   /** Absolute path of the folder that the files of findings are relative to. */
   readonly root: string;
-  /** When one is an error, nothing was written. */
   readonly findings: readonly Finding[];
+  /** It is, unless a finding is an error. */
+  readonly isWritten: boolean;
+  /** Those that are not external, each with the absolute path of its module. */
+  readonly roles: readonly { readonly name: string; readonly file: string }[];
   /** Absolute paths of what it was built from. */
   readonly inputs: readonly string[];
 }
@@ -28,10 +33,14 @@ export class BuiltProtocols {
     const inputs = readInputFiles(folder);
     this.#engine.changedOnDisk(changesBetween(this.#known.get(folder) ?? inputs, inputs));
     this.#known.set(folder, inputs);
-    const { root, findings, files } = this.#engine.check(folder);
-    if (!findings.some(({ severity }) => severity === "error")) {
+    const { root, findings, files, protocol } = this.#engine.check(folder);
+    const isWritten = !findings.some(({ severity }) => severity === "error");
+    if (isWritten) {
       writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files);
     }
-    return { root, findings, inputs: [...inputs.keys()] };
+    const roles = protocol.roles.flatMap(({ name, file, external }) =>
+      external ? [] : [{ name, file: join(root, file) }],
+    );
+    return { folder, root, findings, isWritten, roles, inputs: [...inputs.keys()] };
   }
 }

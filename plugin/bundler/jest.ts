@@ -1,6 +1,6 @@
 /**
- * `riven/jest`: a transformer with which a test that imports the `run.ts` of a protocol gets the system rewritten. What fails
- * there is reported at the author's lines. Takes all TypeScript and JavaScript, to modules of either kind.
+ * `riven/jest`: a transformer with which a test that imports the roles of a protocol, or its `run.ts`, gets the system rewritten.
+ * What fails there is reported at the author's lines. Takes all TypeScript and JavaScript, to modules of either kind.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -12,7 +12,8 @@ import { sourceFiles } from "../diagnostics/sourceFiles.ts";
 import { hashFiles, readInputFiles } from "../frontend/inputFiles.ts";
 import { nearestConfig } from "../frontend/nearestConfig.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
-import { adaptGenerated, adaptSystem, describesSystem, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
+import { adaptationOf } from "./adaptationOf.ts";
+import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
 
 /** What Jest says about a transformation, as far as it matters here. */
@@ -33,8 +34,9 @@ const transformer = {
   },
 
   getCacheKey(text: string, file: string, options: JestOptions): string {
-    const { configString, instrument, supportsStaticESM } = options;
-    const parts = [version, text, file, configString, instrument, supportsStaticESM, ...dependencies(text, file)];
+    const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
+    const others = dependencies(text, file, transformerConfig);
+    const parts = [version, text, file, configString, instrument, supportsStaticESM, ...others];
     return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
   },
 };
@@ -42,24 +44,28 @@ const transformer = {
 export default transformer;
 
 /** What else the result depends on: of a system also what was built, so that it is built again when somebody removes it. */
-function dependencies(text: string, file: string): readonly (string | undefined)[] {
+function dependencies(text: string, file: string, options: RivenOptions): readonly (string | undefined)[] {
   const config = nearestConfig(dirname(file));
   const always = [config && readFileSync(config, "utf8"), adaptGenerated(text, file)?.map];
-  if (!describesSystem(file)) return always;
-  const output = join(dirname(file), OUTPUT_FOLDER);
+  return [...always, ...(adaptationOf(text, file, options)?.folders ?? []).flatMap(inputAndOutput)];
+}
+
+function inputAndOutput(folder: string): readonly string[] {
+  const output = join(folder, OUTPUT_FOLDER);
   const built = existsSync(output) ? readdirSync(output).filter((name) => /\.(ts|map)$/.test(name)) : [];
   const texts = built.sort().map((name) => readFileSync(join(output, name), "utf8"));
-  return [...always, hashFiles(readInputFiles(dirname(file))), ...texts];
+  return [hashFiles(readInputFiles(folder)), ...texts];
 }
 
 function adapt(text: string, file: string, options: RivenOptions): AdaptedModule | undefined {
-  if (!describesSystem(file)) return adaptGenerated(text, file);
-  if (options.rewrite !== false) {
-    const { root, findings } = protocols.build(dirname(file));
+  const adaptation = adaptationOf(text, file, options);
+  if (adaptation === undefined) return adaptGenerated(text, file);
+  const built = adaptation.folders.map((folder) => protocols.build(folder));
+  for (const { root, findings } of built) {
     const errors = findings.filter(({ severity }) => severity === "error");
     if (errors.length > 0) throw new Error(renderFindings(errors, sourceFiles(root, process.cwd()), false));
   }
-  return adaptSystem(text, file, options);
+  return adaptation.adapt(built);
 }
 
 function toJavaScript(

@@ -1,13 +1,14 @@
 /**
- * `riven/unplugin`: an application that imports the `run.ts` of a protocol gets the system rewritten, built when it is out of
- * date. One plugin for Vite, Rollup, esbuild, webpack and what else unplugin knows.
+ * `riven/unplugin`: an application that imports the roles of a protocol, or its `run.ts`, gets the system rewritten, built when it
+ * is out of date. One plugin for Vite, Rollup, esbuild, webpack and what else unplugin knows.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { createUnplugin, type SourceMapCompact, type UnpluginInstance, type UnpluginMessage } from "unplugin";
 import type { Finding } from "../diagnostics/finding.ts";
 import { messageOf } from "../editor/messageOf.ts";
-import { adaptGenerated, adaptSystem, describesSystem, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
+import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
+import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
@@ -15,26 +16,37 @@ export type { RivenOptions } from "./adaptModule.ts";
 /** One for all builds of this process: for the browser and for the server, for instance. */
 const protocols = new BuiltProtocols();
 
-const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}) => {
+const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}, { framework }) => {
+  /** The protocols whose findings this build has reported: several modules may import one. */
+  const reported = new Set<string>();
   return {
     name: "riven",
     enforce: "pre",
+    buildStart() {
+      reported.clear();
+    },
     // Not `transform`: bundlers only take a map that leads to another file from what loads a module, and only there do they
     // leave an error its place.
     load: {
-      filter: { id: /[\\/](run|rewritten[\\/][^\\/]+)\.ts$/ },
+      filter: { id: TYPESCRIPT },
       handler(file) {
         if (!existsSync(file)) return undefined; // another plugin's
         const text = readFileSync(file, "utf8");
-        if (!describesSystem(file)) return loaded(adaptGenerated(text, file));
-        if (options.rewrite === false) return loaded(adaptSystem(text, file, options));
-        const { root, findings, inputs } = protocols.build(dirname(file));
-        for (const input of inputs) this.addWatchFile(input);
-        for (const finding of findings) if (finding.severity === "warning") this.warn(messageAt(finding, root));
-        const errors = findings.filter(({ severity }) => severity === "error");
-        // Rollup ends with the first error. esbuild collects them, but only from what returns a module.
-        for (const error of errors) this.error(messageAt(error, root));
-        return loaded(adaptSystem(text, file, options));
+        const adaptation = adaptationOf(text, file, options);
+        if (adaptation === undefined) return loaded(adaptGenerated(text, file));
+        const built = adaptation.folders.map((folder) => protocols.build(folder));
+        for (const { folder, root, findings, inputs } of built) {
+          for (const input of inputs) this.addWatchFile(input);
+          if (reported.has(folder)) continue;
+          // Only esbuild loads all modules in every build. The others keep some, so each has to fail by itself.
+          if (framework === "esbuild") reported.add(folder);
+          for (const finding of findings)
+            if (finding.severity === "warning") this.warn(messageAt(finding, root));
+          const errors = findings.filter(({ severity }) => severity === "error");
+          // Rollup ends with the first error. esbuild collects them, but only from what returns a module.
+          for (const error of errors) this.error(messageAt(error, root));
+        }
+        return loaded(adaptation.adapt(built));
       },
     },
   };

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { dirname, join, resolve } from "node:path";
 import { ts } from "ts-morph";
-import { locateProtocol } from "./openProject.ts";
+import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
 import { PLAN_FILE } from "./protocolFolder.ts";
 
 /** Texts by absolute path; undefined for what is imported and not there, or not yet. Packages are left out. */
@@ -16,8 +16,20 @@ export function readInputFiles(folder: string): InputFiles {
   const located = locateProtocol(folder);
   if ("findings" in located) return new Map();
   const { configFile, options, files } = located;
-  const texts = new Map([[configFile, ts.sys.readFile(configFile)]]);
-  const pending = [join(folder, PLAN_FILE), ...files];
+  return new Map([
+    [configFile, ts.sys.readFile(configFile)],
+    ...followImports([join(folder, PLAN_FILE), ...files], options),
+  ]);
+}
+
+/** A module of an application, and what it imports, directly or not. */
+export function readImportedFiles(file: string): InputFiles {
+  return followImports([file], compilerOptionsIn(dirname(file)));
+}
+
+function followImports(files: readonly string[], options: ts.CompilerOptions): InputFiles {
+  const texts = new Map<string, string | undefined>();
+  const pending = [...files];
   for (let file = pending.pop(); file !== undefined; file = pending.pop()) {
     if (texts.has(file)) continue;
     const text = ts.sys.readFile(file);

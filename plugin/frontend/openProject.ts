@@ -67,6 +67,13 @@ export function locateProtocol(
   return "findings" in config ? config : { root, configFile, ...config, files: protocolFiles(absolute) };
 }
 
+/** What the nearest tsconfig.json says; nothing where there is none that can be used. */
+export function compilerOptionsIn(folder: string): CompilerOptions {
+  const configFile = ts.findConfigFile(folder, (file) => ts.sys.fileExists(file));
+  const config = configFile === undefined ? undefined : readConfig(configFile, dirname(configFile));
+  return config === undefined || "findings" in config ? {} : config.options;
+}
+
 /** A protocol that is open, unless it has no role. */
 export function refuseWithoutRole<Opened extends OpenProject>(project: Opened, folder: string): OpenResult<Opened> {
   const { root, sources } = project;

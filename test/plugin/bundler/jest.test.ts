@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import transformer from "../../../plugin/bundler/jest.ts";
-import { lineAt, makeProject, repository } from "./project.ts";
+import { lineAt, makeProject, OWN_SYSTEMS, repository } from "./project.ts";
 
 let folder: string;
 
@@ -13,9 +13,11 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const program = `
   import { test } from "@jest/globals";
   import { appendFileSync } from "node:fs";
+  import { runOwnSystems } from "./ownSystems.ts";
   import { runEcho } from "./application.ts";
   test("echo", async () => {
-    appendFileSync("ran.jsonl", JSON.stringify({ isModule: typeof require === "undefined", ...(await runEcho()) }) + "\\n");
+    const own = await runOwnSystems();
+    appendFileSync("ran.jsonl", JSON.stringify({ isModule: typeof require === "undefined", own, ...(await runEcho()) }) + "\\n");
   });
 `;
 
@@ -45,7 +47,7 @@ test("a test gets the rewritten protocol, in modules of both kinds, and failures
   const results = ran.map((line) => JSON.parse(line) as { readonly isModule: boolean; readonly failsAt: string });
   expect(results.map(({ isModule }) => isModule).sort()).toEqual([false, true]);
   for (const result of results) {
-    expect(result).toMatchObject({ rewritten: true });
+    expect(result).toMatchObject({ rewritten: true, own: OWN_SYSTEMS });
     expect(lineAt(folder, result.failsAt)).toContain("this.heard.get(m.id)");
   }
 });
@@ -54,13 +56,15 @@ test("a result is reused until something changes that it depends on", () => {
   const options = { configString: "", instrument: false, supportsStaticESM: false };
   const [system, protocol] = [join(folder, "echo", "run.ts"), join(folder, "echo", "protocol.ts")];
   const keyOf = (file: string): string => transformer.getCacheKey(readFileSync(file, "utf8"), file, options);
-  const keys = [keyOf(system), keyOf(protocol)];
+  const importer = join(folder, "ownSystems.ts");
+  const keys = [system, protocol, importer].map(keyOf);
   writeFileSync(join(folder, "unrelated.ts"), "export {};\n");
-  expect([keyOf(system), keyOf(protocol)]).toEqual(keys);
+  expect([system, protocol, importer].map(keyOf)).toEqual(keys);
 
   appendFileSync(join(folder, "echo", "riven.plan.ts"), "// another plan\n");
   expect(keyOf(system)).not.toBe(keys[0]);
   expect(keyOf(protocol)).toBe(keys[1]);
+  expect(keyOf(importer)).not.toBe(keys[2]);
 
   const before = keyOf(system);
   rmSync(join(folder, "echo", "rewritten"), { recursive: true, force: true });

@@ -7,7 +7,7 @@ export const repository = join(__dirname, "..", "..", "..");
 /** A project with an application and the protocol that it runs, which was never built. Whoever asks removes it. */
 export function makeProject(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "riven-application-")));
-  for (const name of ["echo", "application.ts"]) {
+  for (const name of ["echo", "application.ts", "ownSystems.ts"]) {
     cpSync(join(repository, "test", "package", name), join(folder, name), { recursive: true });
   }
   symlinkSync(join(repository, "node_modules"), join(folder, "node_modules"));
@@ -16,6 +16,13 @@ export function makeProject(): string {
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
   return folder;
 }
+
+/** What comes of the systems in `ownSystems.ts`: the rewrite goes only with the classes that it was proven for. */
+export const OWN_SYSTEMS = {
+  same: "rewritten",
+  changed: "as written",
+  mixed: expect.stringContaining("the rewrite is proven for Server and no other classes") as string,
+};
 
 /** The line of the protocol's source that a place such as `protocol.ts:13` means. */
 export function lineAt(folder: string, place: string | undefined): string | undefined {

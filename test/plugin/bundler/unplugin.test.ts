@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { lineAt, makeProject, repository } from "./project.ts";
+import { lineAt, makeProject, OWN_SYSTEMS, repository } from "./project.ts";
 
 let folder: string;
 
@@ -10,7 +10,9 @@ beforeAll(() => {
   folder = makeProject();
   writeFileSync(
     join(folder, "main.ts"),
-    'import { runEcho } from "./application.ts";\nconsole.log(JSON.stringify(await runEcho()));\n',
+    `import { runOwnSystems } from "./ownSystems.ts";
+    import { runEcho } from "./application.ts";
+    console.log(JSON.stringify({ ...(await runEcho()), own: await runOwnSystems() }));`,
   );
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -28,7 +30,9 @@ test("an application gets the protocol rewritten, or as written; what is wrong w
   for (const bundle of ["esbuild-rewritten", "rollup-rewritten", "esbuild-as-written"]) {
     // It prints one line: the load that `run.ts` starts when it is the program itself is not started here.
     const ran = node("--enable-source-maps", join(folder, `${bundle}.mjs`)) as { readonly failsAt: string };
-    expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten: bundle.endsWith("rewritten") });
+    const rewritten = bundle.endsWith("rewritten");
+    const own = rewritten ? OWN_SYSTEMS : { same: "as written", changed: "as written", mixed: "as written" };
+    expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten, own });
     expect(lineAt(folder, ran.failsAt)).toContain("this.heard.get(m.id)");
   }
 });

@@ -1,0 +1,96 @@
+/**
+ * Modules that make systems: the `run.ts` of a protocol, and those that import its roles. In these, `system` adds the rewrite.
+ *
+ * The module of the roles cannot bring the rewrite along. The components import it, and would be evaluated before it; and what is
+ * proven is proven of all roles of a protocol together, which only a system can be held against.
+ */
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import MagicString from "magic-string";
+import { findProtocol } from "../editor/engine/findProtocol.ts";
+import { findImport, type NamedImport } from "../frontend/findImport.ts";
+import { readImportedFiles } from "../frontend/inputFiles.ts";
+import { PLAN_FILE } from "../frontend/protocolFolder.ts";
+import { relativePath } from "../frontend/syntax/relativePath.ts";
+import { OUTPUT_FOLDER } from "../pipeline.ts";
+import {
+  adaptSystem,
+  describesSystem,
+  withMap,
+  withoutOwnLoad,
+  type AdaptedModule,
+  type RivenOptions,
+} from "./adaptModule.ts";
+import type { BuiltProtocol } from "./builtProtocols.ts";
+
+/** The modules that may have to be adapted. */
+export const TYPESCRIPT = /\.(m?ts|tsx)$/;
+
+/** What is to be done with a module that makes systems. */
+export interface Adaptation {
+  /** Absolute paths of the protocols that have to be built for it. */
+  readonly folders: readonly string[];
+  readonly adapt: (built: readonly BuiltProtocol[]) => AdaptedModule;
+}
+
+/** Undefined for a module that makes no system of a protocol with a plan. */
+export function adaptationOf(text: string, file: string, { rewrite = true }: RivenOptions): Adaptation | undefined {
+  if (describesSystem(file)) {
+    return {
+      folders: rewrite ? [dirname(file)] : [],
+      // An import of what could not be written would be one more error, beside those that say why.
+      adapt: ([built]) => adaptSystem(text, file, { rewrite: built?.isWritten ?? false }),
+    };
+  }
+  const imported = rewrite && TYPESCRIPT.test(file) ? findImport(text, file, "system", "riven/runtime") : undefined;
+  if (imported === undefined) return undefined;
+  const reached = [...readImportedFiles(file).keys()].flatMap((one) => findProtocol(one, new Map()) ?? []);
+  const folders = [...new Set(reached)].filter((folder) => existsSync(join(folder, PLAN_FILE)));
+  return folders.length === 0 ? undefined : { folders, adapt: (built) => addRewrites(text, file, imported, built) };
+}
+
+function addRewrites(
+  text: string,
+  file: string,
+  imported: NamedImport,
+  built: readonly BuiltProtocol[],
+): AdaptedModule {
+  const imports: string[] = [];
+  const importAll = (module: string): string => {
+    const name = `rivenModule${String(imports.length)}`;
+    imports.push(`import * as ${name} from ${JSON.stringify(`./${relativePath(dirname(file), module)}`)};`);
+    return name;
+  };
+  // The components of a role that is declared in this very module would need it before it is there.
+  const usable = built.filter(({ roles, isWritten }) => isWritten && roles.every((role) => role.file !== file));
+  const protocols = usable.map(({ folder, roles }) => {
+    const classes = roles.map(({ name, file: module }) => `${name}: ${importAll(module)}.${name}`);
+    return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(join(folder, OUTPUT_FOLDER, "index.ts"))}.default }`;
+  });
+  const code = withoutOwnLoad(new MagicString(text));
+  if (protocols.length === 0) return withMap(code, file);
+  code.update(imported.start, imported.end, "system as rivenSystem");
+  code.appendLeft(imported.endOfStatement, `\n${imports.join("\n")}\n`);
+  code.append(systemWithRewrite(imported.local, protocols));
+  return withMap(code, file);
+}
+
+/** Compares classes, not names: one that extends a role has its name, and other code than what was rewritten. */
+function systemWithRewrite(name: string, protocols: readonly string[]): string {
+  return `
+function ${name}(definition: ReturnType<typeof rivenSystem>): ReturnType<typeof rivenSystem> {
+  const asWritten = rivenSystem(definition);
+  for (const { roles, rewritten } of [${protocols.join(", ")}]) {
+    const classes: readonly unknown[] = Object.values(roles);
+    const own = asWritten.roles.filter(({ role }) => classes.includes(role)).length;
+    if (own === 0) continue;
+    if (own === classes.length && own === asWritten.roles.length) return { rewritten, ...asWritten };
+    throw new Error(
+      \`system "\${asWritten.name}": the rewrite is proven for \${Object.keys(roles).join(", ")} and no other classes. \` +
+        "Give the system exactly these roles, or run it as written, with the option { rewrite: false }.",
+    );
+  }
+  return asWritten;
+}
+`;
+}

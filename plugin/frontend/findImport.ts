@@ -1,0 +1,27 @@
+import { ts } from "ts-morph";
+
+/** Where a module imports a value by its name. Offsets are in its text. */
+export interface NamedImport {
+  /** What the module calls it. */
+  readonly local: string;
+  /** Of `name`, or of `name as local`. */
+  readonly start: number;
+  readonly end: number;
+  readonly endOfStatement: number;
+}
+
+/** Finds `import { name } from "from"`, by syntax alone. */
+export function findImport(text: string, file: string, name: string, from: string): NamedImport | undefined {
+  if (!text.includes(from)) return undefined;
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
+  for (const { moduleSpecifier, importClause, end } of source.statements.filter(ts.isImportDeclaration)) {
+    if (!ts.isStringLiteral(moduleSpecifier) || moduleSpecifier.text !== from) continue;
+    const bindings = importClause?.namedBindings;
+    if (bindings === undefined || !ts.isNamedImports(bindings)) continue;
+    const found = bindings.elements.find((one) => (one.propertyName ?? one.name).text === name);
+    if (found === undefined) continue;
+    const place = { local: found.name.text, start: found.getStart(), end: found.end, endOfStatement: end };
+    if (!ts.isTypeOnlyImportDeclaration(found)) return place;
+  }
+  return undefined;
+}

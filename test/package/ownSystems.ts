@@ -1,0 +1,29 @@
+/** An application that imports a role, and makes systems of its own with it. */
+import { Role } from "riven";
+import { instances, runInMemory, system as systemOf, type NodeClass } from "riven/runtime";
+import { Server } from "./echo/protocol.ts";
+import echo from "./echo/run.ts";
+
+class Changed extends Server {
+  readonly isChanged = true;
+}
+
+@Role()
+class Stranger {
+  readonly isStrange = true;
+}
+
+/** How a system of these classes has run, or why it has not. */
+async function run(...classes: readonly NodeClass[]): Promise<string> {
+  try {
+    const own = systemOf({ name: "own", roles: classes.map((role) => instances(role, 1)), clients: echo.clients });
+    const { rewritten } = await runInMemory(own, { clients: 1, seconds: 0.01, warmUpSeconds: 0 });
+    return rewritten ? "rewritten" : "as written";
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+export async function runOwnSystems(): Promise<Readonly<Record<"same" | "changed" | "mixed", string>>> {
+  return { same: await run(Server), changed: await run(Changed), mixed: await run(Server, Stranger) };
+}

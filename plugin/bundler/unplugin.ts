@@ -17,6 +17,7 @@ export type { RivenOptions } from "./adaptModule.ts";
 const protocols = new BuiltProtocols();
 
 const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}, { framework }) => {
+  const dropsPlaces = framework === "webpack" || framework === "rspack";
   /** The protocols whose findings this build has reported: several modules may import one. */
   const reported = new Set<string>();
   return {
@@ -41,10 +42,10 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
           // Only esbuild loads all modules in every build. The others keep some, so each has to fail by itself.
           if (framework === "esbuild") reported.add(folder);
           for (const finding of findings)
-            if (finding.severity === "warning") this.warn(messageAt(finding, root));
+            if (finding.severity === "warning") this.warn(messageAt(finding, root, dropsPlaces));
           const errors = findings.filter(({ severity }) => severity === "error");
           // Rollup ends with the first error. esbuild collects them, but only from what returns a module.
-          for (const error of errors) this.error(messageAt(error, root));
+          for (const error of errors) this.error(messageAt(error, root, dropsPlaces));
         }
         return loaded(adaptation.adapt(built));
       },
@@ -58,9 +59,11 @@ function loaded(module: AdaptedModule | undefined): { code: string; map: SourceM
   return module && { code: module.code, map: JSON.parse(module.map) as SourceMapCompact };
 }
 
-function messageAt(finding: Finding, root: string): UnpluginMessage {
+/** @param dropsPlaces Whether the bundler shows the text alone, as if it were about the module that is being loaded. */
+function messageAt(finding: Finding, root: string, dropsPlaces: boolean): UnpluginMessage {
   const { file, line, column } = finding.span;
   const path = join(root, file);
-  const message = `${finding.code} ${messageOf(finding)}`;
+  const place = dropsPlaces ? `${path}:${String(line)}:${String(column)}: ` : "";
+  const message = `${place}${finding.code} ${messageOf(finding)}`;
   return { message, id: path, loc: { file: path, line, column: column - 1 } };
 }

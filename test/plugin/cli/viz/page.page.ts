@@ -9,11 +9,12 @@ import { chromium, type Browser, type Page } from "playwright-core";
 import { builtPage } from "../../../../plugin/cli/viz/builtPage.ts";
 import { fillPage } from "../../../../plugin/cli/viz/fillPage.ts";
 import { computeLayout } from "../../../../plugin/cli/viz/layout/computeLayout.ts";
-import { repository } from "../riven.ts";
+import { repository, riven } from "../riven.ts";
 import { pictureOf } from "./pictureOf.ts";
 
 const pictures = join(repository, "test", ".tmp", "page");
 const file = join(pictures, "voting.html");
+const fileOfRun = join(pictures, "run.html");
 let browser: Browser;
 let page: Page;
 /** What should not happen: errors, and requests for anything but the page. */
@@ -33,7 +34,8 @@ beforeEach(async () => {
   page.on("pageerror", (error) => complaints.push(String(error)));
   page.on("console", (message) => complaints.push(message.text()));
   page.on("request", (request) => {
-    if (request.url().split("#")[0] !== pathToFileURL(file).href) complaints.push(`asks for ${request.url()}`);
+    if (![file, fileOfRun].some((one) => request.url().split("#")[0] === pathToFileURL(one).href))
+      complaints.push(`asks for ${request.url()}`);
   });
   await page.goto(pathToFileURL(file).href);
 });
@@ -98,6 +100,23 @@ test("the switch turns the colours, against the system's", async () => {
   await page.getByRole("button", { name: "Dark colours" }).click();
   expect(await ground()).not.toBe(before);
 });
+
+test("a run is stepped through, by buttons and by keys", async () => {
+  expect(await riven(["viz", "samples/voting", "--run", "--out", fileOfRun])).toMatchObject({ exitCode: 0 });
+  await page.goto(pathToFileURL(fileOfRun).href);
+  const isAt = (moment: number): Promise<void> =>
+    page.locator(".moment").nth(moment).and(page.locator(".present")).waitFor();
+  await page.locator(".moment .icon").nth(8).click();
+  await isAt(8);
+  const before = await details().innerText();
+  await page.getByRole("button", { name: "On", exact: true }).click();
+  await isAt(9);
+  expect(await details().innerText()).not.toBe(before);
+  await screenshot("run");
+  await page.keyboard.press("ArrowLeft");
+  await isAt(8);
+  expect(await details().innerText()).toBe(before);
+}, 60_000);
 
 test("on a narrow screen nothing but the diagram is wider than the page", async () => {
   await page.setViewportSize({ width: 380, height: 800 });

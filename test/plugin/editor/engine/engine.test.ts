@@ -130,6 +130,18 @@ describe("Engine", () => {
     expect(codes(engine, "echo")).toEqual([]);
   });
 
+  it("reads each protocol by its own tsconfig.json, and again when that changes", () => {
+    const untyped = `${ECHO}export const same = (value) => value;\n`;
+    write("echo/protocol.ts", untyped);
+    write("lenient/protocol.ts", untyped);
+    write("lenient/tsconfig.json", CONFIG.replace(`"strict":true`, `"strict":true,"noImplicitAny":false`));
+    const engine = new Engine();
+    expect([codes(engine, "echo"), codes(engine, "lenient")]).toEqual([["RVN100"], []]);
+    write("lenient/tsconfig.json", CONFIG);
+    engine.changedOnDisk([{ file: at("lenient/tsconfig.json"), kind: "written" }]);
+    expect(codes(engine, "lenient")).toEqual(["RVN100"]);
+  });
+
   it("follows imports into other packages of a monorepo", () => {
     const reference = (text: string): string => text.replace("{", `{ "references": [{ "path": "../money" }],`);
     write("packages/money/tsconfig.json", CONFIG.replace(`"noEmit":true`, `"composite":true`));

@@ -42,6 +42,13 @@ function applied(fix: Fix, text: string): string {
   );
 }
 
+/** The lines that a fix has changed, without what they announce. */
+function newLines(before: string, after: string): string {
+  const old = new Set(before.split("\n"));
+  const changed = after.split("\n").filter((line) => !old.has(line));
+  return changed.map((line) => line.replace(/\s*\/\/! .*$/, "")).join("\n");
+}
+
 function count(findings: readonly Finding[], code: Code): number {
   return findings.filter((finding) => finding.code === code).length;
 }
@@ -64,6 +71,7 @@ describe("the language", () => {
         for (const fix of finding.fixes) {
           const after = validate(applied(fix, text));
           const title = `${finding.code} at line ${String(finding.span.line)}: ${fix.title}`;
+          expect(newLines(text, applied(fix, text))).toMatchSnapshot(title);
           const codes = new Set([...before, ...after].map(({ code }) => code));
           const more = [...codes].filter((code) => count(after, code) > count(before, code));
           expect({ title, more }).toEqual({ title, more: [] });

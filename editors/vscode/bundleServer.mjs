@@ -31,7 +31,12 @@ export async function bundleServer(folder) {
       stdin: { contents: start, resolveDir: root, sourcefile: "server.cjs" },
       outfile: join(folder, ENGINE, "server.cjs"),
     }),
-    build({ ...common, entryPoints: [join(root, ENGINE, "thread.ts")], outfile: join(folder, ENGINE, "thread.cjs") }),
+    // Under the name by which analysisThread.ts starts it.
+    build({
+      ...common,
+      entryPoints: [join(root, ENGINE, "thread.ts")],
+      outfile: join(folder, ENGINE, "builtThread.js"),
+    }),
   ]);
   const manifest = { name, version, license, repository, bin: { riven: `${ENGINE}/server.cjs` } };
   const exported = { exports: { "./package.json": "./package.json" } };

@@ -1,0 +1,24 @@
+/** Ends `npm run vscode:package`: the server that the extension brings has to find the problem of the demo. */
+import { cpSync } from "node:fs";
+import { resolve } from "node:path";
+import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
+
+const SERVER = resolve("editors/vscode/dist/extension/server/plugin/editor/engine/server.cjs");
+
+const workspace = new Workspace();
+cpSync(resolve("editors/vscode/demo"), workspace.at("demo"), { recursive: true });
+const editor = await Editor.start(workspace, [SERVER]);
+try {
+  await editor.type("demo/protocol.ts");
+  await editor.until(() => editor.codes("demo/protocol.ts").length + editor.log.length > 0);
+  const codes = editor.codes("demo/protocol.ts");
+  if (!codes.includes("RVN301")) {
+    throw new Error(
+      `The extension's server does not refuse the demo's partitions: ${[...codes, ...editor.log].join("\n")}`,
+    );
+  }
+  process.stdout.write(`The extension's server finds ${codes.join(", ")} in the demo.\n`);
+} finally {
+  await editor.stop();
+  workspace.remove();
+}

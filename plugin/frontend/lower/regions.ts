@@ -180,11 +180,11 @@ function exactType(type: Type, at: Node): string {
 function hasColumns(type: Type): boolean {
   const bare = type.getNonNullableType();
   if (bare.getAliasSymbol()?.getName() === "Ref") return false; // a node travels by its id, and is a node again there
-  if (bare.isIntersection()) return bare.getIntersectionTypes().every(hasColumns);
-  return (
-    bare.isObject() &&
-    bare.getProperties().every((p) => p.getDeclarations().every((d) => !isLanguageLibrary(d))) &&
-    bare.getCallSignatures().length === 0
+  return (bare.isIntersection() ? bare.getIntersectionTypes() : [bare]).every(
+    (part) =>
+      part.isObject() &&
+      part.getProperties().every((p) => p.getDeclarations().every((d) => !isLanguageLibrary(d))) &&
+      part.getCallSignatures().length === 0,
   );
 }
 

@@ -61,7 +61,8 @@ function shapeOf(columns: readonly Column[], term: Term): Shape {
   const around = shapeOf(columns, part.whole);
   if (part.name === undefined) return around.kind === "array" ? around.value : UNKNOWN;
   if (around.kind === "record") return around.fields[part.name] ?? UNKNOWN;
-  return part.name === "length" ? { kind: "scalar", gives: "number" } : UNKNOWN;
+  const hasLength = around.kind === "array" || (around.kind === "scalar" && around.gives === "string");
+  return hasLength && part.name === "length" ? { kind: "scalar", gives: "number" } : UNKNOWN;
 }
 
 /** The properties of an object are columns themselves. */

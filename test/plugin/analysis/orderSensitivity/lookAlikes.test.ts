@@ -4,7 +4,8 @@ import { componentsOf, linesOf, sensitivityOf } from "./component.ts";
 const M = `m: {
   s: string; n: number; k: number; ok: boolean; also?: number; maybe?: number | null; more?: { n: number }; inner: { n: number };
   list: number[]; holes: (number | undefined)[]; rows: { n: number; also?: number }[]; pair: [number, number?];
-  table: Record<string, number>; perhaps: { n: number } | null
+  table: Record<string, number>; perhaps: { n: number } | null; names: string[]; note?: string; either: string | number;
+  tables: Record<string, number>[]; gaps: Record<string, number | null>
 }`;
 const FIELDS = `private count = 0; private high = 0; private isDone = false; private most: number | undefined;
   private last: string | null = null; private level: number | null = null; private readonly counts = new Map<string, number>();`;
@@ -62,6 +63,11 @@ const PAIRS: { readonly [name: string]: Pair } = {
     "!= undefined",
     "!== undefined",
   ],
+  "not below another part, and at least that": [
+    (x) => `if (${x}) ${COUNT} if (m.n >= m.also!) ${ASK}`,
+    "m.n >= m.also!",
+    "!(m.n < m.also!)",
+  ],
   "two kinds of defaults": [
     (x) => `const { maybe = 3 } = m; if (${x} > 2) ${COUNT} if (maybe! > 2) ${ASK}`,
     "maybe!",
@@ -109,6 +115,10 @@ const PAIRS: { readonly [name: string]: Pair } = {
   ],
   "the first of a list": [max, "m.list[0] ?? 0", "m.list[0]!"],
   "the length of a list": [max, "m.list.length", "m.rows[0]?.n!"],
+  "the length of the first of a list": [max, "m.names[0]?.length ?? 0", "m.names[0]?.length!"],
+  "the length of a text that is chosen": [max, "m.s.length", "(m.ok ? m.note : m.s)?.length!"],
+  "the length of what may be no text": [max, "m.s.length", "(m.either as string).length"],
+  "an entry that is called length": [(x) => `for (const one of ${x}) ${max("one.length!")}`, "m.names", "m.tables"],
   "all of a list": [max, "...m.list", "...(m.holes as number[])"],
   "a part of a tuple": [max, "m.pair[0]", "m.pair[1]!"],
   "an entry of a table": [max, "m.table.a ?? 0", "m.table.a!"],
@@ -125,6 +135,16 @@ const PAIRS: { readonly [name: string]: Pair } = {
     (x) => `let n: number | undefined; if (m.ok) n = m.n; ${max(x)}`,
     "n ?? 0",
     "n!",
+  ],
+  "a default for a variable that may be null": [
+    (x) => `const use = (n: number | null = 0) => { ${max("n!")} }; use(m.ok ? m.n : ${x});`,
+    "undefined",
+    "null",
+  ],
+  "a default for an entry of which nothing is known": [
+    (x) => `const { a = 0 } = m.gaps; ${max(x)}`,
+    "m.gaps.a ?? 0",
+    "a!",
   ],
 };
 

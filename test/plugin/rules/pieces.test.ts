@@ -87,6 +87,23 @@ it("accepts several pieces where nobody looks, or only at the start", () => {
   expect(refusals(PIECES, OPEN, "open")).toEqual([]);
 });
 
+it("refuses a piece for each turn of a loop when an entry may be forgotten between two turns", () => {
+  const teller = (mark: string, reply: string): string => `import { Forget, GrowMap, GrowSet } from "riven";
+@Role() export class Teller {
+  private entries = 0;
+  ${mark} private readonly replies = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
+  @On() reply(m: { ballot: string; ids: readonly string[] }): void { ${reply} }
+}`;
+  const codes = (mark: string, reply: string): readonly string[] =>
+    codesOf(applySource(teller(mark, reply), 'plan(Teller, { archive: { moves: ["replies"] } })'));
+  const forget = "@Forget((ids: GrowSet<string>) => ids.size >= 2)";
+  const add = "this.replies.at(m.ballot).add(id);";
+  const inTurns = `for (const id of m.ids) { ${add} ${COUNT} }`;
+  expect(codes(forget, inTurns)).toEqual(["RVN216"]);
+  expect(codes("", inTurns)).toEqual([]);
+  expect(codes(forget, `${COUNT} for (const id of m.ids) ${add}`)).toEqual([]);
+});
+
 it("lets a part of what a node does at the start leave when nobody can come before it", () => {
   const start = OPEN.replace("{ this", `{ ${COUNT} this`);
   const put = `${COUNT} this.book.push(m.id);`;

@@ -62,6 +62,7 @@ export class CpuGroups {
       if (this.#hierarchy.version === 2) {
         writeFileSync(join(group, "cpu.max"), `${quota} ${period}`);
       } else {
+        writeFileSync(join(group, "cpu.cfs_quota_us"), "-1"); // the old one in the new period may be more than we have
         writeFileSync(join(group, "cpu.cfs_period_us"), String(period));
         writeFileSync(join(group, "cpu.cfs_quota_us"), String(quota));
       }

@@ -34,6 +34,8 @@ const MOST_WARM_INFLIGHT = 2048;
 const MOST_WARM_UP_STEPS = 40;
 /** Of the windows that only lead to others, and of the time that a new load gets to become the usual. */
 const SHORT = 0.5;
+/** Of the window of a peak: one collection of garbage takes a small machine most of a second. */
+const LONG = 2;
 const MOST_IDLING_STEPS = 20;
 /** A process that takes less than this part of what it is given has nothing left to do. */
 const IDLE = 0.5;
@@ -41,6 +43,8 @@ const IDLE = 0.5;
 const BATCHES = 8;
 /** How often a window that does not count is measured at most. */
 const REPETITIONS = 3;
+/** How many times its limit a process gets before it gets that. */
+const LARGER = 4;
 const UNLOADED_PART = 0.02;
 
 /** Its methods throw an Error when a process ends, or this one is interrupted; it has to be stopped all the same. */
@@ -84,7 +88,7 @@ export class MeasuredSystem {
     const cheapest = await saturate(
       (inflight) => this.#rampWindow(inflight, seconds * SHORT),
       ({ busiest }: Window) => 1 / busiest.microsecondsPerCommand,
-      { ...SEARCH, from: Math.ceil(warm / 2) },
+      { ...SEARCH, from: warm },
     );
     this.#cheapest = cheapest?.point;
     await this.#rest();
@@ -100,16 +104,20 @@ export class MeasuredSystem {
     await this.#rest();
   }
 
-  /** One round. The peak comes first: what a time without limits leaves to be done would take small machines long. */
+  /** One round. The cost comes first: a process that has rested compiles code and touches memory anew, and a small machine takes long for that. */
   async measureRound(): Promise<void> {
     const [fastest, cheapest] = [this.#fastest, this.#cheapest];
-    if (fastest !== undefined) await this.#withLimits(() => this.#countingWindow("peak", fastest.load, fastest));
     if (cheapest !== undefined) await this.#countingWindow("cost", cheapest.load, cheapest);
+    if (fastest !== undefined) {
+      await this.#slowDown(fastest.load);
+      await this.#withLimits(() => this.#countingWindow("peak", fastest.load, fastest));
+    }
     await this.#rest();
   }
 
   /** At half the peak, and with next to no load. @param peak in commands per second */
   async measureLatency(peak: number): Promise<void> {
+    await this.#slowDown(open(peak / 2));
     await this.#withLimits(() => this.#countingWindow("half", open(peak / 2), undefined));
     await this.#rest();
     await this.#withLimits(() => this.#countingWindow("unloaded", open(peak * UNLOADED_PART), undefined));
@@ -143,6 +151,14 @@ export class MeasuredSystem {
       return commandsPerSecond === 0 ? undefined : used / commandsPerSecond;
     }, MOST_WARM_UP_STEPS);
     return inflight;
+  }
+
+  /** On the way to small machines: on larger ones, the system gets used to a load, and does what a time without limits has left to be done. */
+  async #slowDown(load: ClientLoad): Promise<void> {
+    const { groups, settings } = this.#options;
+    this.#running.load(load);
+    groups?.limit(this.#protocolPids(), Math.min(LARGER * settings.cpuShare, 1));
+    await this.#running.elapse(settings.seconds);
   }
 
   /** Does nothing where processes cannot be limited. */
@@ -181,7 +197,7 @@ export class MeasuredSystem {
     const { seconds } = this.#options.settings;
     const latency = latencyOf(like);
     for (let repetition = 0; repetition < REPETITIONS; repetition++) {
-      const length = Math.max(seconds, BATCHES * latency);
+      const length = Math.max(purpose === "peak" ? LONG * seconds : seconds, BATCHES * latency);
       const { discarded } = await this.#window(purpose, load, seconds * SHORT + latency, length);
       if (discarded === null) return;
     }

@@ -27,7 +27,7 @@ export interface Settings {
   /** The part of a core that each process of the protocol gets. */
   readonly cpuShare: number;
   readonly pairs: number;
-  /** The length of the windows that count; others are shorter. */
+  /** The length of the windows that count, at least; that of a peak is twice as long. */
   readonly seconds: number;
   readonly warmUpSeconds: number;
   /** Logical clients, and the processes that they are in. */

@@ -109,6 +109,7 @@ export class MeasuredSystem {
     const [fastest, cheapest] = [this.#fastest, this.#cheapest];
     if (cheapest !== undefined) await this.#countingWindow("cost", cheapest.load, cheapest);
     if (fastest !== undefined) {
+      await this.#rest(); // what is in flight without limits is more than small machines get over
       await this.#slowDown(fastest.load);
       await this.#withLimits(() => this.#countingWindow("peak", fastest.load, fastest));
     }

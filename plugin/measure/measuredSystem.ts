@@ -97,7 +97,7 @@ export class MeasuredSystem {
       const fastest = await saturate(
         (inflight) => this.#rampWindow(inflight, seconds),
         ({ commandsPerSecond }) => commandsPerSecond,
-        { ...SEARCH, from: powerOfTwo(expected / 16) },
+        { ...SEARCH, from: powerOfTwo(expected / 8) },
       );
       this.#fastest = fastest?.point;
     });

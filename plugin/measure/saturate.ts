@@ -16,8 +16,10 @@ interface Point {
 const GAIN = 1.05;
 /** Beyond this a system does not get busier, but sick: its own timeouts begin to send everything again. */
 const LONGEST_MEDIAN_MICROSECONDS = 1_000_000;
-/** So many steps without a gain are the end: one may be chance. */
-const FLAT_STEPS = 2;
+/** With twice as many in flight, a system that is that slow already would be beyond it. */
+const LAST_MEDIAN_MICROSECONDS = 600_000;
+/** So many steps without a gain are the end: a shared machine is often slower for the time of two. */
+const FLAT_STEPS = 3;
 /** While no step counts, more are tried: with few commands in flight, many processes wake up for every single message. */
 const FUTILE_STEPS = 4;
 
@@ -43,6 +45,7 @@ export async function saturate<P extends Point>(
       flat += 1;
       if (flat === (best === undefined ? FUTILE_STEPS : FLAT_STEPS)) break;
     }
+    if (best !== undefined && point.latency.p50Microseconds > LAST_MEDIAN_MICROSECONDS) break;
   }
   return best;
 }

@@ -21,11 +21,11 @@ function systemOf(capacity: number, changes: (inflight: number) => Partial<Point
 it("goes on until throughput stops rising, and gives the fewest commands in flight that achieve it", async () => {
   const { asked, find } = systemOf(8000);
   expect(await find()).toMatchObject({ inflight: 8, point: { rate: 8000 } });
-  expect(asked).toEqual([1, 2, 4, 8, 16, 32]);
+  expect(asked).toEqual([1, 2, 4, 8, 16, 32, 64]);
 });
 
-it("does not take one step that happens to be bad for the end", async () => {
-  const { find } = systemOf(64_000, (inflight) => (inflight === 8 ? { rate: 100 } : {}));
+it("does not take two steps that happen to be bad for the end", async () => {
+  const { find } = systemOf(64_000, (inflight) => (inflight === 8 || inflight === 16 ? { rate: 100 } : {}));
   expect(await find()).toMatchObject({ inflight: 64 });
 });
 
@@ -45,4 +45,10 @@ it("ends when nothing says anything, and with the most there may be", async () =
 it("does not drive a system until its own timeouts make work", async () => {
   const { find } = systemOf(1e9, (inflight) => (inflight > 16 ? { latency: { p50Microseconds: 2e6 } } : {}));
   expect(await find()).toMatchObject({ inflight: 16 });
+});
+
+it("does not try a load of which the one before says that it is too much", async () => {
+  const { asked, find } = systemOf(3);
+  await find();
+  expect(asked).toEqual([1, 2]);
 });

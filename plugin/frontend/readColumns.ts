@@ -28,11 +28,20 @@ export function columnsOf(type: Type, at: Node, path: readonly string[] = []): r
         optional: property.isOptional() || column.isNullable(),
         ...(mayBeNull(column) ? { orNull: true } : {}),
         ...(isPartial ? { partial: true } : {}),
-        ...(present.isArray() || present.isTuple() ? { list: shapeOf(present, at) } : {}),
+        ...(isCollection(present) ? { collection: shapeOf(present, at) } : {}),
       },
       ...(isScalar(present) ? [] : columnsOf(column, at, own)),
     ];
   });
+}
+
+function isCollection(type: Type): boolean {
+  if (type.isArray() || type.isTuple()) return true;
+  return (
+    type.isObject() &&
+    (type.getStringIndexType() ?? type.getNumberIndexType()) !== undefined &&
+    type.getProperties().length === 0
+  );
 }
 
 function isListed(type: Type): boolean {

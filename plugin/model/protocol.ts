@@ -85,8 +85,8 @@ export interface Column {
   readonly orNull?: true;
   /** What it is a property of may have others that are no columns: it has an index, or is one of several. Left out: it has not. */
   readonly partial?: true;
-  /** Of an array or a tuple, whose parts are no columns. Left out: it is neither. */
-  readonly list?: Shape;
+  /** Of an array, a tuple or a `Record<string, T>`, whose parts are no columns. Left out: it is none of these. */
+  readonly collection?: Shape;
 }
 
 /** Messages with the same `from` have the same `to`: columns, as a plan names them. */

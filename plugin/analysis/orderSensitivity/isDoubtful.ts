@@ -1,7 +1,7 @@
 /** What a message brings, and is no number or text for certain: nothing is above or below what is missing. */
-import type { Column, Shape } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isDefaultForUndefined, isFixed, isUndefined } from "./normaliseTerms.ts";
+import { shapeOfPart, wholeOf } from "./payloadParts.ts";
 import type { Guard, WriteView } from "./views.ts";
 
 /**
@@ -25,50 +25,18 @@ export function isDoubtful(view: WriteView, term: Term, covered?: "null" | "unde
   }
   if (wholeOf(term) === undefined || isFixed(term)) return subterms(term).some((part) => isDoubtful(view, part));
   const columns = view.handler.handler.payload?.columns ?? [];
-  const shape = shapeOf(columns, term);
+  const shape = shapeOfPart(columns, term);
   if (shape.kind === "scalar" && shape.gives === undefined) return true;
   if (shape.kind !== "scalar") return lacks(term, true);
   return wayTo(term).some((part) => {
-    const one = shapeOf(columns, part);
+    const one = shapeOfPart(columns, part);
     return one.kind !== "opaque" && one.optional === true && lacks(part, one.orNull === true);
   });
-}
-
-/** What a term is a part of, and under which name; an element has none. */
-function wholeOf(term: Term): { readonly whole: Term; readonly name?: string } | undefined {
-  if (term.kind === "element") return { whole: term.of };
-  if (term.kind === "payload") {
-    const name = term.path.at(-1);
-    return name === undefined ? undefined : { whole: { ...term, path: term.path.slice(0, -1) }, name };
-  }
-  if (term.kind !== "pure" || !term.name.startsWith(".")) return undefined;
-  return term.args.map((whole) => (term.name === "..." ? { whole } : { whole, name: term.name.slice(1) }))[0];
 }
 
 function wayTo(term: Term): readonly Term[] {
   const whole = wholeOf(term)?.whole;
   return whole === undefined ? [] : [...wayTo(whole), term];
-}
-
-const UNKNOWN: Shape = { kind: "opaque" };
-
-/** What the type of the message says of a part of it. */
-function shapeOf(columns: readonly Column[], term: Term): Shape {
-  const column = columns.find(({ path }) => sameTerm({ kind: "payload", path }, term));
-  if (column !== undefined) return shapeOfColumn(column);
-  const part = wholeOf(term);
-  if (part === undefined) return UNKNOWN;
-  const around = shapeOf(columns, part.whole);
-  if (part.name === undefined) return around.kind === "array" ? around.value : UNKNOWN;
-  if (around.kind === "record") return around.fields[part.name] ?? UNKNOWN;
-  const hasLength = around.kind === "array" || (around.kind === "scalar" && around.gives === "string");
-  return hasLength && part.name === "length" ? { kind: "scalar", gives: "number" } : UNKNOWN;
-}
-
-/** The properties of an object are columns themselves. */
-function shapeOfColumn({ list, keyable, gives, optional, orNull }: Column): Shape {
-  const present: Shape = keyable ? { kind: "scalar", ...(gives && { gives }) } : { kind: "record", fields: {} };
-  return { ...(list ?? present), ...(optional && { optional }), ...(orNull && { orNull }) };
 }
 
 /** `if (m.n !== undefined)`, unless it may be null; `if (m.n != null)`, `if (m.n)`, `if (typeof m.n === "number")` */

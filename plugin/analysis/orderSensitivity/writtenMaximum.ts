@@ -1,8 +1,9 @@
 /** Writes that keep the largest of what comes: by a test before them, or by `Math.max`. */
 import type { Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, subterms, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, subterms, type Primitive, type Term } from "../../model/term.ts";
 import { termsIn } from "./formula.ts";
 import { isDoubtful } from "./isDoubtful.ts";
+import { isOfType } from "./isOfType.ts";
 import { leavesOf, type Leaf } from "./leaves.ts";
 import { isOptional, locationOf, shapeAt } from "./locations.ts";
 import { defaultsIn, findMaximum, isKept, type Maximum } from "./maximum.ts";
@@ -28,6 +29,7 @@ export function writtenMaximum(
   if (value.kind === "pure" && value.name === "Math.max") {
     const others = value.args.filter((arg) => !isKept(arg, { kept: cell }));
     if (others.length !== value.args.length - 1 || others.some(readsState) || leavesNull(role, value)) return undefined;
+    if (typeAt(role, cell) !== "number") return undefined;
     const parts = others.map((next) => ({ kept: cell, next }));
     if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
     const [start] = defaultsIn(value, parts);
@@ -100,8 +102,14 @@ function mayLack(role: Role, kept: Leaf["kept"]): boolean {
  * neither below nor above them. Nor are NaN and `undefined`.
  */
 function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
+  const type = typeAt(role, kept);
+  const columns = view.handler.handler.payload?.columns ?? [];
+  return type !== undefined && isNeverNaN(next) && !isDoubtful(view, next) && isOfType(columns, next, type);
+}
+
+function typeAt(role: Role, kept: Leaf["kept"]): Primitive | undefined {
   const shape = shapeAt(role, kept);
-  return shape?.kind === "scalar" && shape.gives !== undefined && isNeverNaN(next) && !isDoubtful(view, next);
+  return shape?.kind === "scalar" ? shape.gives : undefined;
 }
 
 /** Whether what is kept may be null, and gets a default that does not stand for that. */

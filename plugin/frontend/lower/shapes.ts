@@ -17,7 +17,7 @@ const MAX_DEPTH = 6;
 export function shapeOf(type: Type, at: Node, depth = 0): Shape {
   const shape = shapeOfPresent(type.getNonNullableType(), at, depth);
   const given = type.isNullable() ? asOptional(shape) : shape;
-  return given.kind === "scalar" && mayBeNull(type) ? { ...given, orNull: true } : given;
+  return given.kind !== "opaque" && mayBeNull(type) ? { ...given, orNull: true } : given;
 }
 
 /** Whether null is one of the values of a type. */
@@ -98,21 +98,24 @@ function recordOf(
 function unionShape(shapes: readonly Shape[]): Shape {
   const [first, ...others] = shapes;
   if (first === undefined) return OPAQUE;
+  const known = shapes.filter((one) => one.kind !== "opaque");
+  const optional = known.some((one) => one.optional === true) ? ({ optional: true } as const) : {};
+  const orNull = known.some((one) => one.orNull === true) ? ({ orNull: true } as const) : {};
   if (shapes.every((s) => s.kind === "scalar")) {
     const [given, ...rest] = new Set(shapes.map(({ gives: one }) => one));
-    const optional = shapes.some((one) => one.optional === true) ? ({ optional: true } as const) : {};
-    const orNull = shapes.some((one) => one.orNull === true) ? ({ orNull: true } as const) : {};
     return { ...SCALAR, ...(rest.length === 0 && given !== undefined ? { gives: given } : {}), ...optional, ...orNull };
   }
   if (first.kind === "record" && others.every((s) => s.kind === "record")) {
     const fields: { [name: string]: Shape } = {};
-    for (const shape of [first, ...others]) {
+    const records = [first, ...others];
+    for (const shape of records) {
       for (const [name, field] of Object.entries(shape.fields)) {
-        const known = fields[name];
-        fields[name] = known === undefined ? field : unionShape([known, field]);
+        const before = fields[name];
+        const merged = before === undefined ? field : unionShape([before, field]);
+        fields[name] = records.every((one) => name in one.fields) ? merged : asOptional(merged);
       }
     }
-    return { kind: "record", fields };
+    return { kind: "record", fields, ...optional, ...orNull };
   }
   return JSON.stringify(first) === JSON.stringify(others[0]) && others.length === 1 ? first : OPAQUE;
 }

@@ -5,7 +5,8 @@ const M = `m: {
   s: string; n: number; k: number; ok: boolean; also?: number; maybe?: number | null; more?: { n: number }; inner: { n: number };
   list: number[]; holes: (number | undefined)[]; rows: { n: number; also?: number }[]; pair: [number, number?];
   table: Record<string, number>; perhaps: { n: number } | null; names: string[]; note?: string; either: string | number;
-  tables: Record<string, number>[]; gaps: Record<string, number | null>
+  tables: Record<string, number>[]; gaps: Record<string, number | null>; mixed: (string | number)[]; words: Record<string, string>;
+  size?: number; kinds: ({ k: number; n: number } | { k: number; s: string })[]; nulls: ({ n: number } | null)[]
 }`;
 const FIELDS = `private count = 0; private high = 0; private isDone = false; private most: number | undefined;
   private last: string | null = null; private level: number | null = null; private readonly counts = new Map<string, number>();`;
@@ -16,6 +17,8 @@ const ASK = `{ if (this.count >= 2 && !this.isDone) ${TELL} }`;
 const FIRST = `{ if (this.count === 1) this.only.take({ id: "x" }); }`;
 const WHEN = "const when = (is: boolean, yes: () => void, no: () => void) => { if (is) yes(); else no(); };";
 const max = (of: string): string => `this.high = Math.max(this.high, ${of});`;
+const maxOfCast = (of: string): string => max(`(${of}) as any`);
+const lastOfCast = (of: string): string => `const s = (${of}) as any; if (s > (this.last ?? "")) this.last = s;`;
 
 /** The body of a handler, what makes it right, and what makes it wrong. */
 type Pair = readonly [body: (detail: string) => string, right: string, wrong: string];
@@ -146,6 +149,37 @@ const PAIRS: { readonly [name: string]: Pair } = {
     "m.gaps.a ?? 0",
     "a!",
   ],
+
+  "a text that is called a number": [maxOfCast, "m.n", "m.s"],
+  "a constant that is called a number": [maxOfCast, "m.ok ? m.n : 7", `m.ok ? m.n : "seven"`],
+  "a default that is called a number": [maxOfCast, "m.also ?? 0", "m.also ?? m.s"],
+  "a list that is called a number": [maxOfCast, "m.list.length", "m.list"],
+  "a template that is called a number": [maxOfCast, "m.n", "`${m.n}x`"],
+  "one less than a text": [maxOfCast, "m.n - 1", "(m.s as any) - 1"],
+  "one more than a text": [maxOfCast, "m.n + 1", "m.s + 1"],
+  "the first of a mixed list": [maxOfCast, "m.holes[0] ?? 0", "m.mixed[0] ?? 0"],
+  "an entry of a table of texts": [maxOfCast, "m.table.a ?? 0", "m.words.a ?? 0"],
+  "what a table inherits": [maxOfCast, "m.table.a ?? 0", "m.table.constructor ?? 0"],
+  "a part that is called size": [maxOfCast, "m.size ?? 0", "m.size"],
+  "each of some constants": [(x) => `for (const n of [1, ${x}]) ${maxOfCast("n")}`, "2", `"a"`],
+  "a part that some alternatives lack": [
+    (x) => `for (const one of m.kinds) ${maxOfCast(x)}`,
+    "one.k",
+    "(one as { n: number }).n",
+  ],
+  "a part of an element that is null": [
+    (x) => `if (m.nulls[0] ${x}) ${maxOfCast("m.nulls[0]?.n")}`,
+    "!= null",
+    "!== undefined",
+  ],
+  "the largest number of two texts": [
+    (x) => x,
+    lastOfCast("m.s"),
+    `this.last = Math.max((this.last ?? "") as any, m.s as any) as any;`,
+  ],
+  "a number that is called a text": [lastOfCast, "String(m.n)", "m.n"],
+  "a sum that is called a text": [lastOfCast, "m.s + 1", "m.n + 1"],
+  "a difference that is called a text": [lastOfCast, "`${m.n}x`", `(m.s as any) - ("1" as any)`],
 };
 
 const components = componentsOf(

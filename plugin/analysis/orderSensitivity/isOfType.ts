@@ -1,0 +1,37 @@
+/** A text that is cast to a number is still a text: `Math.max` makes NaN of it, and `>` compares two of them by their letters. */
+import type { Column } from "../../model/protocol.ts";
+import type { Primitive, Term } from "../../model/term.ts";
+import { isUndefined } from "./normaliseTerms.ts";
+import { shapeOfPart, wholeOf } from "./payloadParts.ts";
+
+/**
+ * Whether a value, if there is one, has a type by what it is made of, whatever is claimed of it; false when that is not known.
+ * Configuration is taken at its word, for terms do not have its types.
+ */
+export function isOfType(columns: readonly Column[], term: Term, type: Primitive): boolean {
+  const fits = (part: Term): boolean => isOfType(columns, part, type);
+  if (term.kind === "literal")
+    return isUndefined(term) || type === (typeof term.value === "object" ? "bigint" : typeof term.value);
+  if (isText(term)) return type === "string";
+  if (term.kind === "choice") return term.of.every(fits);
+  if (term.kind === "pure") {
+    if (term.name === "?:") return term.args.slice(1).every(fits);
+    if (term.name === "??") return term.args.every(fits);
+    if (term.name === "+") return type === "string" ? term.args.some(fits) : term.args.every(fits);
+    if (term.name === "-") return type !== "string" && term.args.every(fits);
+  }
+  if (term.kind === "element" && term.of.kind === "pure" && term.of.name === "array") return term.of.args.every(fits);
+  if (isConfigured(term)) return true;
+  const shape = shapeOfPart(columns, term);
+  return shape.kind === "scalar" && shape.gives === type;
+}
+
+function isConfigured(term: Term): boolean {
+  const whole = wholeOf(term)?.whole;
+  return whole === undefined ? term.kind === "configuration" : isConfigured(whole);
+}
+
+function isText(term: Term): boolean {
+  if (term.kind === "pure") return term.name === "String" || term.name.startsWith("`");
+  return term.kind === "sender" || term.kind === "self" || term.kind === "timerKey";
+}

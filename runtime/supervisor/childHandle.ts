@@ -33,7 +33,8 @@ export class ChildHandle {
     this.plan = plan;
     this.#options = options;
     this.#child = fork(options.file, [], {
-      execArgv: ["--enable-source-maps"],
+      // Idle for some seconds, V8 would give up memory, and compiled code with it: the next burst would meet a cold process.
+      execArgv: ["--enable-source-maps", "--no-memory-reducer"],
       env: process.env, // fork would pass on that of the real process, which is another one under Jest
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });

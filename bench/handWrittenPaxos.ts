@@ -11,13 +11,14 @@ import { measureCpu } from "../plugin/measure/cpuTime.ts";
 import { describeMachine } from "../plugin/measure/machine.ts";
 import { median } from "../plugin/measure/statistics.ts";
 import { warmUp } from "../plugin/measure/warmUp.ts";
+import type { ProfileEntry } from "../runtime/supervisor/profile.ts";
 import { RunningSystem } from "../runtime/supervisor/runningSystem.ts";
 import system from "../samples/paxos/bench.ts";
 import rewritten from "../samples/paxos/rewritten/index.ts";
 import { Cluster } from "./handWrittenPaxos/cluster.ts";
 
 const PARTITIONS = Number(process.env["BENCH_PARTITIONS"] ?? 3);
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "64,512,2048").split(",").map(Number);
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 3);
 const WARM_IN_FLIGHT = 1024;
@@ -25,11 +26,21 @@ const MOST_WARM_UP_STEPS = 20;
 const SETTLE_MILLISECONDS = 1_000;
 const DATA = "/dev/shm";
 
+/** The names of the processes that do each part, in both; and the one of the runtime that is profiled. */
+const PARTS = [
+  { part: "leader", names: /^leader|^Proposer.*#main/, profiled: "Proposer/proposer-1#main.0" },
+  { part: "broadcasters", names: /broadcaster/, profiled: "Proposer/proposer-1#broadcaster.0" },
+  { part: "acceptors", names: /acceptor/, profiled: "Acceptor/acceptor-1#main.0" },
+  { part: "collectors", names: /collector/, profiled: "Proposer/proposer-1#collector.0" },
+  { part: "replicas", names: /replica/, profiled: "Replica/replica-1#main.0" },
+];
+
 interface Contender {
   readonly pids: ReadonlyMap<string, number>;
   load(inflight: number): void;
   /** Commands per second, over so long. */
   measure(seconds: number): Promise<number>;
+  profile?(process: string): Promise<readonly ProfileEntry[]>;
   stop(): Promise<void>;
 }
 
@@ -40,6 +51,8 @@ interface Sample {
   readonly busiest: string;
   readonly busiestMicroseconds: number;
   readonly allMicroseconds: number;
+  /** Of all processes of each part. */
+  readonly partMicroseconds: Readonly<Record<string, number>>;
 }
 
 async function startRuntime(): Promise<Contender> {
@@ -63,6 +76,7 @@ async function startRuntime(): Promise<Contender> {
       await running.elapse(seconds);
       return (await running.endWindow()).commandsPerSecond;
     },
+    profile: (name) => running.profile(name, 2 * SECONDS),
     stop: () => running.stop(),
   };
 }
@@ -94,17 +108,22 @@ async function sample(kind: Sample["kind"], contender: Contender, inFlight: numb
     .map(([name, share]) => ({ name, microseconds: (share * 1e6) / commandsPerSecond }))
     .sort((a, b) => b.microseconds - a.microseconds);
   contender.load(0);
+  const sumOf = (some: typeof costs): number => some.reduce((sum, { microseconds }) => sum + microseconds, 0);
   return {
     kind,
     inFlight,
     commandsPerSecond: Math.round(commandsPerSecond),
     busiest: costs[0]?.name ?? "",
     busiestMicroseconds: costs[0]?.microseconds ?? 0,
-    allMicroseconds: costs.reduce((sum, { microseconds }) => sum + microseconds, 0),
+    allMicroseconds: sumOf(costs),
+    partMicroseconds: Object.fromEntries(
+      PARTS.map(({ part, names }) => [part, sumOf(costs.filter(({ name }) => names.test(name)))]),
+    ),
   };
 }
 
 const samples: Sample[] = [];
+const profiles: Record<string, readonly ProfileEntry[] | undefined> = {};
 const contenders = new Map<Sample["kind"], Contender>();
 try {
   for (const kind of ["runtime", "by hand"] as const) {
@@ -117,6 +136,9 @@ try {
       for (const [kind, contender] of contenders) samples.push(await sample(kind, contender, inFlight));
     }
   }
+  const runtime = contenders.get("runtime");
+  runtime?.load(Math.max(...IN_FLIGHT));
+  for (const { part, profiled } of PARTS) profiles[part] = await runtime?.profile?.(profiled);
 } finally {
   for (const contender of contenders.values()) await contender.stop();
 }
@@ -147,6 +169,7 @@ const result = {
   partitions: PARTITIONS,
   rounds: ROUNDS,
   rows,
+  profiles,
   samples,
 };
 writeFileSync(new URL("hand-written-paxos.json", folder), `${JSON.stringify(result, null, 2)}\n`);

@@ -47,6 +47,7 @@ async function measure(entry: Entry): Promise<boolean> {
       cpuShare: entry.cpuShare ?? CPU_SHARE,
       ...LENGTH,
       pairs: PAIRS,
+      together: entry.together === true,
       clients: 64,
       clientProcesses: 1,
       seeds: [],

@@ -19,6 +19,8 @@ export interface Entry {
   readonly short: boolean;
   /** The part of a core that each process gets; so little unless said that the machine has time for forty of them. */
   readonly cpuShare?: number;
+  /** Whether all contenders run at once, for which the machine has to have room. */
+  readonly together?: true;
   /** The factor that it should reach with the most partitions, by both methods. */
   readonly goal?: number;
 }
@@ -119,7 +121,9 @@ export const SUITE: readonly Entry[] = [
     data: MEMORY,
     short: rule === "functional" || rule === "co-hashing", // one that decouples, and one that partitions
     // Few processes, and commands that take long: with less they would wait for more than their clients do.
-    cpuShare: 0.3,
+    // Where it is the three replicas that work, nine processes are busy at once, and not three.
+    cpuShare: rule === "dependencies" || rule === "partial" ? 0.14 : 0.3,
+    together: true, // their goals are a few hundredths below 2, and a shared machine changes by tenths from turn to turn
     goal,
   })),
   {

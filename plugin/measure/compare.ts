@@ -10,7 +10,7 @@ import { describeMachine } from "./machine.ts";
 import { MeasuredSystem } from "./measuredSystem.ts";
 import { printProgress } from "./progress.ts";
 import type { Comparison, ContenderSummary, Profile, Settings, Trial, Window } from "./result.ts";
-import { schedule, type Planned } from "./schedule.ts";
+import { schedule, type Turn } from "./schedule.ts";
 import { middle } from "./summary.ts";
 
 export interface CompareOptions {
@@ -75,40 +75,47 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
 /** The contenders of a comparison while they run, and what has been measured of them. */
 class Contest {
   readonly trials: Trial[] = [];
-  readonly planned: readonly Planned<Contender>[];
+  readonly planned: readonly Turn<Contender>[];
   readonly #options: CompareOptions;
   readonly #groups: CpuGroups | undefined;
   readonly #systems = new Map<Contender, MeasuredSystem>();
   readonly #directories: string[] = [];
-  /** Of the trial that is being made. */
-  #windows: Window[] = [];
+  /** Of the turns that are over, in seconds. */
+  readonly #durations: number[] = [];
+  /** Of the trials that are being made. */
+  #windows = new Map<Contender, Window[]>();
   #begun = 0;
 
   constructor(options: CompareOptions, groups: CpuGroups | undefined) {
     this.#options = options;
     this.#groups = groups;
-    this.planned = schedule(options.contenders, options.settings.pairs);
+    this.planned = schedule(options.contenders, options.settings);
   }
 
-  async perform({ contender, stage, pair }: Planned<Contender>): Promise<void> {
-    this.#windows = [];
+  async perform({ contenders, stage, pair }: Turn<Contender>): Promise<void> {
+    this.#windows = new Map(contenders.map((contender) => [contender, []]));
     this.#begun = performance.now();
     this.#show("starting");
-    const system = this.#systems.get(contender) ?? (await this.#start(contender));
-    let profile: Profile | undefined;
+    const systems = new Map<Contender, MeasuredSystem>();
+    for (const one of contenders) systems.set(one, this.#systems.get(one) ?? (await this.#start(one)));
+    const profiles = new Map<Contender, Profile | undefined>();
     switch (stage) {
       case "preparation":
-        await system.prepare();
+        for (const system of systems.values()) await system.prepare();
         break;
       case "round":
-        await system.measureRound();
+        await MeasuredSystem.measureRound([...systems.values()]);
         break;
       case "conclusion":
-        profile = await this.#conclude(contender, system);
+        for (const [contender, system] of systems) profiles.set(contender, await this.#conclude(contender, system));
         break;
     }
-    const trial = { contender: contender.name, pair, seconds: this.#seconds, windows: this.#windows };
-    this.trials.push({ ...trial, ...(profile && { profile }) });
+    const seconds = this.#seconds;
+    this.#durations.push(seconds);
+    for (const [contender, windows] of this.#windows) {
+      const profile = profiles.get(contender);
+      this.trials.push({ contender: contender.name, pair, seconds, windows, ...(profile && { profile }) });
+    }
   }
 
   /** Leaves no process, no group and no file. */
@@ -128,7 +135,7 @@ class Contest {
       data: directory,
       log,
       onWindow: (window) => {
-        this.#windows.push(window);
+        this.#windows.get(contender)?.push(window);
         this.#show(`${window.purpose}, ${String(Math.round(window.commandsPerSecond))} commands per second`);
       },
     });
@@ -149,7 +156,7 @@ class Contest {
 
   #show(doing: string): void {
     const { progress, settings } = this.#options;
-    progress(`${printProgress(this.planned, this.trials, settings, this.#seconds)}: ${doing}`);
+    progress(`${printProgress(this.planned, this.#durations, settings, this.#seconds)}: ${doing}`);
   }
 }
 

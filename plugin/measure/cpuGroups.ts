@@ -25,8 +25,6 @@ export class CpuGroups {
   readonly #hierarchy: Hierarchy;
   readonly #root: string;
   readonly #groups = new Set<string>();
-  /** The groups that have a limit, by the name of their process. */
-  readonly #limited = new Map<string, string>();
 
   private constructor(hierarchy: Hierarchy) {
     this.#hierarchy = hierarchy;
@@ -56,9 +54,8 @@ export class CpuGroups {
   /** From now on these processes, by name, get `share` of a core each. */
   limit(pids: ReadonlyMap<string, number>, share: number): void {
     const { quota, period } = quotaOf(share);
-    for (const [name, pid] of pids) {
+    for (const pid of pids.values()) {
       const group = this.#groupOf(pid);
-      this.#limited.set(name, group);
       if (this.#hierarchy.version === 2) {
         writeFileSync(join(group, "cpu.max"), `${quota} ${period}`);
       } else {
@@ -69,16 +66,15 @@ export class CpuGroups {
     }
   }
 
-  /** From now on no process has a limit. */
-  lift(): void {
+  /** From now on these processes have no limit. */
+  lift(pids: ReadonlyMap<string, number>): void {
     const [file, none] = this.#hierarchy.version === 2 ? ["cpu.max", "max"] : ["cpu.cfs_quota_us", "-1"];
-    for (const group of this.#limited.values()) writeFileSync(join(group, file), none);
-    this.#limited.clear();
+    for (const pid of pids.values()) writeFileSync(join(this.#groupOf(pid), file), none);
   }
 
-  /** Of the processes that have a limit, by name: since they first had one. */
-  throttling(): ReadonlyMap<string, Throttling> {
-    return new Map([...this.#limited].map(([name, group]) => [name, readThrottling(join(group, "cpu.stat"))]));
+  /** Of processes that have a limit, by name: since they first had one. */
+  throttling(pids: ReadonlyMap<string, number>): ReadonlyMap<string, Throttling> {
+    return new Map([...pids].map(([name, pid]) => [name, readThrottling(join(this.#groupOf(pid), "cpu.stat"))]));
   }
 
   /** Leaves nothing behind. The processes must have ended. */

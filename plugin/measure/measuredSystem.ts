@@ -32,6 +32,8 @@ const SEARCH = { from: 128, most: 65_536 };
 const WARM_LATENCY = 0.25;
 const MOST_WARM_INFLIGHT = 2048;
 const MOST_WARM_UP_STEPS = 40;
+/** Without limits the machine is full, and at times half as fast: a load that takes longer then has timeouts send everything again. */
+const LONGEST_COST_LATENCY = 0.45;
 /** Of the windows that only lead to others, and of the time that a new load gets to become the usual. */
 const SHORT = 0.5;
 /** Of the window of a peak: one collection of garbage takes a small machine most of a second. */
@@ -46,6 +48,14 @@ const REPETITIONS = 3;
 /** How many times its limit a process gets before it gets that. */
 const LARGER = 4;
 const UNLOADED_PART = 0.02;
+
+/** A system under a load. */
+interface Run {
+  readonly system: MeasuredSystem;
+  readonly load: ClientLoad;
+  /** How long a command will take, in seconds. */
+  readonly latency: number;
+}
 
 /** Its methods throw an Error when a process ends, or this one is interrupted; it has to be stopped all the same. */
 export class MeasuredSystem {
@@ -87,41 +97,55 @@ export class MeasuredSystem {
     const warm = await this.#warmUp();
     const cheapest = await saturate(
       (inflight) => this.#rampWindow(inflight, seconds * SHORT),
-      ({ busiest }: Window) => 1 / busiest.microsecondsPerCommand,
+      (window: Window) => (latencyOf(window) > LONGEST_COST_LATENCY ? 0 : 1 / window.busiest.microsecondsPerCommand),
       { ...SEARCH, from: warm },
     );
     this.#cheapest = cheapest?.point;
     await this.#rest();
-    await this.#withLimits(async () => {
-      const expected = (cpuShare * 1e6) / (this.#cheapest?.busiest.microsecondsPerCommand ?? Infinity);
-      const fastest = await saturate(
-        (inflight) => this.#rampWindow(inflight, seconds),
-        ({ commandsPerSecond }) => commandsPerSecond,
-        { ...SEARCH, from: powerOfTwo(expected / 8) },
-      );
-      this.#fastest = fastest?.point;
-    });
+    if (this.#options.groups === undefined) return;
+    this.#limit();
+    const expected = (cpuShare * 1e6) / (this.#cheapest?.busiest.microsecondsPerCommand ?? Infinity);
+    const fastest = await saturate(
+      (inflight) => this.#rampWindow(inflight, seconds),
+      ({ commandsPerSecond }) => commandsPerSecond,
+      { ...SEARCH, from: powerOfTwo(expected / 8) },
+    );
+    this.#fastest = fastest?.point;
     await this.#rest();
   }
 
-  /** One round. The cost comes first: a process that has rested compiles code and touches memory anew, and a small machine takes long for that. */
-  async measureRound(): Promise<void> {
-    const [fastest, cheapest] = [this.#fastest, this.#cheapest];
-    if (cheapest !== undefined) await this.#countingWindow("cost", cheapest.load, cheapest);
-    if (fastest !== undefined) {
-      await this.#rest(); // what is in flight without limits is more than small machines get over
-      await this.#slowDown(fastest.load);
-      await this.#withLimits(() => this.#countingWindow("peak", fastest.load, fastest));
-    }
-    await this.#rest();
+  /**
+   * One round of these systems, all at once and in windows of one length. The cost comes first: a process that has rested
+   * touches its memory anew, and a small machine takes long for that.
+   */
+  static async measureRound(systems: readonly MeasuredSystem[]): Promise<void> {
+    const runsLike = (best: (system: MeasuredSystem) => Window | undefined): readonly Run[] =>
+      systems.flatMap((system) => {
+        const window = best(system);
+        return window === undefined ? [] : { system, load: window.load, latency: latencyOf(window) };
+      });
+    const costs = runsLike((system) => system.#cheapest);
+    const peaks = runsLike((system) => system.#fastest);
+    await allOf(costs, ({ system }) => system.#wake());
+    await MeasuredSystem.#countingWindows("cost", costs);
+    await allOf(systems, (system) => system.#rest()); // what is in flight without limits is more than small machines get over
+    await allOf(peaks, ({ system, load }) => system.#slowDown(load));
+    for (const { system } of peaks) system.#limit();
+    await MeasuredSystem.#countingWindows("peak", peaks);
+    await allOf(peaks, ({ system }) => system.#rest());
   }
 
   /** At half the peak, and with next to no load. @param peak in commands per second */
   async measureLatency(peak: number): Promise<void> {
     await this.#slowDown(open(peak / 2));
-    await this.#withLimits(() => this.#countingWindow("half", open(peak / 2), undefined));
-    await this.#rest();
-    await this.#withLimits(() => this.#countingWindow("unloaded", open(peak * UNLOADED_PART), undefined));
+    for (const [purpose, part] of [
+      ["half", 1 / 2],
+      ["unloaded", UNLOADED_PART],
+    ] as const) {
+      this.#limit();
+      await MeasuredSystem.#countingWindows(purpose, [{ system: this, load: open(peak * part), latency: 0 }]);
+      await this.#rest();
+    }
   }
 
   /** Of the process that needs most for a command. To be taken last, for a profiler changes what it looks at. */
@@ -133,8 +157,12 @@ export class MeasuredSystem {
   }
 
   /** Stops every process, for certain. */
-  stop(): Promise<void> {
-    return this.#running.stop();
+  async stop(): Promise<void> {
+    try {
+      this.#lift();
+    } finally {
+      await this.#running.stop();
+    }
   }
 
   /** @returns how many commands were in flight in the end. */
@@ -154,6 +182,12 @@ export class MeasuredSystem {
     return inflight;
   }
 
+  /** A full load at once takes a system that has rested so long that its timeouts send everything again. */
+  async #wake(): Promise<void> {
+    this.#running.load(closed(SEARCH.from));
+    await this.#running.elapse(this.#options.settings.seconds * SHORT);
+  }
+
   /** On the way to small machines: on larger ones, the system gets used to a load, and does what a time without limits has left to be done. */
   async #slowDown(load: ClientLoad): Promise<void> {
     const { groups, settings } = this.#options;
@@ -162,24 +196,22 @@ export class MeasuredSystem {
     await this.#running.elapse(settings.seconds);
   }
 
-  /** Does nothing where processes cannot be limited. */
-  async #withLimits(measure: () => Promise<void>): Promise<void> {
-    const { groups, settings } = this.#options;
-    if (groups === undefined) return;
-    groups.limit(this.#protocolPids(), settings.cpuShare);
+  /** Until it rests. */
+  #limit(): void {
+    this.#options.groups?.limit(this.#protocolPids(), this.#options.settings.cpuShare);
     this.#limited = true;
-    try {
-      await measure();
-    } finally {
-      this.#limited = false;
-      groups.lift();
-    }
   }
 
-  /** Ends the load, and waits until what was under way is done: it would take the time of whatever is measured next. */
+  #lift(): void {
+    if (this.#limited) this.#options.groups?.lift(this.#protocolPids());
+    this.#limited = false;
+  }
+
+  /** Ends the load and the limits, and waits until what was under way is done: it would take the time of whatever is measured next. */
   async #rest(): Promise<void> {
     const { seconds, cpuShare } = this.#options.settings;
     this.#running.load(closed(0));
+    this.#lift();
     this.#last = undefined;
     for (let step = 0; step < MOST_IDLING_STEPS; step++) {
       const cpu = measureCpu(this.#protocolPids());
@@ -193,14 +225,16 @@ export class MeasuredSystem {
     return this.#window("ramp", closed(inflight), seconds / 4 + 2 * latency, Math.max(seconds, BATCHES * latency));
   }
 
-  /** A window that counts, if one can be had. @param like one of the same load */
-  async #countingWindow(purpose: Purpose, load: ClientLoad, like: Window | undefined): Promise<void> {
-    const { seconds } = this.#options.settings;
-    const latency = latencyOf(like);
+  /** Windows of the same time that all count, if they can be had. They are as long as all their turns would be. */
+  static async #countingWindows(purpose: Purpose, runs: readonly Run[]): Promise<void> {
+    const latency = Math.max(...runs.map((run) => run.latency));
     for (let repetition = 0; repetition < REPETITIONS; repetition++) {
-      const length = Math.max(purpose === "peak" ? LONG * seconds : seconds, BATCHES * latency);
-      const { discarded } = await this.#window(purpose, load, seconds * SHORT + latency, length);
-      if (discarded === null) return;
+      const windows = await allOf(runs, ({ system, load }) => {
+        const { seconds } = system.#options.settings;
+        const length = runs.length * Math.max(purpose === "peak" ? LONG * seconds : seconds, BATCHES * latency);
+        return system.#window(purpose, load, seconds * SHORT + latency, length);
+      });
+      if (windows.every(({ discarded }) => discarded === null)) return;
     }
   }
 
@@ -209,12 +243,13 @@ export class MeasuredSystem {
     const groups = this.#limited ? this.#options.groups : undefined;
     running.load(load);
     await running.elapse(settleSeconds);
-    const before = groups?.throttling();
+    const pids = this.#protocolPids();
+    const before = groups?.throttling(pids);
     const machine = measureMachine();
     const cpu = measureCpu(running.pids);
     running.beginWindow();
     await running.elapse(seconds);
-    const reading = { machine: machine(), cpu: cpu(), throttling: groups && since(before, groups.throttling()) };
+    const reading = { machine: machine(), cpu: cpu(), throttling: groups && since(before, groups.throttling(pids)) };
     this.#last = describeWindow({ purpose, load, ...reading, run: await running.endWindow() });
     this.#options.onWindow(this.#last);
     return this.#last;
@@ -224,6 +259,12 @@ export class MeasuredSystem {
     const protocol = new Set(this.#running.processes);
     return new Map([...this.#running.pids].filter(([name]) => protocol.has(name)));
   }
+}
+
+/** Fails only when all have ended: none is stopped while it is still being measured. */
+function allOf<T, R>(all: readonly T[], work: (one: T) => Promise<R>): Promise<readonly R[]> {
+  const works = all.map(work);
+  return Promise.all(works).finally(() => Promise.allSettled(works));
 }
 
 type Throttlings = ReadonlyMap<string, Throttling>;

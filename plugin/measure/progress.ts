@@ -1,17 +1,17 @@
 /** What people who wait are told. */
-import type { Settings, Trial } from "./result.ts";
-import type { Planned, Stage } from "./schedule.ts";
+import type { Settings } from "./result.ts";
+import type { Stage, Turn } from "./schedule.ts";
 
 /** As how many windows a trial is long, about. */
 const WINDOWS: Readonly<Record<Stage, number>> = { preparation: 25, round: 5, conclusion: 6 };
 
 /**
- * @param planned All trials.
- * @param done The first of them; the next one has been running for `elapsed` seconds.
+ * @param planned All turns.
+ * @param done How many seconds the first of them took; the next one has been running for `elapsed` seconds.
  */
 export function printProgress(
-  planned: readonly Planned<{ readonly name: string }>[],
-  done: readonly Trial[],
+  planned: readonly Turn<{ readonly name: string }>[],
+  done: readonly number[],
   settings: Settings,
   elapsed: number,
 ): string {
@@ -21,12 +21,12 @@ export function printProgress(
   const expectedSeconds = (stage: Stage): number => {
     const alike = done.filter((_, index) => planned[index]?.stage === stage);
     if (alike.length === 0) return WINDOWS[stage] * settings.seconds;
-    return alike.reduce((sum, { seconds }) => sum + seconds, 0) / alike.length;
+    return alike.reduce((sum, seconds) => sum + seconds, 0) / alike.length;
   };
   const remaining = left.reduce((sum, { stage }) => sum + expectedSeconds(stage), 0);
-  const { contender, stage, pair } = current;
+  const { contenders, stage, pair } = current;
   const doing = stage === "round" ? `round ${String(pair)} of ${String(settings.pairs)}` : stage;
-  return `${contender.name}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(stage)))} left`;
+  return `${contenders.map(({ name }) => name).join(" and ")}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(stage)))} left`;
 }
 
 export function printDuration(seconds: number): string {

@@ -65,6 +65,7 @@ function remarks(comparison: Comparison, rows: readonly Row[]): readonly string[
     unlimitedBecause === null
       ? `Peak: each process gets ${percent(settings.cpuShare)} of a core. µs CPU: of the busiest process for a command, without limits.`
       : `There is no peak of equal machines, as ${unlimitedBecause}. µs CPU: of the busiest process for a command.`,
+    ...(settings.together === true ? ["In each round all of them ran at once."] : []),
     ...rows.filter(({ disagrees }) => disagrees).map((row) => explainDisagreement(row, rows[0] ?? row, settings)),
     `${String(discarded)} of ${String(windows)} windows were thrown out${discarded === 0 ? "" : `: ${reasons(comparison)}`}.`,
     ...(stoppedBecause === null ? [] : [`It was stopped early: ${stoppedBecause}`]),

@@ -27,6 +27,8 @@ export interface Settings {
   /** The part of a core that each process of the protocol gets. */
   readonly cpuShare: number;
   readonly pairs: number;
+  /** In a round all contenders run at once, instead of taking turns. */
+  readonly together?: boolean;
   /** The length of the windows that count, at least; that of a peak is twice as long. */
   readonly seconds: number;
   readonly warmUpSeconds: number;

@@ -18,6 +18,7 @@ interface BenchOptions {
   /** The part of a core that each process gets. */
   readonly cpu: number | "none";
   readonly pairs: number;
+  readonly together?: true;
   readonly seconds: number;
   readonly warmUp: number;
   readonly clients: number;
@@ -48,6 +49,7 @@ export function declareBench(program: Command, run: Run): void {
         .default(0.1, "10%"),
     )
     .option("--pairs <n>", "how often everything is measured, in turns", wholeNumber(1, 1000), 5)
+    .option("--together", "all at once instead: steadier on a shared machine, if it has room for all")
     .option("--seconds <s>", "the length of a window", seconds, 3)
     .option("--warm-up <s>", "how long to run before measuring, while the code gets compiled", seconds, 5)
     .option("--clients <n>", "clients", wholeNumber(1, 10_000), 64)
@@ -86,6 +88,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
       settings: {
         cpuShare: cpu === "none" ? 1 : cpu,
         pairs,
+        together: options.together === true,
         seconds: options.seconds,
         warmUpSeconds: warmUp,
         clients,
@@ -129,10 +132,10 @@ async function report(comparison: Comparison, directory: string, { io }: Context
   };
 }
 
-function describeCommand(folder: string, { partitions, cpu, pairs, data }: BenchOptions): string {
+function describeCommand(folder: string, { partitions, cpu, pairs, together, data }: BenchOptions): string {
   const share = cpu === "none" ? cpu : `${String(Math.round(cpu * 1000) / 10)}%`;
   const where = data === undefined ? "" : ` --data ${data}`;
-  return `riven bench ${folder}${partitions === undefined ? "" : ` --partitions ${partitions.join(",")}`} --cpu ${share} --pairs ${String(pairs)}${where}`;
+  return `riven bench ${folder}${partitions === undefined ? "" : ` --partitions ${partitions.join(",")}`} --cpu ${share} --pairs ${String(pairs)}${together === true ? " --together" : ""}${where}`;
 }
 
 function partitionCounts(text: string): readonly number[] {

@@ -70,8 +70,10 @@ it("hold a process back, where they can be made", async () => {
   if (groups === undefined) return;
   const busy = spawn(process.execPath, ["-e", "for (;;);"]);
   try {
-    groups.limit(new Map([["busy", busy.pid ?? 0]]), 0.05);
-    while ((groups.throttling().get("busy")?.throttled ?? 0) < 2) await new Promise((resolve) => setImmediate(resolve));
+    const pids = new Map([["busy", busy.pid ?? 0]]);
+    groups.limit(pids, 0.05);
+    while ((groups.throttling(pids).get("busy")?.throttled ?? 0) < 2)
+      await new Promise((resolve) => setImmediate(resolve));
   } finally {
     busy.kill("SIGKILL");
     await new Promise((resolve) => busy.once("exit", resolve));

@@ -133,11 +133,20 @@ describe("a summary", () => {
 describe("rounds", () => {
   const planned = schedule(
     names.map((name) => ({ name })),
-    2,
+    { pairs: 2 },
   );
 
+  it("have all at once when asked to, but not while loads are searched and latency is measured", () => {
+    const turns = schedule(["a", "b"], { pairs: 2, together: true });
+    expect(turns.map(({ contenders }) => contenders.join(""))).toEqual(["a", "b", "ab", "ab", "a", "b"]);
+  });
+
   it("begin when all are prepared, and alternate", () => {
-    expect(planned.map(({ contender, stage, pair }) => `${contender.name}: ${stage} ${String(pair)}`)).toEqual([
+    expect(
+      planned.map(
+        ({ contenders, stage, pair }) => `${contenders.map(({ name }) => name).join()}: ${stage} ${String(pair)}`,
+      ),
+    ).toEqual([
       "as written: preparation 0",
       "3 partitions: preparation 0",
       "as written: round 1",
@@ -151,7 +160,7 @@ describe("rounds", () => {
 
   it("say how long they will take, by how long others of their stage took", () => {
     expect(printProgress(planned, [], settings, 0)).toBe("as written, preparation, about 82 s left");
-    const done = [300, 300, 20].map((seconds) => ({ ...trial("as written", 1, 1, 1), seconds }));
+    const done = [300, 300, 20];
     expect(printProgress(planned, done.slice(0, 1), settings, 60)).toBe("3 partitions, preparation, about 5 min left");
     expect(printProgress(planned, done, settings, 5)).toBe("3 partitions, round 1 of 3, about 67 s left");
     expect(printProgress(planned, done, settings, 500)).toBe("3 partitions, round 1 of 3, about 52 s left");

@@ -35,7 +35,7 @@ export async function saturate<P extends Point>(
   { from, most }: Search,
 ): Promise<{ readonly inflight: number; readonly point: P } | undefined> {
   let best: { readonly inflight: number; readonly point: P } | undefined;
-  for (let inflight = from, flat = 0; inflight <= most; inflight *= 2) {
+  for (let inflight = from, flat = 0, before = 0; inflight <= most; inflight *= 2) {
     const point = await measure(inflight);
     if (point.latency.p50Microseconds > LONGEST_MEDIAN_MICROSECONDS) break;
     if (point.discarded === null && (best === undefined || worth(point) > worth(best.point) * GAIN)) {
@@ -45,7 +45,9 @@ export async function saturate<P extends Point>(
       flat += 1;
       if (flat === (best === undefined ? FUTILE_STEPS : FLAT_STEPS)) break;
     }
-    if (best !== undefined && point.latency.p50Microseconds > LAST_MEDIAN_MICROSECONDS) break;
+    // The step before has to say so too: one slow window may be the machine's doing.
+    if (best !== undefined && Math.min(point.latency.p50Microseconds, 2 * before) > LAST_MEDIAN_MICROSECONDS) break;
+    before = point.latency.p50Microseconds;
   }
   return best;
 }

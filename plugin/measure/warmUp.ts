@@ -2,8 +2,8 @@
 
 /** Less than this is not cheaper. */
 const GAIN = 0.95;
-/** So many steps without a gain are the end: one may be chance. */
-const FLAT_STEPS = 2;
+/** So many steps without a gain are the end: a shared machine is often slower for the time of some. */
+const FLAT_STEPS = 4;
 
 /**
  * @param costOfStep Lets the system run for a while, and tells what a command cost all processes together; no number when there was none.

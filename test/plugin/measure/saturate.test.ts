@@ -52,3 +52,8 @@ it("does not try a load of which the one before says that it is too much", async
   await find();
   expect(asked).toEqual([1, 2]);
 });
+
+it.each([1, 8])("goes on after one window that is slow out of the blue, with %d in flight", async (slow) => {
+  const { find } = systemOf(64_000, (inflight) => (inflight === slow ? { latency: { p50Microseconds: 7e5 } } : {}));
+  expect(await find()).toMatchObject({ inflight: 64 });
+});

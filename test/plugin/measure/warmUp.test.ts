@@ -7,16 +7,16 @@ async function stepsFor(costs: readonly (number | undefined)[], mostSteps = 20):
   return steps;
 }
 
-it("goes on while commands get cheaper, and two steps longer", async () => {
-  expect(await stepsFor([100, 50, 40, 30, 29.9])).toBe(6);
-  expect(await stepsFor([10])).toBe(3);
+it("goes on while commands get cheaper, and four steps longer", async () => {
+  expect(await stepsFor([100, 50, 40, 30, 29.9])).toBe(8);
+  expect(await stepsFor([10])).toBe(5);
 });
 
 it("does not take one expensive step for the end", async () => {
-  expect(await stepsFor([100, 50, 80, 40, 39.9])).toBe(6);
+  expect(await stepsFor([100, 50, 80, 40, 39.9])).toBe(8);
 });
 
 it("waits for the first commands, and not forever", async () => {
-  expect(await stepsFor([undefined, undefined, undefined, 10])).toBe(6);
+  expect(await stepsFor([undefined, undefined, undefined, 10])).toBe(8);
   expect(await stepsFor([undefined])).toBe(20);
 });

@@ -111,7 +111,7 @@ export const SUITE: readonly Entry[] = [
     folder: "samples/kvs",
     partitions: PARTITIONS,
     data: MEMORY,
-    short: true,
+    short: false,
   },
   ...Object.entries(RULES).map(([rule, goal]): Entry => ({
     name: `rule-${rule}`,

@@ -1,7 +1,7 @@
 /** The pictures of a comparison, as SVG. */
 import type { TopLevelSpec } from "vega-lite";
 import type { Comparison } from "./result.ts";
-import { summarise } from "./summary.ts";
+import { middle, summarise } from "./summary.ts";
 
 const WIDTH = 480;
 const HEIGHT = 280;
@@ -51,16 +51,16 @@ function peakPlot(comparison: Comparison): Plot {
   return [spec, values];
 }
 
+/** First the open loops, with next to no load and half the peak; then the closed ones of the search. */
 function latencyPlot({ name, trials, contenders }: Comparison): Plot {
-  const values = trials.flatMap(({ contender, pair, windows }) =>
+  const values = trials.flatMap(({ contender, windows }) =>
     windows
-      .filter(({ limited, discarded, purpose }) => limited && discarded === null && purpose === "ramp")
+      .filter(({ limited, discarded, purpose }) => limited && discarded === null && purpose !== "peak")
       .map(({ commandsPerSecond, latency, load }) => ({
         contender,
-        pair,
         commandsPerSecond,
         milliseconds: latency.p50Microseconds / 1000,
-        inflight: load.kind === "closed" ? load.inflight : 0,
+        rank: load.kind === "closed" ? load.inflight : -1 / load.perSecond,
       })),
   );
   const spec: TopLevelSpec = {
@@ -71,8 +71,7 @@ function latencyPlot({ name, trials, contenders }: Comparison): Plot {
       x: { field: "commandsPerSecond", type: "quantitative", title: "commands per second", scale: { zero: true } },
       y: { field: "milliseconds", type: "quantitative", title: "median latency, ms", scale: { type: "log" } },
       color: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
-      detail: { field: "pair" },
-      order: { field: "inflight", type: "quantitative" },
+      order: { field: "rank", type: "quantitative" },
     },
   };
   return [spec, values];
@@ -81,10 +80,8 @@ function latencyPlot({ name, trials, contenders }: Comparison): Plot {
 /** The processes from the busiest down, so that one sees which of them bounds the throughput, and how far the next one is. */
 function cpuPlot({ name, trials, contenders }: Comparison): Plot {
   const values = contenders.flatMap(({ name: contender }) => {
-    const window = trials
-      .filter((trial) => trial.contender === contender)
-      .flatMap(({ windows }) => windows.filter(({ purpose }) => purpose === "cost"))
-      .at(-1);
+    const own = trials.filter((trial) => trial.contender === contender);
+    const window = middle(own, "cost");
     return [...(window?.processes ?? [])]
       .sort((a, b) => b.microsecondsPerCommand - a.microsecondsPerCommand)
       .map((process, rank) => ({
@@ -101,7 +98,7 @@ function cpuPlot({ name, trials, contenders }: Comparison): Plot {
     encoding: {
       y: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
       x: { field: "microseconds", type: "quantitative", title: "µs of CPU" },
-      color: { field: "component", type: "nominal", title: null },
+      color: { field: "component", type: "nominal", title: null, legend: { labelLimit: 0 } },
       order: { field: "rank", type: "quantitative" },
     },
   };

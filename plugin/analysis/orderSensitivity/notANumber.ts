@@ -36,5 +36,9 @@ export function isNeverNaN(term: Term): boolean {
 function isHarmless(name: string, args: readonly Term[]): boolean {
   if (name === "array" || name === "?:" || name === "??" || name === "String" || name.startsWith("`")) return true;
   if (name.startsWith(".")) return args.length === 1;
-  return (name === "+" || name === "-") && args.length === 2 && args.some((arg) => arg.kind === "literal");
+  return (
+    (name === "+" || name === "-") &&
+    args.length === 2 &&
+    args.some((arg) => arg.kind === "literal" && arg.value !== Infinity && arg.value !== -Infinity)
+  );
 }

@@ -104,7 +104,7 @@ function mayLack(role: Role, kept: Leaf["kept"]): boolean {
 function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
   const type = typeAt(role, kept);
   const columns = view.handler.handler.payload?.columns ?? [];
-  return type !== undefined && isNeverNaN(next) && !isDoubtful(view, next) && isOfType(columns, next, type);
+  return type !== undefined && isNeverNaN(next) && !isDoubtful(view, next) && isOfType(role, columns, next, type);
 }
 
 function typeAt(role: Role, kept: Leaf["kept"]): Primitive | undefined {

@@ -41,8 +41,8 @@ function shapeOfPresent(bare: Type, at: Node, depth: number): Shape {
   }
   if (name === "Set" && first !== undefined) return isScalar(first) ? { kind: "set" } : OPAQUE;
   if (name === "Uint8Array") return SCALAR;
-  if (bare.isArray()) {
-    const element = bare.getArrayElementType();
+  if (bare.isArray() || hasRest(bare, at)) {
+    const element = bare.getArrayElementType() ?? bare.getNumberIndexType();
     return element === undefined ? OPAQUE : { kind: "array", value: shapeOf(element, at, depth + 1) };
   }
   if (bare.isTuple())
@@ -63,6 +63,11 @@ function shapeOfPresent(bare: Type, at: Node, depth: number): Shape {
     at,
     depth,
   );
+}
+
+/** `[number, ...number[]]`: the places of its type are not those of its values. */
+function hasRest(type: Type, at: Node): boolean {
+  return type.isTuple() && type.getProperty("length")?.getTypeAtLocation(at).isNumber() === true;
 }
 
 /** The shape of the container that a lattice consists of. */

@@ -6,10 +6,13 @@ const M = `m: {
   list: number[]; holes: (number | undefined)[]; rows: { n: number; also?: number }[]; pair: [number, number?];
   table: Record<string, number>; perhaps: { n: number } | null; names: string[]; note?: string; either: string | number;
   tables: Record<string, number>[]; gaps: Record<string, number | null>; mixed: (string | number)[]; words: Record<string, string>;
+  rest: [number, ...number[]]; lead: [...string[], number];
   size?: number; kinds: ({ k: number; n: number } | { k: number; s: string })[]; nulls: ({ n: number } | null)[]
 }`;
 const FIELDS = `private count = 0; private high = 0; private isDone = false; private most: number | undefined;
-  private last: string | null = null; private level: number | null = null; private readonly counts = new Map<string, number>();`;
+  private last: string | null = null; private level: number | null = null; private readonly counts = new Map<string, number>();
+  private readonly floor = 5;
+  constructor(private readonly least: number, private readonly label: string, private readonly limits: readonly number[]) {}`;
 
 const TELL = `{ this.isDone = true; this.only.take({ id: "x" }); }`;
 const COUNT = "this.count++;";
@@ -159,6 +162,13 @@ const PAIRS: { readonly [name: string]: Pair } = {
   "one more than a text": [maxOfCast, "m.n + 1", "m.s + 1"],
   "the first of a mixed list": [maxOfCast, "m.holes[0] ?? 0", "m.mixed[0] ?? 0"],
   "an entry of a table of texts": [maxOfCast, "m.table.a ?? 0", "m.words.a ?? 0"],
+  "the rest of a tuple": [max, "m.rest[1] ?? 0", "m.rest[1]!"],
+  "what follows the rest of a tuple": [maxOfCast, "m.lead.length", "m.lead[1] ?? 0"],
+  "a sum with an infinite constant": [max, "m.n + 1e9", "m.n + 1e999"],
+  "configuration that is called a number": [maxOfCast, "m.ok ? this.least : m.n", "m.ok ? this.label : m.n"],
+  "configuration that may be missing": [max, "m.ok ? this.floor : m.n", "m.ok ? this.limits[3]! : m.n"],
+  "a letter of a configured text": [lastOfCast, "m.ok ? this.label : m.s", "m.ok ? this.label[3] : m.s"],
+  "peers that are called a number": [maxOfCast, "m.also ?? this.others.size", "m.also ?? this.others.ids"],
   "what a table inherits": [maxOfCast, "m.table.a ?? 0", "m.table.constructor ?? 0"],
   "a part that is called size": [maxOfCast, "m.size ?? 0", "m.size"],
   "each of some constants": [(x) => `for (const n of [1, ${x}]) ${maxOfCast("n")}`, "2", `"a"`],

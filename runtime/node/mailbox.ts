@@ -1,27 +1,47 @@
 import type { Delivery } from "../transport/transport.ts";
 
+/** After so much work a turn ends, in microseconds of CPU: enough that its writes are a small part of it. */
+const TURN_MICROSECONDS = 5_000;
+/** Input is read between turns. Were there no bound on those of a batch, senders would never be made to wait. */
+const MOST_TURNS = 8;
+/** For fewer messages than these nobody looks at the clock. */
+const FEWEST_MESSAGES = 8;
+
+function readCpu(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
 /**
  * The messages that wait for the instances of one process, and the turn in which they are handled.
  *
- * A turn handles everything that waited when it began, and then lets the transport write: so all that one turn sends to
- * a peer travels together, and input and output are served between turns. What memory transports add during a turn
- * waits for the next one.
+ * A turn handles a batch, everything that waited when it began, and then lets the transport write: so all that one turn
+ * sends to a peer travels together, and input and output are served between turns. What comes meanwhile is the next batch.
+ *
+ * A batch that is much work takes several turns. Otherwise all commands in flight gather in one batch, which goes from
+ * process to process while the others have nothing to do: a convoy.
  */
 export class Mailbox {
   readonly #handle: (delivery: Delivery) => void;
   readonly #endTurn: () => void;
+  readonly #cpu: () => number;
+  #batch: readonly Delivery[] = [];
+  /** How many of the batch have been handled. */
+  #handled = 0;
   #waiting: Delivery[] = [];
   #scheduled = false;
   #running = false;
   #open = false;
 
-  constructor(handle: (delivery: Delivery) => void, endTurn: () => void) {
+  /** @param cpu how many microseconds of CPU have been used */
+  constructor(handle: (delivery: Delivery) => void, endTurn: () => void, cpu: () => number = readCpu) {
+    this.#cpu = cpu;
     this.#handle = handle;
     this.#endTurn = endTurn;
   }
 
   get depth(): number {
-    return this.#waiting.length;
+    return this.#batch.length - this.#handled + this.#waiting.length;
   }
 
   /** Until then everything waits: a node handles nothing before it has started. */
@@ -33,6 +53,7 @@ export class Mailbox {
   /** What waits, and what comes, is not handled any more. */
   close(): void {
     this.#open = false;
+    this.#begin([]);
     this.#waiting = [];
   }
 
@@ -51,14 +72,37 @@ export class Mailbox {
   readonly #turn = (): void => {
     this.#scheduled = false;
     this.#running = true;
-    const batch = this.#waiting;
-    this.#waiting = [];
+    if (this.#batch.length === 0) {
+      this.#begin(this.#waiting);
+      this.#waiting = [];
+    }
     try {
-      for (const delivery of batch) this.#handle(delivery);
+      this.#work();
       this.#endTurn();
     } finally {
       this.#running = false;
     }
-    if (this.#waiting.length > 0) this.wake();
+    if (this.depth > 0) this.wake();
   };
+
+  #begin(batch: readonly Delivery[]): void {
+    this.#batch = batch;
+    this.#handled = 0;
+  }
+
+  /** Handles the rest of the batch, or as much of it as is enough for a turn. */
+  #work(): void {
+    const slice = Math.max(FEWEST_MESSAGES, Math.ceil(this.#batch.length / MOST_TURNS));
+    let look = this.#handled + slice;
+    const began = look < this.#batch.length ? this.#cpu() : 0;
+    for (let next = this.#batch[this.#handled]; next !== undefined; next = this.#batch[this.#handled]) {
+      if (this.#handled === look) {
+        if (this.#cpu() - began >= TURN_MICROSECONDS) return;
+        look += slice;
+      }
+      this.#handled++;
+      this.#handle(next);
+    }
+    this.#begin([]);
+  }
 }

@@ -6,6 +6,53 @@ function delivery(to: number): Delivery {
   return { to, handler: "h", from: { role: "R", id: "r" }, payload: new Uint8Array(0) };
 }
 
+/** An open mailbox with so many messages, each of which costs so many microseconds, and what each of its turns has handled. */
+function filled(count: number, microseconds: number): { mailbox: Mailbox; turns: number[][] } {
+  const turns: number[][] = [];
+  const handled: number[] = [];
+  let cpu = 0;
+  const mailbox = new Mailbox(
+    ({ to }) => {
+      handled.push(to);
+      cpu += microseconds;
+    },
+    () => turns.push(handled.splice(0)),
+    () => cpu,
+  );
+  for (let to = 0; to < count; to++) mailbox.push(delivery(to));
+  mailbox.open();
+  return { mailbox, turns };
+}
+
+describe("a mailbox with a large batch", () => {
+  it.each([
+    ["one turn when it is little work", 1, [800]],
+    ["turns that are worth their writes when it is more", 20, [300, 300, 200]],
+    ["no more than eight turns, however much it is", 1e6, [100, 100, 100, 100, 100, 100, 100, 100]],
+  ])("takes %s", async (_, microseconds, lengths) => {
+    const { mailbox, turns } = filled(800, microseconds);
+    while (mailbox.depth > 0) await turn();
+    expect(turns.map(({ length }) => length)).toEqual(lengths);
+  });
+
+  it("handles the rest of it before what has come meanwhile", async () => {
+    const { mailbox, turns } = filled(20, 1000);
+    await turn();
+    mailbox.push(delivery(20));
+    expect(mailbox.depth).toBe(13);
+    while (mailbox.depth > 0) await turn();
+    expect(turns.flat()).toEqual(Array.from({ length: 21 }, (_, to) => to));
+  });
+
+  it("does not handle the rest of it when it is closed", async () => {
+    const { mailbox, turns } = filled(20, 1000);
+    await turn();
+    mailbox.close();
+    await turn();
+    expect([mailbox.depth, turns.flat().length]).toEqual([0, 8]);
+  });
+});
+
 describe("a mailbox", () => {
   it("handles all that waits in one turn, and ends the turn once", async () => {
     const log: string[] = [];

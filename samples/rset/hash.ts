@@ -2,5 +2,10 @@
 import { createHash } from "node:crypto";
 import { pure } from "riven";
 
-/** One hexadecimal digit of the SHA-256 of an element: so little that hashes collide. */
-export const hash = pure((element: string): string => createHash("sha256").update(element).digest("hex").slice(0, 1));
+/**
+ * Three hexadecimal digits of the SHA-256 of an element without its last character. So neighbours collide, also in the
+ * shortest run, and yet there are enough values to be spread evenly: of 16, one of two partitions would get ten.
+ */
+export const hash = pure((element: string): string =>
+  createHash("sha256").update(element.slice(0, -1)).digest("hex").slice(0, 3),
+);

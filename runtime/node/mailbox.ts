@@ -1,10 +1,12 @@
 import type { Delivery } from "../transport/transport.ts";
 
-/** After so much work a turn ends, in microseconds of CPU: enough that its writes are a small part of it. */
+/** After so much work a turn may end, in microseconds of CPU: enough that its writes are a small part of it. */
 const TURN_MICROSECONDS = 5_000;
 /** Input is read between turns. Were there no bound on those of a batch, senders would never be made to wait. */
 const MOST_TURNS = 8;
-/** For fewer messages than these nobody looks at the clock. */
+/** When more messages than these wait, no turn ends early: reading still more would help nobody. */
+const FLOOD = 16_384;
+/** So many messages at least are handled between two looks at the clock. */
 const FEWEST_MESSAGES = 8;
 
 function readCpu(): number {
@@ -97,7 +99,7 @@ export class Mailbox {
     const began = look < this.#batch.length ? this.#cpu() : 0;
     for (let next = this.#batch[this.#handled]; next !== undefined; next = this.#batch[this.#handled]) {
       if (this.#handled === look) {
-        if (this.#cpu() - began >= TURN_MICROSECONDS) return;
+        if (this.depth <= FLOOD && this.#cpu() - began >= TURN_MICROSECONDS) return;
         look += slice;
       }
       this.#handled++;

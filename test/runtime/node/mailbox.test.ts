@@ -44,6 +44,12 @@ describe("a mailbox with a large batch", () => {
     expect(turns.flat()).toEqual(Array.from({ length: 21 }, (_, to) => to));
   });
 
+  it("lets no more input in while it is flooded", async () => {
+    const { mailbox, turns } = filled(200_000, 1000);
+    await turn();
+    expect([mailbox.depth, turns.length]).toEqual([0, 1]);
+  });
+
   it("does not handle the rest of it when it is closed", async () => {
     const { mailbox, turns } = filled(20, 1000);
     await turn();

@@ -9,7 +9,7 @@ export interface Machine {
   readonly kernel: string;
   readonly node: string;
   readonly date: string;
-  /** The commit that was measured; `+changes` when the working tree differed from it. */
+  /** The commit that was measured; `+changes` when the code in the working tree differed from it. */
   readonly commit: string;
   readonly command: string;
 }
@@ -27,10 +27,13 @@ export function describeMachine(command: string): Machine {
   };
 }
 
+/** As git's pathspecs. Not everything: the results of one measurement are no change of what the next one measures. */
+const CODE = [":/*ts", ":/*js", ":/*sx", ":/*package*.json", ":/*tsconfig*.json"];
+
 function describeCommit(): string {
   const git = (...args: string[]): string => execFileSync("git", args, { encoding: "utf8" }).trim();
   try {
-    const changes = git("status", "--porcelain", "--untracked-files=no") === "" ? "" : "+changes";
+    const changes = git("status", "--porcelain", "--untracked-files=no", "--", ...CODE) === "" ? "" : "+changes";
     return git("rev-parse", "--short", "HEAD") + changes;
   } catch {
     return "unknown";

@@ -5,6 +5,12 @@ module.exports = {
   maxWorkers: "100%",
   // Only there to end a test that hangs. Machines differ by a factor of four, so no test has a limit of its own.
   testTimeout: 300_000,
+  // In Jest's sandbox each look at a global is a call into Node, which takes half the time of a simulation.
+  sandboxInjectedGlobals: [
+    ...["Array", "Map", "Object", "Proxy", "Set", "WeakMap", "WeakSet"],
+    ...["BigInt", "Boolean", "JSON", "Math", "Number", "Reflect", "String", "Symbol"],
+    ...["ArrayBuffer", "Buffer", "Int32Array", "Uint8Array", "Uint32Array"],
+  ],
   testMatch: ["**/*.test.ts"],
   testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   // ts-morph takes a second to evaluate; the environment loads it once per worker instead of once per test file.

@@ -41,6 +41,8 @@ const LONG = 2;
 const MOST_IDLING_STEPS = 20;
 /** A process that takes less than this part of what it is given has nothing left to do. */
 const IDLE = 0.5;
+/** One that takes less than this could do more. */
+const FULL = 0.95;
 /** When processes have little, commands come in batches. A window is so many times as long as one takes. */
 const BATCHES = 8;
 /** How often a window that does not count is measured at most. */
@@ -109,6 +111,7 @@ export class MeasuredSystem {
       (inflight) => this.#rampWindow(inflight, seconds),
       ({ commandsPerSecond }) => commandsPerSecond,
       { ...SEARCH, from: powerOfTwo(expected / 8) },
+      ({ busiest }) => busiest.share < cpuShare * FULL,
     );
     this.#fastest = fastest?.point;
     await this.#rest();

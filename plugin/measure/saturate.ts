@@ -26,19 +26,25 @@ const FUTILE_STEPS = 4;
 /**
  * @param measure Measures with so many commands in flight.
  * @param worth What is to get as high as it can.
+ * @param hasRoom Whether the system had time left in a step: then any gain over that one counts, however small.
  * @returns the fewest commands in flight with which it was; undefined when no step counted. One in which commands take too long
- *   ends the search: those after it would be no better.
+ *   ends the search: those after it would be no better. When it is the first one, the search begins again with fewer.
  */
 export async function saturate<P extends Point>(
   measure: (inflight: number) => Promise<P>,
   worth: (point: P) => number,
   { from, most }: Search,
+  hasRoom: (point: P) => boolean = () => false,
 ): Promise<{ readonly inflight: number; readonly point: P } | undefined> {
   let best: { readonly inflight: number; readonly point: P } | undefined;
   for (let inflight = from, flat = 0, before = 0; inflight <= most; inflight *= 2) {
     const point = await measure(inflight);
-    if (point.latency.p50Microseconds > LONGEST_MEDIAN_MICROSECONDS) break;
-    if (point.discarded === null && (best === undefined || worth(point) > worth(best.point) * GAIN)) {
+    if (point.latency.p50Microseconds > LONGEST_MEDIAN_MICROSECONDS) {
+      if (inflight > from || from < 2) break;
+      return saturate(measure, worth, { from: Math.floor(from / 2), most }, hasRoom);
+    }
+    const gain = best !== undefined && hasRoom(best.point) ? 1 : GAIN;
+    if (point.discarded === null && (best === undefined || worth(point) > worth(best.point) * gain)) {
       best = { inflight, point };
       flat = 0;
     } else {

@@ -15,7 +15,9 @@ function systemOf(capacity: number, changes: (inflight: number) => Partial<Point
     const latency = { p50Microseconds: (inflight / rate) * 1e6 };
     return Promise.resolve({ rate, latency, discarded: null, ...changes(inflight) });
   };
-  return { asked, find: () => saturate(measure, ({ rate }) => rate, { from: 1, most: 1024 }) };
+  const find = (from = 1, hasRoom?: (point: Point) => boolean) =>
+    saturate(measure, ({ rate }) => rate, { from, most: 1024 }, hasRoom);
+  return { asked, find };
 }
 
 it("goes on until throughput stops rising, and gives the fewest commands in flight that achieve it", async () => {
@@ -56,4 +58,17 @@ it("does not try a load of which the one before says that it is too much", async
 it.each([1, 8])("goes on after one window that is slow out of the blue, with %d in flight", async (slow) => {
   const { find } = systemOf(64_000, (inflight) => (inflight === slow ? { latency: { p50Microseconds: 7e5 } } : {}));
   expect(await find()).toMatchObject({ inflight: 64 });
+});
+
+it("begins again with fewer in flight when the first load is too much, as long as there can be fewer", async () => {
+  expect(await systemOf(100).find(256)).toMatchObject({ inflight: 64 });
+  const { asked, find } = systemOf(0.5);
+  expect(await find(4)).toBeUndefined();
+  expect(asked).toEqual([4, 2, 1]);
+});
+
+it("takes a small gain only over a load that left the system time", async () => {
+  const { find } = systemOf(8200);
+  expect(await find()).toMatchObject({ inflight: 8 });
+  expect(await find(1, ({ rate }) => rate < 8200)).toMatchObject({ inflight: 16 });
 });

@@ -1,18 +1,14 @@
 import type { Delivery } from "../transport/transport.ts";
+import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 
-/** After so much work a turn may end, in microseconds of CPU: enough that its writes are a small part of it. */
-const TURN_MICROSECONDS = 5_000;
+/** After so much CPU a turn may end: enough that its writes are a small part of it. */
+const TURN_MILLISECONDS = 5;
 /** Input is read between turns. Were there no bound on those of a batch, senders would never be made to wait. */
 const MOST_TURNS = 8;
 /** When more messages than these wait, no turn ends early: reading still more would help nobody. */
 const FLOOD = 16_384;
 /** So many messages at least are handled between two looks at the clock. */
 const FEWEST_MESSAGES = 8;
-
-function readCpu(): number {
-  const { user, system } = process.cpuUsage();
-  return user + system;
-}
 
 /**
  * The messages that wait for the instances of one process, and the turn in which they are handled.
@@ -26,7 +22,7 @@ function readCpu(): number {
 export class Mailbox {
   readonly #handle: (delivery: Delivery) => void;
   readonly #endTurn: () => void;
-  readonly #cpu: () => number;
+  readonly #budget: CpuBudget;
   #batch: readonly Delivery[] = [];
   /** How many of the batch have been handled. */
   #handled = 0;
@@ -35,9 +31,8 @@ export class Mailbox {
   #running = false;
   #open = false;
 
-  /** @param cpu how many microseconds of CPU have been used */
-  constructor(handle: (delivery: Delivery) => void, endTurn: () => void, cpu: () => number = readCpu) {
-    this.#cpu = cpu;
+  constructor(handle: (delivery: Delivery) => void, endTurn: () => void, budget: CpuBudget = cpuBudget) {
+    this.#budget = budget;
     this.#handle = handle;
     this.#endTurn = endTurn;
   }
@@ -96,10 +91,10 @@ export class Mailbox {
   #work(): void {
     const slice = Math.max(FEWEST_MESSAGES, Math.ceil(this.#batch.length / MOST_TURNS));
     let look = this.#handled + slice;
-    const began = look < this.#batch.length ? this.#cpu() : 0;
+    const isSpent = look < this.#batch.length ? this.#budget(TURN_MILLISECONDS) : undefined;
     for (let next = this.#batch[this.#handled]; next !== undefined; next = this.#batch[this.#handled]) {
       if (this.#handled === look) {
-        if (this.depth <= FLOOD && this.#cpu() - began >= TURN_MICROSECONDS) return;
+        if (this.depth <= FLOOD && isSpent?.() === true) return;
         look += slice;
       }
       this.#handled++;

@@ -17,7 +17,10 @@ function filled(count: number, microseconds: number): { mailbox: Mailbox; turns:
       cpu += microseconds;
     },
     () => turns.push(handled.splice(0)),
-    () => cpu,
+    (milliseconds) => {
+      const end = cpu + milliseconds * 1000;
+      return () => cpu >= end;
+    },
   );
   for (let to = 0; to < count; to++) mailbox.push(delivery(to));
   mailbox.open();

@@ -17,7 +17,7 @@ import { median } from "../plugin/measure/statistics.ts";
 
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "1,8,64,512").split(",").map(Number);
 const KINDS: readonly SideKind[] = ["runtime", "bare"];
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 7);
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 21);
 const WARM_UP_MILLISECONDS = 300;
 const WINDOW_MILLISECONDS = 1_000;
 

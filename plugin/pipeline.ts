@@ -2,6 +2,7 @@
  * The compiler, as a straight line. Each pass is a plain function from plain data to plain data, in a file of its own
  * name; each can be looked at with `riven explain --after <pass>`. Nothing here throws for what a user wrote.
  */
+import type { ProtocolSchema } from "../decorators/schema.ts";
 import { inferFootprints } from "./analysis/inferFootprints.ts";
 import { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 import { inferMessageFlow } from "./analysis/inferMessageFlow.ts";
@@ -15,10 +16,11 @@ import { emitComponents } from "./emit/emitComponents.ts";
 import type { EmittedFile } from "./emit/emittedFile.ts";
 import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
-import { digestMessageTypes } from "./frontend/messageTypes.ts";
 import { openProject, type OpenProject } from "./frontend/openProject.ts";
 import { readPlans, type PlansRead } from "./frontend/readPlans.ts";
 import { readProtocol } from "./frontend/readProtocol.ts";
+import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
+import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
 import { relativePath } from "./frontend/syntax/relativePath.ts";
 import { roleDeclarations } from "./frontend/syntax/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
@@ -81,6 +83,8 @@ export interface CompileResult {
   readonly findings: readonly Finding[];
   /** What `riven build` would write; empty when a finding is an error. */
   readonly files: readonly EmittedFile[];
+  /** The types at the protocol's boundaries. Absent when a diagnostic is an error or emission is off. */
+  readonly schema?: ProtocolSchema;
 }
 
 /** Where the components of a protocol are written, beside it. */
@@ -140,9 +144,11 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   const { protocol, plans, rewrite, findings } = result;
   const refused = findings.some((finding) => finding.severity === "error") && options.forceUnsafe !== true;
-  if (refused || plans.length === 0) return result;
-  const emitted = emit(open, protocol, rewrite, timer(options));
-  return { ...result, findings: [...findings, ...emitted.findings], files: emitted.files };
+  if (refused) return result;
+  const schema = deriveSchema(open, protocol);
+  if (plans.length === 0) return { ...result, schema };
+  const emitted = emit(open, protocol, rewrite, schema, timer(options));
+  return { ...result, schema, findings: [...findings, ...emitted.findings], files: emitted.files };
 }
 
 /** Without what comments disable, and with the offer to disable what is no error. Emission only ever reports errors. */
@@ -175,6 +181,7 @@ function emit(
   open: OpenProject,
   protocol: Protocol,
   rewrite: Rewrite,
+  schema: ProtocolSchema,
   timed: Timed,
 ): { readonly files: readonly EmittedFile[]; readonly findings: readonly Finding[] } {
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
@@ -184,7 +191,7 @@ function emit(
   const ending = takesTs ? ".ts" : ".js";
   try {
     const files = timed("emitComponents", () =>
-      emitComponents(protocol, rewrite, { folder, ending, messages: digestMessageTypes(open, protocol) }),
+      emitComponents(protocol, rewrite, { folder, ending, messages: digestMessageTypes(schema) }),
     );
     const errors = timed("checkEmitted", () => checkEmitted(open, files));
     if (errors.length === 0) return { files, findings: [] };

@@ -5,6 +5,7 @@
  */
 import type { RoleClass } from "../decorators/binding.ts";
 import type { Trigger } from "../decorators/markers.ts";
+import type { ProtocolSchema } from "../decorators/schema.ts";
 import { MessageShapes } from "./codec/messageShapes.ts";
 import {
   coordinationHandlers,
@@ -89,6 +90,8 @@ export interface DeployedRole {
 export interface Deployment {
   readonly system: SystemDefinition;
   readonly rewritten: boolean;
+  /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
+  readonly schema: ProtocolSchema | undefined;
   readonly table: RoutingTable;
   /** What two ends of a connection must agree on: the version of the routing table, and the membership. */
   readonly version: string;
@@ -117,6 +120,7 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
   return {
     system,
     rewritten: options.rewritten !== undefined,
+    schema: system.schema,
     table,
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
     roles,

@@ -1,6 +1,7 @@
 /** A system: roles, how many nodes of each, and the clients that use it. What `run.ts` of a protocol describes. */
 import type { RoleClass } from "../decorators/binding.ts";
 import { describeRole } from "../decorators/markers.ts";
+import type { ProtocolSchema } from "../decorators/schema.ts";
 import type { ExternalEvent } from "../decorators/snapshot.ts";
 import { triggersOf } from "./routing/roleHandlers.ts";
 import type { RoutingTable } from "./routing/routingTable.ts";
@@ -52,6 +53,8 @@ export interface SystemDefinition {
    * `riven/unplugin` or `riven/jest`.
    */
   readonly rewritten?: RewrittenSystem;
+  /** The types at the protocol's boundaries. The command line derives them from the source. */
+  readonly schema?: ProtocolSchema | undefined;
 }
 
 export type { ExternalEvent } from "../decorators/snapshot.ts";

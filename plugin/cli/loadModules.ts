@@ -1,7 +1,10 @@
 /** The two modules of the user's that commands run: `run.ts` and `rewritten/index.ts`. */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { openProject } from "../frontend/openProject.ts";
+import { readProtocol } from "../frontend/readProtocol.ts";
+import { deriveSchema } from "../frontend/schema/deriveSchema.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
 import { shown } from "./folder.ts";
 import type { Io } from "./io.ts";
@@ -41,7 +44,10 @@ async function loadSystemFrom(file: string, io: Io): Promise<SystemDefinition> {
       'It has to be: export default system({ name, roles, clients }), with system from "riven/runtime".',
     );
   }
-  return exported;
+  // The schema comes from the source, not from the last build, so that it describes the classes that are about to run.
+  const opened = openProject(dirname(file));
+  if (opened.findings !== undefined) return exported;
+  return { ...exported, schema: deriveSchema(opened.project, readProtocol(opened.project)) };
 }
 
 /** The default export of `rewritten/index.ts`: the classes of the components, and the routing table. */

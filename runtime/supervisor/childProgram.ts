@@ -116,7 +116,7 @@ async function createPart(
   const log = (line: string): void => {
     tell({ kind: "log", line });
   };
-  const system = defaultOf(await importModule(run.modulePath)) as SystemDefinition;
+  const system = { ...(defaultOf(await importModule(run.modulePath)) as SystemDefinition), schema: run.schema };
   const rewritten =
     run.rewrittenPath === undefined ? undefined : (defaultOf(await importModule(run.rewrittenPath)) as RewrittenSystem);
   const deployment = deploy(system, { rewritten, clients: run.clients, partitions: run.partitions });

@@ -1,4 +1,5 @@
 /** What the supervisor and its processes tell each other, over the channel that `fork` gives them. */
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { ClientLoad } from "../clients/clientPool.ts";
 import type { LoadMeasurement } from "../clients/loadMeter.ts";
 import type { ProcessMeasurement } from "../runResult.ts";
@@ -25,6 +26,8 @@ export interface RunPlan {
   readonly modulePath: string;
   /** The absolute path of the module whose default export is the rewritten system; undefined to run it as written. */
   readonly rewrittenPath: string | undefined;
+  /** The supervisor's schema, which the module at `modulePath` need not contain. */
+  readonly schema: ProtocolSchema | undefined;
   readonly clients: number;
   readonly inflight: number;
   readonly partitions: number | undefined;

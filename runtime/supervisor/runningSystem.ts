@@ -49,7 +49,8 @@ export class RunningSystem {
     this.#plans = new Map(plans.map((plan) => [plan.name, plan]));
     this.#directory = takeDataDirectory(this.#deployment, options.data);
     this.data = this.#directory.path;
-    this.#run = { modulePath, rewrittenPath, partitions, giveUpSeconds, data: this.data, ...this.#load };
+    const { schema } = this.#deployment;
+    this.#run = { modulePath, rewrittenPath, schema, partitions, giveUpSeconds, data: this.data, ...this.#load };
     this.#crew = new Crew(); // last: it listens for signals until it is stopped
   }
 

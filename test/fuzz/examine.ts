@@ -7,7 +7,8 @@ import { emitComponents } from "../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../plugin/emit/emittedFile.ts";
 import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
 import { PLAN_FILE, type OpenProject } from "../../plugin/frontend/protocolFolder.ts";
-import { digestMessageTypes } from "../../plugin/frontend/messageTypes.ts";
+import { deriveSchema } from "../../plugin/frontend/schema/deriveSchema.ts";
+import { digestMessageTypes } from "../../plugin/frontend/schema/digestMessageTypes.ts";
 import { readPlans } from "../../plugin/frontend/readPlans.ts";
 import { readProtocol } from "../../plugin/frontend/readProtocol.ts";
 import { roleDeclarations } from "../../plugin/frontend/syntax/roleDeclarations.ts";
@@ -94,7 +95,7 @@ function emit(
   try {
     const files = emitComponents(protocol, rewrite, {
       folder: OUTPUT_FOLDER,
-      messages: digestMessageTypes(open, protocol),
+      messages: digestMessageTypes(deriveSchema(open, protocol)),
     });
     const errors = checkEmitted(open, files).map(({ message, emitted }) => createFinding("RVN430", message, emitted));
     return { files: errors.length > 0 ? [] : files, errors };

@@ -1,7 +1,8 @@
 /** Reads everything that judges mutants: once, for it takes a minute. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { digestMessageTypes } from "../../plugin/frontend/messageTypes.ts";
+import { deriveSchema } from "../../plugin/frontend/schema/deriveSchema.ts";
+import { digestMessageTypes } from "../../plugin/frontend/schema/digestMessageTypes.ts";
 import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/openProject.ts";
 import { readPlans } from "../../plugin/frontend/readPlans.ts";
@@ -93,7 +94,7 @@ function recordSample(name: string): Sample {
   const { project } = opened;
   const { protocol, plans, files } = compileProject(project);
   const committed = files.map((file) => ({ ...file, text: readFileSync(file.path, "utf8") }));
-  const messages = digestMessageTypes(project, protocol);
+  const messages = digestMessageTypes(deriveSchema(project, protocol));
   return { protocol, plans, folder: join("samples", name, "rewritten"), messages, committed };
 }
 

@@ -55,7 +55,7 @@ export function latticeOf(type: Type): Lattice | undefined {
     : undefined;
 }
 
-function isLatticeName(name: string): name is Lattice {
+export function isLatticeName(name: string): name is Lattice {
   return Object.hasOwn(LATTICES, name);
 }
 

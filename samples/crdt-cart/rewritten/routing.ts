@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "a559c43c23a89420",
+  messages: "76cc2d478fb83010",
   roles: {
     Replica: {
       components: {

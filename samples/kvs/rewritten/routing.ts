@@ -7,7 +7,7 @@ import type { RoutingTable } from "riven/runtime";
 import { digest } from "../signatures.ts";
 
 export const routing: RoutingTable = {
-  messages: "299f532d01b63a69",
+  messages: "5959e8460f077d6f",
   roles: {
     Leader: {
       components: {

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "5aa7cd4c7b1d88cc",
+  messages: "7f09b5a3c6b2d27a",
   roles: {
     LockServer: {
       components: {

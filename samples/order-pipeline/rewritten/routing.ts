@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "6c1510e73e3d2c4d",
+  messages: "257563ddefa81e9d",
   roles: {
     Orders: {
       components: {

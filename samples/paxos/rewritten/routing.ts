@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "9af8787ccee90156",
+  messages: "27564ef7e6283370",
   roles: {
     Proposer: {
       components: {

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "e3a366e5c7f95496",
+  messages: "42d4e61930de8399",
   roles: {
     Coordinator: {
       components: {

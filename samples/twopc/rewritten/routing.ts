@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "cc3550efde48dd0f",
+  messages: "d7782d7ab0043a7b",
   roles: {
     Coordinator: {
       components: {

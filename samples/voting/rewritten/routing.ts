@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "a97cabc992cb5081",
+  messages: "1256ab2cc0f9cfd0",
   roles: {
     Leader: {
       components: {

@@ -31,6 +31,7 @@ async function complaintOf(modulePath: string): Promise<string> {
   const run: RunPlan = {
     modulePath,
     rewrittenPath: undefined,
+    schema: undefined,
     clients: 1,
     inflight: 1,
     partitions: undefined,

@@ -7,7 +7,7 @@ import type { RoutingTable } from "riven/runtime";
 import { hash } from "../../hash.ts";
 
 export const routing: RoutingTable = {
-  messages: "ed62c54fd3f5248e",
+  messages: "ae3851fb6303ff3c",
   roles: {
     Leader: {
       components: {

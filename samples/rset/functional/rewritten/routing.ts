@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "a439e837190020bb",
+  messages: "84ebe4208c0e2ea7",
   roles: {
     Leader: {
       components: {

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "de0ad4a5120f0b95",
+  messages: "c8f80d90f9951897",
   roles: {
     Leader: {
       components: {

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "1248e17b2555635d",
+  messages: "88217ba5edd3ea56",
   roles: {
     Leader: {
       components: {

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "ab17c23571d84eed",
+  messages: "1c9e04f8058a4ba8",
   roles: {
     Leader: {
       components: {

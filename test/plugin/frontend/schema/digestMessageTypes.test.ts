@@ -1,6 +1,7 @@
-import { digestMessageTypes } from "../../../plugin/frontend/messageTypes.ts";
-import { openInMemory } from "../../../plugin/frontend/openInMemory.ts";
-import { readProtocol } from "../../../plugin/frontend/readProtocol.ts";
+import { digestMessageTypes } from "../../../../plugin/frontend/schema/digestMessageTypes.ts";
+import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
+import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
 
 const HUB = `
   import { On, Role } from "riven";
@@ -11,7 +12,7 @@ const HUB = `
 
 function digest(types: string): string {
   const open = openInMemory({ "protocol.ts": HUB.replace("TYPES", types) });
-  return digestMessageTypes(open, readProtocol(open));
+  return digestMessageTypes(deriveSchema(open, readProtocol(open)));
 }
 
 const ITEM = digest("interface Item { readonly id: string; readonly parts: readonly { count: number }[] }");

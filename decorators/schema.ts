@@ -1,0 +1,78 @@
+/**
+ * Plain-data descriptions of a protocol's types. The compiler derives them, and the runtime and the verifier read them,
+ * so the definitions live below both. Every value here survives `JSON.stringify`.
+ */
+
+/** Describes the values of one TypeScript type. */
+export type Schema =
+  /** `unknown` or `any`: every serializable value. */
+  | { readonly kind: "unknown" }
+  | { readonly kind: "string" | "number" | "bigint" | "boolean" | "null" | "undefined" }
+  | { readonly kind: "literal"; readonly value: string | number | boolean }
+  /** A bigint literal, in decimal digits. */
+  | { readonly kind: "bigintLiteral"; readonly digits: string }
+  /** A template literal type. `texts` has one more element than `spans`, and the two alternate. */
+  | { readonly kind: "template"; readonly texts: readonly string[]; readonly spans: readonly Schema[] }
+  /** `name` is that of the global constructor, such as `Uint8Array`. */
+  | { readonly kind: "typedArray"; readonly name: string }
+  | { readonly kind: "array" | "set"; readonly element: Schema }
+  | TupleSchema
+  | { readonly kind: "map"; readonly key: Schema; readonly value: Schema }
+  | ObjectSchema
+  /** `never` is the union without members. */
+  | { readonly kind: "union"; readonly members: readonly Schema[] }
+  /** One of Riven's lattices. `content` describes the container that is stored for it. */
+  | { readonly kind: "lattice"; readonly name: string; readonly content: Schema }
+  /** A recursive type, by its key in {@link ProtocolSchema.definitions}. */
+  | { readonly kind: "reference"; readonly name: string }
+  /** A type that is not plain data, such as a function or a class. Nothing is known about its values. */
+  | { readonly kind: "opaque"; readonly type: string };
+
+export interface TupleSchema {
+  readonly kind: "tuple";
+  /** The leading elements, of which the first `required` must be present. */
+  readonly elements: readonly Schema[];
+  readonly required: number;
+  /** Any number of `element`, then the `trailing` elements. */
+  readonly rest?: { readonly element: Schema; readonly trailing: readonly Schema[] };
+}
+
+export interface ObjectSchema {
+  readonly kind: "object";
+  readonly properties: readonly NamedSchema[];
+  /** The index signature, which covers the keys that `properties` does not list. */
+  readonly index?: { readonly key: Schema; readonly value: Schema };
+}
+
+/** A property or a parameter. An optional one may be absent or `undefined`. */
+export interface NamedSchema {
+  readonly name: string;
+  readonly schema: Schema;
+  readonly optional?: true;
+}
+
+/** The recursive types that `reference` schemas name. */
+export type Definitions = { readonly [name: string]: Schema };
+
+export interface HandlerSchema {
+  /** Absent when the handler declares no payload parameter. */
+  readonly payload?: Schema;
+  /** The roles whose messages the handler accepts. */
+  readonly senders: readonly string[];
+}
+
+export interface RoleSchema {
+  readonly external: boolean;
+  /** The constructor's parameters. A rest parameter is not listed. */
+  readonly parameters: readonly NamedSchema[];
+  /** The `@Durable()` fields. */
+  readonly durable: { readonly [field: string]: Schema };
+  /** The message handlers. */
+  readonly handlers: { readonly [handler: string]: HandlerSchema };
+}
+
+/** The types at a protocol's boundaries: messages, durable fields and constructor parameters. */
+export interface ProtocolSchema {
+  readonly roles: { readonly [role: string]: RoleSchema };
+  readonly definitions: Definitions;
+}

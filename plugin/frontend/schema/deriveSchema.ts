@@ -1,0 +1,86 @@
+/** Derives the one description of a protocol's types that validation, storage and generated clients share. */
+import { ts } from "ts-morph";
+import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
+import { inferMessageFlow, sendersOf } from "../../analysis/inferMessageFlow.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { OpenProject } from "../protocolFolder.ts";
+import { roleDeclarations } from "../syntax/roleDeclarations.ts";
+import { createTypeDescriber, named } from "./describeType.ts";
+
+/** Describes every payload type, durable field type and constructor parameter of a protocol. */
+export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSchema {
+  const checker = strictChecker(open.project.getProgram().compilerObject);
+  const { describe, definitions } = createTypeDescriber(checker);
+  const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
+  const senders = permittedSenders(protocol);
+
+  const describeParameter = (parameter: ts.Symbol): readonly NamedSchema[] => {
+    const declaration = parameter.valueDeclaration;
+    if (declaration === undefined || !ts.isParameter(declaration) || declaration.dotDotDotToken !== undefined)
+      return [];
+    return [
+      named(parameter.name, describe(checker.getTypeOfSymbol(parameter)), checker.isOptionalParameter(declaration)),
+    ];
+  };
+
+  const describeRole = (role: Role, node: ts.ClassDeclaration): RoleSchema => {
+    const instance = checker.getTypeAtLocation(node);
+    const typeOf = (member: string): ts.Type => {
+      const symbol = instance.getProperty(member);
+      return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
+    };
+    const describeHandler = (handler: Handler): HandlerSchema => {
+      const parameter = typeOf(handler.name).getCallSignatures()[0]?.parameters[0];
+      const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
+      return { ...(payload && { payload }), senders: senders(handler) };
+    };
+    const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
+    const durable = role.fields.filter((field) => field.durable);
+    const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
+    return {
+      external: role.external,
+      parameters: constructor?.parameters.flatMap(describeParameter) ?? [],
+      durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
+      handlers: Object.fromEntries(handlers.map((handler) => [handler.name, describeHandler(handler)])),
+    };
+  };
+
+  const roles = protocol.roles.flatMap((role) => {
+    const node = classes.get(role.name);
+    return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
+  });
+  return { roles: Object.fromEntries(roles), definitions: definitions() };
+}
+
+/** Returns a checker that keeps `null` in `string | null`, even if the project turns `strictNullChecks` off. */
+function strictChecker(program: ts.Program): ts.TypeChecker {
+  const checker = program.getTypeChecker();
+  if (!checker.isTypeAssignableTo(checker.getNullType(), checker.getStringType())) return checker;
+  const options = { ...program.getCompilerOptions(), strictNullChecks: true };
+  const files = program.getSourceFiles();
+  const libraries = files.filter((file) => program.isSourceFileDefaultLibrary(file));
+  const disk = ts.createCompilerHost(options);
+  const host: ts.CompilerHost = {
+    ...disk,
+    getSourceFile: (name) => program.getSourceFile(name),
+    fileExists: (name) => program.getSourceFile(name) !== undefined || disk.fileExists(name),
+    directoryExists: () => true,
+    getDefaultLibLocation: () => libraries[0]?.fileName.replace(/\/[^/]*$/, "") ?? "",
+  };
+  // The files are shared, so only the checker is new.
+  return ts.createProgram({ rootNames: files.map(({ fileName }) => fileName), options, host }).getTypeChecker();
+}
+
+/**
+ * Lists the roles that may send to a handler: those that `from` names; without `from`, those that send to it in the source;
+ * and if none does, the external roles.
+ */
+function permittedSenders(protocol: Protocol): (handler: Handler) => readonly string[] {
+  const flow = inferMessageFlow(protocol);
+  return ({ role, name, from }) => {
+    if (from !== undefined) return [...from.roles].sort();
+    const all = sendersOf(flow, role, name);
+    const isSent = all.some(({ kind }) => kind === "send");
+    return [...new Set(all.filter(({ kind }) => !isSent || kind !== "external").map((sender) => sender.role))].sort();
+  };
+}

@@ -1,0 +1,221 @@
+/** Translates the checker's types to schemas. */
+import { ts } from "ts-morph";
+import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
+import type { Lattice } from "../../model/protocol.ts";
+import { isLatticeName } from "../syntax/rivenTypes.ts";
+
+/** Describes types of one program, and collects the recursive ones. */
+export interface TypeDescriber {
+  readonly describe: (type: ts.Type) => Schema;
+  readonly definitions: () => Definitions;
+}
+
+const UNKNOWN: Schema = { kind: "unknown" };
+
+const PRIMITIVES = [
+  [ts.TypeFlags.Any | ts.TypeFlags.Unknown, "unknown"],
+  [ts.TypeFlags.String | ts.TypeFlags.StringMapping, "string"],
+  [ts.TypeFlags.Number, "number"],
+  [ts.TypeFlags.BigInt, "bigint"],
+  [ts.TypeFlags.Boolean, "boolean"],
+  [ts.TypeFlags.Null, "null"],
+  [ts.TypeFlags.Undefined | ts.TypeFlags.Void, "undefined"],
+] as const;
+
+const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
+
+/** A generic type such as `Nest<T> = { inner?: Nest<T[]> }` never repeats, so its description is cut off here. */
+const MAX_EXPANSIONS = 6;
+
+export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
+  const definitions = new Map<string, Schema>();
+  const names = new Map<ts.Type, string>();
+  const described = new Map<ts.Type, Schema>();
+  const enclosing: ts.Type[] = [];
+
+  function describe(type: ts.Type): Schema {
+    const known = described.get(type);
+    if (known !== undefined) return known;
+    if (enclosing.includes(type)) return { kind: "reference", name: nameOf(type) };
+    if (expandsForever(type)) return UNKNOWN;
+    enclosing.push(type);
+    const schema = translate(type);
+    enclosing.pop();
+    const name = names.get(type);
+    if (name !== undefined) definitions.set(name, schema);
+    const result: Schema = name === undefined ? schema : { kind: "reference", name };
+    described.set(type, result);
+    return result;
+  }
+
+  function nameOf(type: ts.Type): string {
+    const known = names.get(type);
+    if (known !== undefined) return known;
+    const stem = (type.aliasSymbol ?? type.getSymbol())?.name.replace(/^_+/, "") ?? "type";
+    const taken = new Set(names.values());
+    let name = stem;
+    for (let n = 2; taken.has(name); n++) name = `${stem}${String(n)}`;
+    names.set(type, name);
+    return name;
+  }
+
+  function expandsForever(type: ts.Type): boolean {
+    const origin = type.aliasSymbol ?? type.getSymbol();
+    if (origin === undefined || (type.aliasSymbol === undefined && globalName(type) !== undefined)) return false;
+    return enclosing.filter((outer) => (outer.aliasSymbol ?? outer.getSymbol()) === origin).length >= MAX_EXPANSIONS;
+  }
+
+  function translate(type: ts.Type): Schema {
+    const primitive = PRIMITIVES.find(([flags]) => (type.flags & flags) !== 0);
+    if (primitive !== undefined) return { kind: primitive[1] };
+    if (type.flags & ts.TypeFlags.Never) return { kind: "union", members: [] };
+    if (type.isUnion()) return unionOf(type.types.map(describe));
+    if (type.isLiteral()) return literalOf(type.value);
+    if (type.flags & ts.TypeFlags.BooleanLiteral)
+      return { kind: "literal", value: checker.isTypeAssignableTo(type, checker.getTrueType()) };
+    // An enum with computed members has no literal types.
+    if (type.flags & ts.TypeFlags.Enum) return { kind: "number" };
+    if (type.flags & ts.TypeFlags.TemplateLiteral) {
+      const { texts, types } = type as ts.TemplateLiteralType;
+      return { kind: "template", texts: [...texts], spans: types.map(describe) };
+    }
+    if (type.flags & ts.TypeFlags.Instantiable) {
+      const constraint = checker.getBaseConstraintOfType(type);
+      return constraint === undefined || constraint === type ? UNKNOWN : describe(constraint);
+    }
+    if (type.flags & ts.TypeFlags.NonPrimitive) {
+      const record: Schema = { kind: "object", properties: [], index: { key: { kind: "string" }, value: UNKNOWN } };
+      return unionOf([record, { kind: "array", element: UNKNOWN }]);
+    }
+    if (type.isIntersection()) {
+      // In a branded type such as `string & { brand: "id" }`, the object exists only for the checker.
+      const carrier = type.types.map(describe).find(({ kind }) => kind !== "object" && kind !== "reference");
+      return carrier ?? objectOf(type);
+    }
+    return type.flags & ts.TypeFlags.Object ? translateObject(type) : opaque(type);
+  }
+
+  function translateObject(type: ts.Type): Schema {
+    if (checker.isTupleType(type)) return tupleOf(type as ts.TupleTypeReference);
+    const argument = (index: number): Schema => {
+      const found = checker.getTypeArguments(type as ts.TypeReference)[index];
+      return found === undefined ? UNKNOWN : describe(found);
+    };
+    const name = globalName(type);
+    if (name === "Array" || name === "ReadonlyArray") return { kind: "array", element: argument(0) };
+    if (name === "Set" || name === "ReadonlySet") return { kind: "set", element: argument(0) };
+    if (name === "Map" || name === "ReadonlyMap") return { kind: "map", key: argument(0), value: argument(1) };
+    if (name !== undefined && TYPED_ARRAY.test(name)) return { kind: "typedArray", name };
+    const lattice = latticeName(type);
+    if (lattice !== undefined) return { kind: "lattice", name: lattice, content: latticeContent(lattice, argument) };
+    const element = checker.isArrayLikeType(type) ? type.getNumberIndexType() : undefined;
+    if (element !== undefined) return { kind: "array", element: describe(element) };
+    const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
+    const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
+    const hasMethods = type.getProperties().some(({ flags }) => (flags & ts.SymbolFlags.Method) !== 0);
+    return isClass || isCallable || hasMethods ? opaque(type) : objectOf(type);
+  }
+
+  function tupleOf(type: ts.TupleTypeReference): Schema {
+    const flags = type.target.elementFlags;
+    const all = checker.getTypeArguments(type).slice(0, flags.length).map(describe);
+    const restAt = flags.findIndex((flag) => (flag & ts.ElementFlags.Variable) !== 0);
+    const elements = restAt < 0 ? all : all.slice(0, restAt);
+    const required = elements.filter((_, i) => flags[i] === ts.ElementFlags.Required).length;
+    const element = all[restAt];
+    return {
+      kind: "tuple",
+      elements,
+      required,
+      ...(element && { rest: { element, trailing: all.slice(restAt + 1) } }),
+    };
+  }
+
+  function objectOf(type: ts.Type): Schema {
+    const properties = type
+      .getProperties()
+      // A property whose key is a symbol is a brand: no message can carry it.
+      .filter(({ escapedName }) => !(escapedName as string).startsWith("__@"))
+      .map((property) =>
+        named(
+          property.name,
+          describe(checker.getTypeOfSymbol(property)),
+          (property.flags & ts.SymbolFlags.Optional) !== 0,
+        ),
+      );
+    const signatures = checker.getIndexInfosOfType(type);
+    if (signatures.length === 0) return { kind: "object", properties };
+    const key = unionOf(signatures.map(({ keyType }) => describe(keyType)));
+    const value = unionOf(signatures.map((signature) => describe(signature.type)));
+    return { kind: "object", properties, index: { key, value } };
+  }
+
+  /** Returns the name of a type that the global scope declares; undefined for a namesake from a module. */
+  function globalName(type: ts.Type): string | undefined {
+    const symbol = type.getSymbol();
+    if (symbol === undefined) return undefined;
+    return checker.resolveName(symbol.name, undefined, ts.SymbolFlags.Type, false) === symbol ? symbol.name : undefined;
+  }
+
+  function latticeName(type: ts.Type): Lattice | undefined {
+    const symbol = type.getSymbol();
+    if (symbol === undefined || !isLatticeName(symbol.name)) return undefined;
+    const [base] = checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes() ?? [];
+    const file = base?.getSymbol()?.valueDeclaration?.getSourceFile();
+    const module = file && checker.getSymbolAtLocation(file);
+    return module && checker.tryGetMemberInModuleExports("isLattice", module) ? symbol.name : undefined;
+  }
+
+  function opaque(type: ts.Type): Schema {
+    return { kind: "opaque", type: checker.typeToString(type) };
+  }
+
+  return { describe, definitions: () => Object.fromEntries(definitions) };
+}
+
+/** Describes a property or parameter. An optional one does not repeat `undefined` in its schema. */
+export function named(name: string, schema: Schema, optional: boolean): NamedSchema {
+  if (!optional) return { name, schema };
+  const present = schema.kind === "union" ? unionOf(schema.members.filter(({ kind }) => kind !== "undefined")) : schema;
+  return { name, schema: present, optional };
+}
+
+function literalOf(value: string | number | ts.PseudoBigInt): Schema {
+  if (typeof value !== "object") return { kind: "literal", value };
+  return { kind: "bigintLiteral", digits: `${value.negative ? "-" : ""}${value.base10Value}` };
+}
+
+/** Sorts the members, because the checker orders them by when it first met them. */
+function unionOf(all: readonly Schema[]): Schema {
+  const flat = all.flatMap((member) => (member.kind === "union" ? member.members : [member]));
+  const isBoolean = (member: Schema): boolean => member.kind === "literal" && typeof member.value === "boolean";
+  const merged: readonly Schema[] =
+    flat.filter(isBoolean).length === 2 ? [...flat.filter((member) => !isBoolean(member)), { kind: "boolean" }] : flat;
+  const byText = new Map(merged.map((member) => [JSON.stringify(member), member]));
+  const members = [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, member]) => member);
+  return members.length === 1 && members[0] !== undefined ? members[0] : { kind: "union", members };
+}
+
+function latticeContent(lattice: Lattice, argument: (index: number) => Schema): Schema {
+  switch (lattice) {
+    case "GrowSet":
+    case "Once":
+      return { kind: "set", element: argument(0) };
+    case "Counter":
+      return { kind: "map", key: argument(0), value: { kind: "number" } };
+    case "Tally":
+      return { kind: "map", key: argument(0), value: { kind: "set", element: argument(1) } };
+    case "GrowMap":
+      return { kind: "map", key: argument(0), value: argument(1) };
+    case "MaxReg":
+      return { kind: "object", properties: [{ name: "value", schema: widen(argument(0)) }] };
+  }
+}
+
+/** Mirrors `Widened<T>`: `new MaxReg(0)` holds any number. */
+function widen(schema: Schema): Schema {
+  if (schema.kind === "union") return unionOf(schema.members.map(widen));
+  if (schema.kind === "bigintLiteral") return { kind: "bigint" };
+  if (schema.kind === "template") return { kind: "string" };
+  return schema.kind === "literal" ? { kind: typeof schema.value === "string" ? "string" : "number" } : schema;
+}

@@ -1,0 +1,117 @@
+import type { ProtocolSchema } from "../../../../decorators/schema.ts";
+import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
+import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
+import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
+
+function schemaOf(source: string, strict = true): ProtocolSchema {
+  const imports = `import { Durable, GrowMap, MaxReg, On, peer, Role, type Ref } from "riven";\n`;
+  const open = openInMemory({ "protocol.ts": imports + source });
+  if (strict) return deriveSchema(open, readProtocol(open));
+  open.project.compilerOptions.set({ strictNullChecks: false, exactOptionalPropertyTypes: false });
+  const schema = deriveSchema(open, readProtocol(open));
+  open.project.compilerOptions.set({ strictNullChecks: true });
+  return schema;
+}
+
+const DECLARATIONS = `
+  enum Colour { Red, Green = "green" }
+  interface Tree { label: string; children: Tree[] }
+  interface Nest<T> { value?: T; inner?: Nest<T[]> }
+  interface Row extends Array<number> {}
+  namespace Own { export interface Set<T> { only: T } }
+  declare const brand: unique symbol;`;
+
+/** A type, values that have it, and values that do not. */
+const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]])[] = [
+  ["string", ["", "1"], [1, null, undefined]],
+  ["boolean | null", [true, false, null], [0, undefined]],
+  ["true | 3 | 'a' | -5n", [true, 3, "a", -5n], [false, 4, "b", 5n]],
+  ["Colour", [0, "green"], [1, "Red"]],
+  ["`user-${number}.${string}`", ["user-1.", "user-2.5.x"], ["user-.x", "user-1x", 1]],
+  ["string & { readonly [brand]: 'id' }", ["a"], [{}]],
+  ["{ a: 1 } & { b?: 2 }", [{ a: 1 }, { a: 1, b: 2 }], [{ b: 2 }, { a: 1, b: null }]],
+  ["readonly [string, number?]", [["a"], ["a", 1]], [[], ["a", "b"], ["a", 1, 2]]],
+  [
+    "[string, ...number[], null]",
+    [
+      ["a", null],
+      ["a", 1, 2, null],
+    ],
+    [["a"], ["a", 1], ["a", null, null]],
+  ],
+  ["ReadonlyMap<string, Set<number>>", [new Map([["a", new Set([1])]])], [{}, new Map([["a", new Set(["1"])]])]],
+  ["Record<number, string>", [{}, { 1: "a" }], [{ a: "a" }, { 1: 1 }, []]],
+  ["Partial<Record<'a' | 'b', number>>", [{}, { b: 1 }], [{ a: "1" }]],
+  ["Uint8Array", [new Uint8Array(1)], [[0], new Int8Array(1)]],
+  ["Row", [[1]], [["1"]]],
+  ["Own.Set<number>", [{ only: 1 }], [new Set([1])]],
+  [
+    "Tree",
+    [{ label: "a", children: [{ label: "b", children: [] }] }],
+    [{ label: "a", children: [{ label: 1, children: [] }] }],
+  ],
+  ["Nest<string>", [{ inner: { value: ["a"] } }], [{ inner: { value: "a" } }]],
+  ["unknown", [1, null, {}], []],
+  ["never", [], [undefined]],
+];
+
+describe("deriveSchema", () => {
+  const handlers = TYPES.map(([type], i) => `@On() h${String(i)}(m: ${type}): void {}`).join("\n");
+  const derived = schemaOf(`${DECLARATIONS}\n@Role() export class Hub {\n${handlers}\n}`);
+  const { roles, definitions } = JSON.parse(JSON.stringify(derived)) as ProtocolSchema;
+
+  it.each(TYPES.map((row, i) => [...row, i] as const))("describes %s", (_, valid, invalid, i) => {
+    const payload = roles["Hub"]?.handlers[`h${String(i)}`]?.payload;
+    if (payload === undefined) throw new Error("The handler has no payload schema.");
+    const matches = (value: unknown): boolean => findMismatch(payload, value, definitions) === undefined;
+    expect([...valid, ...invalid].filter(matches)).toEqual(valid);
+  });
+
+  it("describes constructor parameters and the stored content of durable fields", () => {
+    const { roles } = schemaOf(`@Role() export class Hub {
+      @Durable() private readonly highest = new GrowMap<string, MaxReg<0>>(() => new MaxReg(0));
+      private volatile = 0;
+      constructor(private readonly quorum: number, log: () => void = () => {}) {}
+    }`);
+    const register = { kind: "object", properties: [{ name: "value", schema: { kind: "number" } }] };
+    expect(roles["Hub"]).toMatchObject({
+      parameters: [
+        { name: "quorum", schema: { kind: "number" } },
+        { name: "log", schema: { kind: "opaque" }, optional: true },
+      ],
+      durable: { highest: { name: "GrowMap", content: { kind: "map", value: { name: "MaxReg", content: register } } } },
+    });
+    expect(Object.keys(roles["Hub"]?.durable ?? {})).toEqual(["highest"]);
+  });
+
+  it("instantiates the type parameters of a base class", () => {
+    const { roles } = schemaOf(`class Base<T> { @On() put(m: T): void {} }
+      @Role() export class Hub extends Base<number> {}`);
+    expect(roles["Hub"]?.handlers["put"]?.payload).toEqual({ kind: "number" });
+  });
+
+  it("keeps null in a project without strictNullChecks", () => {
+    const { roles } = schemaOf(`@Role() export class Hub { @On() put(m: Map<string, string | null>): void {} }`, false);
+    expect(roles["Hub"]?.handlers["put"]?.payload).toMatchObject({
+      value: { kind: "union", members: [{ kind: "null" }, { kind: "string" }] },
+    });
+  });
+
+  it("lists the roles that may send to each handler", () => {
+    const { roles } = schemaOf(`@Role({ external: true }) export abstract class Client {}
+      @Role() export class Front {
+        private readonly back = peer(() => Back);
+        @On() put(m: {}): void { this.back.store(m); }
+      }
+      @Role() export class Back {
+        @On() store(m: {}): void {}
+        @On() read(m: {}, from: Ref<Client | Front>): void {}
+      }`);
+    expect(roles["Front"]?.handlers).toMatchObject({ put: { senders: ["Client"] } });
+    expect(roles["Back"]?.handlers).toMatchObject({
+      store: { senders: ["Front"] },
+      read: { senders: ["Client", "Front"] },
+    });
+  });
+});

@@ -1,5 +1,6 @@
 /** Names of nodes and components that a role can send to. Calling a method on one of them *is* sending a message. */
 import { BOUND, currentBinding, type RoleClass } from "./binding.ts";
+import { describeRole } from "./markers.ts";
 
 /**
  * The messages that a class `R` accepts, as calls: one way, asynchronous, without a result.
@@ -51,9 +52,13 @@ export function peer<R extends object>(role: () => RoleClass<R>): Ref<R> {
   const members = currentBinding("peer").peers(target) as Peers<R>;
   const [only] = members;
   if (only === undefined || members.size !== 1) {
+    const change =
+      describeRole(target)?.external === true
+        ? `give the entry of ${target.name} in clients one node: { driver: …, nodes: 1 }`
+        : "change the topology";
     throw new Error(
       `peer(() => ${target.name}) needs exactly one ${target.name}, and the topology has ${String(members.size)}. ` +
-        `Use peers(() => ${target.name}) or change the topology.`,
+        `Use peers(() => ${target.name}) or ${change}.`,
     );
   }
   return only;

@@ -18,16 +18,22 @@ import {
 } from "./coordination/layOut.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "./routing/address.ts";
 import { defaultRouting } from "./routing/defaultRouting.ts";
-import { roleOf, triggersOf } from "./routing/roleHandlers.ts";
+import { issuesOperations, roleOf, triggersOf } from "./routing/roleHandlers.ts";
 import type { HandlerRoute, KeyFunction, RoleRoutes, RoutingTable } from "./routing/routingTable.ts";
 import { digest, tableVersion } from "./routing/tableVersion.ts";
 import { withPartitions } from "./routing/withPartitions.ts";
-import { defaultIds, type NodeClass, type RewrittenSystem, type SystemDefinition } from "./system.ts";
+import {
+  externalClientsOf,
+  externalIds,
+  type NodeClass,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "./system.ts";
 
 export interface DeploymentOptions {
   /** Absent: the system runs as written. */
   readonly rewritten?: RewrittenSystem | undefined;
-  /** How many logical clients; 1 unless said. */
+  /** The number of nodes of each external role whose entry has no `nodes`. @defaultValue 1 */
   readonly clients?: number | undefined;
   /** The number of partitions of every partitioned component, instead of what the routing table says. */
   readonly partitions?: number | undefined;
@@ -74,6 +80,8 @@ export interface DeployedRole {
   /** The unrewritten class; for an external role the class that extends it. */
   readonly roleClass: RoleClass;
   readonly external: boolean;
+  /** Whether the role is external and its driver has `request`. */
+  readonly issuesOperations: boolean;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
@@ -92,6 +100,8 @@ export interface Deployment {
   readonly rewritten: boolean;
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
+  /** The number of clients that the deployment was asked for; see {@link DeploymentOptions.clients}. */
+  readonly clients: number;
   readonly table: RoutingTable;
   /** What two ends of a connection must agree on: the version of the routing table, and the membership. */
   readonly version: string;
@@ -113,7 +123,8 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
   const table = completeTable(system, options);
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
-  for (const members of membership(system, options.clients ?? 1)) {
+  const { clients = 1 } = options;
+  for (const members of membership(system, clients)) {
     const role = deployRole(members, table, options.rewritten, numbering);
     roles.set(role.name, role);
   }
@@ -121,12 +132,18 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
     system,
     rewritten: options.rewritten !== undefined,
     schema: system.schema,
+    clients,
     table,
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
     roles,
     ...numbering,
     handlers: [...new Set([...roles.values()].flatMap((role) => [...role.handlers.keys()]))].sort(),
   };
+}
+
+/** Lists the external instances that issue operations. */
+export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
+  return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
 }
 
 interface Numbering {
@@ -145,12 +162,12 @@ function completeTable(system: SystemDefinition, options: DeploymentOptions): Ro
     }
   }
   // Clients are not rewritten, and their handlers are known only from the class that extends the external role.
-  const clients = roleOf(system.clients.driver).name;
-  const { [clients]: clientRoutes, ...roles } = unrewritten.roles;
+  const externals = new Set(externalClientsOf(system).map(({ driver }) => roleOf(driver).name));
+  const clientRoutes = Object.entries(unrewritten.roles).filter(([name]) => externals.has(name));
   const { messages } = options.rewritten?.routing ?? {};
   const complete = {
     ...(messages !== undefined && { messages }),
-    roles: { ...roles, ...options.rewritten?.routing.roles, ...(clientRoutes && { [clients]: clientRoutes }) },
+    roles: { ...unrewritten.roles, ...options.rewritten?.routing.roles, ...Object.fromEntries(clientRoutes) },
   };
   return options.partitions === undefined ? complete : withPartitions(complete, options.partitions);
 }
@@ -162,10 +179,13 @@ interface Members {
 }
 
 function membership(system: SystemDefinition, clients: number): readonly Members[] {
-  const { driver } = system.clients;
   return [
     ...system.roles.map(({ role, ids, configuration = [] }) => ({ roleClass: role, ids, configuration })),
-    { roleClass: driver, ids: defaultIds(roleOf(driver).name, clients), configuration: [] },
+    ...externalClientsOf(system).map((external) => ({
+      roleClass: external.driver,
+      ids: externalIds(external, clients),
+      configuration: [],
+    })),
   ];
 }
 
@@ -206,6 +226,7 @@ function deployRole(
     name,
     roleClass,
     external,
+    issuesOperations: issuesOperations(roleClass),
     components,
     handlers: deployHandlers(name, table, components),
     timers: deployTimers(name, routes, roleClass),

@@ -2,6 +2,7 @@
 export { system, instances } from "./system.ts";
 export type {
   ClientDriver,
+  ExternalClients,
   ExternalEvent,
   Invariant,
   NodeClass,

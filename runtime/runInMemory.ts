@@ -1,6 +1,6 @@
 import { setTimeout as elapse } from "node:timers/promises";
 import { ClientPool } from "./clients/clientPool.ts";
-import { deploy, type Deployment, type DeploymentOptions } from "./deployment.ts";
+import { deploy, issuingInstances, type Deployment, type DeploymentOptions } from "./deployment.ts";
 import { NodeRuntime } from "./node/nodeRuntime.ts";
 import { ProcessMeter } from "./processMeter.ts";
 import { summariseRun, type Load, type RunResult } from "./runResult.ts";
@@ -42,11 +42,9 @@ export function logToStandardError(line: string): void {
  * @throws Error when the deployment does not fit the system or the data, or a class cannot be constructed.
  */
 export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
-  const load = {
-    clients: options.clients ?? RUN_DEFAULTS.clients,
-    inflight: options.inflight ?? RUN_DEFAULTS.inflight,
-  };
-  const deployment = deploy(system, { rewritten: system.rewritten, ...options, clients: load.clients });
+  const clients = options.clients ?? RUN_DEFAULTS.clients;
+  const deployment = deploy(system, { rewritten: system.rewritten, ...options, clients });
+  const load = { clients: issuingInstances(deployment).length, inflight: options.inflight ?? RUN_DEFAULTS.inflight };
   const data = takeDataDirectory(deployment, options.data);
   try {
     return await runDeployment(deployment, load, options, data.path);

@@ -72,7 +72,7 @@ export interface ProcessResult extends ProcessMeasurement {
 }
 
 export interface Load {
-  /** Logical clients. */
+  /** Logical clients that issue operations, of all external roles. */
   readonly clients: number;
   /** Operations in flight of each. */
   readonly inflight: number;
@@ -101,7 +101,7 @@ export function summariseRun(
     protocolProcesses: transport === "memory" ? 1 : candidates.length,
     topology: countComponents(deployment),
     load,
-    seconds: Math.max(...measured.loads.map(({ seconds }) => seconds)),
+    seconds: Math.max(0, ...measured.loads.map(({ seconds }) => seconds)),
     commands,
     commandsPerSecond,
     latency,

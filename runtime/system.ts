@@ -3,7 +3,7 @@ import type { RoleClass } from "../decorators/binding.ts";
 import { describeRole } from "../decorators/markers.ts";
 import type { ProtocolSchema } from "../decorators/schema.ts";
 import type { ExternalEvent } from "../decorators/snapshot.ts";
-import { triggersOf } from "./routing/roleHandlers.ts";
+import { issuesOperations, roleOf, triggersOf } from "./routing/roleHandlers.ts";
 import type { RoutingTable } from "./routing/routingTable.ts";
 import type { SnapshotInvariant } from "./snapshot.ts";
 
@@ -28,13 +28,23 @@ export interface ClientDriver {
   request(n: number): string;
 }
 
+/** The nodes of one external role. */
+export interface ExternalClients {
+  /** Extends the external role. It implements {@link ClientDriver}, unless the role only receives. */
+  readonly driver: new () => object & Partial<ClientDriver>;
+  /**
+   * The number of nodes, or their ids. A role that another role reaches with `peer(() => Role)` needs `nodes: 1`.
+   *
+   * @defaultValue the number of clients of the run (`--clients`)
+   */
+  readonly nodes?: number | readonly string[];
+}
+
 export interface SystemDefinition {
   readonly name: string;
   readonly roles: readonly RoleInstances[];
-  readonly clients: {
-    /** Extends the external role, and implements {@link ClientDriver}. */
-    readonly driver: new () => ClientDriver;
-  };
+  /** One entry for each external role. */
+  readonly clients: ExternalClients | readonly ExternalClients[];
   /**
    * What must hold in every simulated run: of what the clients have seen (`holds`), or of all nodes at every moment
    * (`always`). What roles mark with `@Invariant()` is checked without being named here; what other classes mark is added by
@@ -97,6 +107,16 @@ export function instances<Configuration extends readonly unknown[]>(
   return { role, ids: typeof nodes === "number" ? defaultIds(role.name, nodes) : nodes, configuration };
 }
 
+/** Lists the entries of `clients`, in whichever form the system gives them. */
+export function externalClientsOf({ clients }: Pick<SystemDefinition, "clients">): readonly ExternalClients[] {
+  return "driver" in clients ? [clients] : clients;
+}
+
+/** Returns the ids of an external role's nodes in a run with the given number of clients. */
+export function externalIds({ driver, nodes }: ExternalClients, clients: number): readonly string[] {
+  return typeof nodes === "object" ? nodes : defaultIds(roleOf(driver).name, nodes ?? clients);
+}
+
 /** `participant-1`, `participant-2`, … for the role `Participant`. */
 export function defaultIds(role: string, nodes: number): readonly string[] {
   if (!Number.isSafeInteger(nodes) || nodes < 1) {
@@ -111,21 +131,43 @@ function findProblem({ name, roles, clients }: SystemDefinition): string | undef
   if (roles.length === 0) return "a system needs at least one role: roles: [instances(Leader, 1)].";
   const seen = new Set<string>();
   for (const { role, ids } of roles) {
+    const description = describeRole(role);
+    if (description?.external === true) {
+      return `${description.name} is external, so it belongs in clients, not in roles. ${howToAddClients(description.name)}`;
+    }
     const problem = findProblemInRole(role, seen) ?? findProblemInIds(role.name, ids);
     if (problem !== undefined) return problem;
-    if (describeRole(role)?.external === true) {
-      return `${role.name} is external, so it is the clients' role: clients: { driver: ${role.name} }.`;
-    }
   }
-  const problem = findProblemInRole(clients.driver, seen);
-  if (problem !== undefined) return problem;
-  if (describeRole(clients.driver)?.external !== true) {
-    return `the clients' driver ${clients.driver.name} has to extend an external role: @Role({ external: true }).`;
+  const externals = externalClientsOf({ clients });
+  for (const external of externals) {
+    const problem = findProblemInClients(external, seen);
+    if (problem !== undefined) return problem;
   }
-  if (typeof (clients.driver.prototype as Partial<ClientDriver>).request !== "function") {
-    return `the clients' driver ${clients.driver.name} needs a method request(n), which sends its n-th operation.`;
+  if (externals.length > 0 && !externals.some(({ driver }) => issuesOperations(driver))) {
+    const drivers = externals.map(({ driver }) => driver.name).join(" or ");
+    return `the clients' driver ${drivers} needs a method request(n), which sends its n-th operation.`;
   }
   return undefined;
+}
+
+function findProblemInClients(external: ExternalClients, seen: Set<string>): string | undefined {
+  const { driver } = external;
+  const description = describeRole(driver);
+  if (description?.external === false) {
+    return (
+      `the clients' driver ${driver.name} has to extend an external role: @Role({ external: true }). ` +
+      `If ${description.name} is part of the system, move it to roles: instances(${description.name}, 1).`
+    );
+  }
+  return findProblemInRole(driver, seen) ?? findProblemInIds(roleOf(driver).name, externalIds(external, 1));
+}
+
+/** Explains how to give a system the nodes of an external role. */
+export function howToAddClients(role: string): string {
+  return (
+    `Write a class ${role}Driver that extends ${role} and implements its methods, and list it beside the other drivers: ` +
+    `clients: [{ driver: … }, { driver: ${role}Driver, nodes: 1 }]. Without nodes, --clients sets the number.`
+  );
 }
 
 function findProblemInRole(role: RoleClass, seen: Set<string>): string | undefined {

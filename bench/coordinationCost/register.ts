@@ -28,7 +28,7 @@ export class Register {
 const KEYS = 1_000;
 
 /** A client of which so many in a hundred operations concern all partitions. */
-function createDriver(percent: number): SystemDefinition["clients"]["driver"] {
+function createDriver(percent: number): new () => Client {
   return class Writer extends Client {
     private readonly self = self();
     private readonly register = peer(() => Register);

@@ -88,7 +88,7 @@ function isSystemDefinition(value: unknown): value is SystemDefinition {
   return (
     typeof property(value, "name") === "string" &&
     Array.isArray(property(value, "roles")) &&
-    typeof property(property(value, "clients"), "driver") === "function"
+    [property(value, "clients")].flat().every((entry) => typeof property(entry, "driver") === "function")
   );
 }
 

@@ -19,14 +19,14 @@ export class ClientPool {
   #pace: Pace | undefined;
 
   /**
-   * Makes a client of each driver that `hosts` runs.
+   * Makes a client of each driver among `hosts` that issues operations.
    *
    * @param giveUpSeconds After how long an operation is given up; undefined for never.
    */
   constructor(hosts: readonly ComponentHost[], giveUpSeconds: number | undefined) {
     this.#giveUpMilliseconds = giveUpSeconds === undefined ? undefined : giveUpSeconds * 1000;
     for (const host of hosts) {
-      if (host.isDriver) this.#clients.set(host, new LoadClient(host, this.meter));
+      if (host.issuesOperations) this.#clients.set(host, new LoadClient(host, this.meter));
     }
   }
 

@@ -75,8 +75,8 @@ const ORDERED = { channel: "ordered", above: undefined } as const;
 
 export class ComponentHost {
   readonly instance: DeployedInstance;
-  /** Whether this is a driver of an external role, which takes {@link request}. */
-  readonly isDriver: boolean;
+  /** Whether this is a driver of an external role that takes {@link request}. */
+  readonly issuesOperations: boolean;
   /** What `fire` is to be called for, about so often. */
   readonly timers: readonly HostTimer[];
   readonly counters: HostCounters = createCounters();
@@ -134,7 +134,7 @@ export class ComponentHost {
     this.#options = options;
     this.#role = role;
     this.instance = instance;
-    this.isDriver = role.external;
+    this.issuesOperations = role.issuesOperations;
     this.#sender = instance.node;
     const outbox: Outbox = { send: (target, handler, payload) => this.#send(target, handler, payload) };
     this.#references = new References(deployment, instance.node, outbox);
@@ -199,7 +199,7 @@ export class ComponentHost {
     ];
     const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
     const named = [...handlers.map(({ name }) => name), ...here.map(({ handler }) => handler)];
-    const names = deployed.coordinates !== undefined ? [] : role.external ? [...named, "request"] : named;
+    const names = deployed.coordinates !== undefined ? [] : role.issuesOperations ? [...named, "request"] : named;
     const methods = [...findMethods(object, instance, names), ...(this.coordination?.methods ?? [])];
     this.#handlers = new Map(
       methods.map(([name, method]) => [name, { name, method, decode: this.#decoderOf(name, forwarded.has(name)) }]),
@@ -395,7 +395,7 @@ export class ComponentHost {
   /** What other components of the node forward has been computed there, and what clients do is theirs. */
   #decoderOf(handler: string, isForwarded: boolean): HostedHandler["decode"] {
     if (this.coordination?.passesOn === true && coordinationKind(handler) === undefined) return (payload) => payload;
-    const decode = this.isDriver || isForwarded ? decodePayload : decodeMessage;
+    const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
     const reading = this.#role.handlers.get(handler)?.shapes.reading;
     return (payload) => decode(payload, reading);
   }

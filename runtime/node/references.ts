@@ -3,6 +3,7 @@ import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../deployment.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../routing/address.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
+import { howToAddClients } from "../system.ts";
 
 /** Where references leave their messages: the activation that is running. */
 export interface Outbox {
@@ -81,12 +82,11 @@ export class References {
    * @throws Error when the system has no nodes of that role.
    */
   peers(role: RoleClass): Membership {
-    const { name } = roleOf(role);
+    const { name, external } = roleOf(role);
     const deployed = this.#deployment.roles.get(name);
     if (deployed === undefined) {
-      throw new Error(
-        `${this.#self.role} has peers of the role ${name}, and the system has no ${name}. Add it to roles.`,
-      );
+      const help = external ? `${name} is external. ${howToAddClients(name)}` : "Add it to roles.";
+      throw new Error(`${this.#self.role} has peers of the role ${name}, and the system has no ${name}. ${help}`);
     }
     return this.#of(deployed).membership(deployed.name === this.#self.role ? this.#self.id : undefined);
   }

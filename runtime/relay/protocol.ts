@@ -22,7 +22,10 @@ export function readHello(deployment: Deployment, line: string): LogicalAddress 
   }
   const address = readAddress(json["hello"], "hello");
   const role = deployment.roles.get(address.role);
-  if (role?.external !== true) throw new BadLine(`${JSON.stringify(address.role)} is no external role`);
+  if (role?.external !== true) {
+    const externals = [...deployment.roles.values()].filter(({ external }) => external).map(({ name }) => name);
+    throw new BadLine(`${JSON.stringify(address.role)} is no external role; use ${externals.join(" or ")}`);
+  }
   if (!role.nodes.some(({ id }) => id === address.id)) {
     const ids = role.nodes.map(({ id }) => id);
     throw new BadLine(

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from "node:n
 import { MAX_FRAME_BYTES } from "../codec/frame.ts";
 import type { Deployment } from "../deployment.ts";
 import type { ComponentHost } from "../node/componentHost.ts";
-import type { LogicalAddress } from "../routing/address.ts";
+import { printLogical, type LogicalAddress } from "../routing/address.ts";
 import type { BackPressure } from "../transport/backPressure.ts";
 import { BadLine } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
@@ -29,7 +29,7 @@ export class Relay {
   readonly deployment: Deployment;
   readonly #limits: RelayLimits;
   readonly #hosts = new Map<string, ComponentHost>();
-  /** By the id of the client. */
+  /** By the role and id of the client. */
   readonly #connections = new Map<string, RelayConnection>();
   readonly #sockets = new Set<Socket>();
   #server: Server | undefined;
@@ -49,7 +49,7 @@ export class Relay {
         this.#problem = problem;
       },
       onMessage: (to, handler, payload, from) => {
-        this.#connections.get(to)?.tell({ from, handler, payload: toTaggedJson(payload) });
+        this.#connections.get(printLogical(to))?.tell({ from, handler, payload: toTaggedJson(payload) });
       },
     });
   }
@@ -64,7 +64,7 @@ export class Relay {
    * @throws Error when the port cannot be had.
    */
   listen(hosts: readonly ComponentHost[], backPressure: BackPressure, port: number): Promise<number> {
-    for (const host of hosts) this.#hosts.set(host.instance.id, host);
+    for (const host of hosts) this.#hosts.set(printLogical(host.instance), host);
     const server = createServer({ noDelay: true }, (socket) => {
       this.#take(socket, backPressure);
     });
@@ -93,7 +93,7 @@ export class Relay {
       ...this.#limits,
       deployment: this.deployment,
       onHello: (client) => {
-        id = client.id;
+        id = printLogical(client);
         this.#connections.get(id)?.end(`another connection has said that it is ${client.id}`);
         this.#connections.set(id, connection);
       },
@@ -112,7 +112,7 @@ export class Relay {
   /** @throws BadLine when the payload cannot be sent. */
   #send(client: LogicalAddress, message: ClientMessage): void {
     this.#message = message;
-    this.#hosts.get(client.id)?.request(0);
+    this.#hosts.get(printLogical(client))?.request(0);
     this.#message = undefined;
     const problem = this.#takeProblem();
     if (problem !== undefined) throw new BadLine(`the message cannot be sent: ${problem}`);

@@ -18,7 +18,7 @@ export interface ClientMessage {
 export interface RelayDriverOptions {
   readonly deployment: Deployment;
   /** Takes a message to an external node. */
-  readonly onMessage: (to: string, handler: string, payload: unknown, from: LogicalAddress) => void;
+  readonly onMessage: (to: LogicalAddress, handler: string, payload: unknown, from: LogicalAddress) => void;
   /** The message that is to be sent, while `request` runs. */
   readonly next: () => ClientMessage;
   /** It cannot be sent: its payload is not plain data, or not what its route needs. */
@@ -34,11 +34,14 @@ type Members = { readonly at: (id: string) => Readonly<Record<string, (payload: 
  */
 export function deployRelay(options: RelayDriverOptions): Deployment {
   const { deployment } = options;
-  const external = [...deployment.roles.values()].find((role) => role.external);
-  if (external === undefined) throw new Error("The system has no external role, so there is nobody to relay for.");
-  const componentClass = createDriver(external, options);
-  const components = external.components.map((component) => ({ ...component, componentClass, configuration: [] }));
-  return { ...deployment, roles: new Map([...deployment.roles, [external.name, { ...external, components }]]) };
+  const externals = [...deployment.roles.values()].filter((role) => role.external);
+  if (externals.length === 0) throw new Error("The system has no external role, so there is nobody to relay for.");
+  const relayed = externals.map((external): [string, DeployedRole] => {
+    const componentClass = createDriver(external, options);
+    const components = external.components.map((component) => ({ ...component, componentClass, configuration: [] }));
+    return [external.name, { ...external, issuesOperations: true, components }];
+  });
+  return { ...deployment, roles: new Map([...deployment.roles, ...relayed]) };
 }
 
 function createDriver(
@@ -66,7 +69,7 @@ function createDriver(
     Object.defineProperty(RelayDriver.prototype, handler, {
       value(this: RelayDriver, payload: unknown, from: NodeReference): void {
         const { role, id } = NodeReference.targetOf(from);
-        onMessage(this.id, handler, payload, { role, id });
+        onMessage({ role: external.name, id: this.id }, handler, payload, { role, id });
       },
     });
   }

@@ -1,6 +1,6 @@
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDurable } from "../../decorators/markers.ts";
-import type { SystemDefinition } from "../system.ts";
+import { externalClientsOf, type SystemDefinition } from "../system.ts";
 import { roleOf, triggersOf } from "./roleHandlers.ts";
 import type { RoleRoutes, RoutingTable } from "./routingTable.ts";
 
@@ -9,7 +9,8 @@ export const MAIN = "main";
 
 /** The table of the system as written: every role, the clients' too, is one component in one partition. */
 export function defaultRouting(system: SystemDefinition): RoutingTable {
-  const classes: readonly RoleClass[] = [...system.roles.map(({ role }) => role), system.clients.driver];
+  const drivers = externalClientsOf(system).map(({ driver }) => driver);
+  const classes: readonly RoleClass[] = [...system.roles.map(({ role }) => role), ...drivers];
   return { roles: Object.fromEntries(classes.map((target) => [roleOf(target).name, defaultRoutes(target)])) };
 }
 

@@ -21,6 +21,11 @@ export function triggersOf(target: RoleClass): ReadonlyMap<string, Trigger> {
   return roleOf(target).external ? triggersOfDriver(target) : describeHandlers(target);
 }
 
+/** Tells whether the class is a driver that issues operations. A driver without `request` only receives. */
+export function issuesOperations(target: RoleClass): boolean {
+  return roleOf(target).external && typeof Reflect.get(target.prototype as object, REQUEST) === "function";
+}
+
 /** Abstract methods do not exist at run time, so these are the methods of the class that extends the external role. */
 function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
   const found = new Map<string, Trigger>();

@@ -83,6 +83,7 @@ export class Simulation {
     const clients = deployment.instances
       .filter(({ role }) => deployment.roles.get(role)?.external === true)
       .map((instance) => {
+        if (deployment.roles.get(instance.role)?.issuesOperations !== true) return new SimulatedClient(instance, 0, 0);
         const window = 1 + chooser.choose(2, "workload");
         return new SimulatedClient(instance, operations, drawn?.areClientsImpatient === true ? operations : window);
       });

@@ -1,4 +1,4 @@
-import type { Deployment } from "../deployment.ts";
+import { issuingInstances, type Deployment } from "../deployment.ts";
 import { printInstance } from "../routing/address.ts";
 import { FIRST_LIFE } from "../transport/handshake.ts";
 import type { ProcessPlan } from "./ipc.ts";
@@ -37,13 +37,16 @@ export function planProcesses(
     };
     return [...protocol, relay];
   }
-  const processes = Math.min(clientProcesses, clients.length);
+  // The load is shared equally among the processes, so each of them needs a client that issues operations.
+  const issuing = new Set(issuingInstances(deployment).map(({ number }) => number));
+  const issuingFirst = [...issuing, ...clients.filter((number) => !issuing.has(number))];
+  const processes = Math.min(clientProcesses, Math.max(1, issuing.size), clients.length);
   return [
     ...protocol,
     ...Array.from({ length: processes }, (_, index): ProcessPlan => ({
       name: `clients.${String(index + 1)}`,
       kind: "clients",
-      instances: clients.filter((__, client) => client % processes === index),
+      instances: issuingFirst.filter((__, client) => client % processes === index),
       port: undefined,
       ...FIRST_LIFE,
     })),

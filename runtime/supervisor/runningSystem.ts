@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shareOf, type ClientLoad } from "../clients/clientPool.ts";
-import { deploy, type Deployment } from "../deployment.ts";
+import { deploy, issuingInstances, type Deployment } from "../deployment.ts";
 import { printInstance } from "../routing/address.ts";
 import { logToStandardError, RUN_DEFAULTS } from "../runInMemory.ts";
 import { summariseRun, type Load, type RunResult } from "../runResult.ts";
@@ -40,17 +40,15 @@ export class RunningSystem {
   private constructor(system: SystemDefinition, options: LaunchOptions) {
     const { modulePath, rewrittenPath, partitions, giveUpSeconds } = options;
     this.#options = options;
-    this.#load = {
-      clients: options.clients ?? RUN_DEFAULTS.clients,
-      inflight: options.inflight ?? RUN_DEFAULTS.inflight,
-    };
-    this.#deployment = deploy(system, { ...options, clients: this.#load.clients });
+    const { clients = RUN_DEFAULTS.clients, inflight = RUN_DEFAULTS.inflight } = options;
+    this.#deployment = deploy(system, { ...options, clients });
+    this.#load = { clients: issuingInstances(this.#deployment).length, inflight };
     const plans = planProcesses(this.#deployment, options.clientProcesses ?? 1, options.basePort, options.relayPort);
     this.#plans = new Map(plans.map((plan) => [plan.name, plan]));
     this.#directory = takeDataDirectory(this.#deployment, options.data);
     this.data = this.#directory.path;
     const { schema } = this.#deployment;
-    this.#run = { modulePath, rewrittenPath, schema, partitions, giveUpSeconds, data: this.data, ...this.#load };
+    this.#run = { modulePath, rewrittenPath, schema, partitions, giveUpSeconds, data: this.data, clients, inflight };
     this.#crew = new Crew(); // last: it listens for signals until it is stopped
   }
 

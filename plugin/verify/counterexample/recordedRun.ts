@@ -68,7 +68,7 @@ export class Reruns {
     const { faults, operations, deployment } = planRuns(options).planRun(seed).simulation;
     return {
       seed,
-      clients: clientsOf(deployment),
+      clients: deployment.clients,
       operations,
       partitions: options.partitions,
       faults: faults ?? false,
@@ -115,8 +115,4 @@ export class Reruns {
     this.#plans.set(key, plan);
     return plan;
   }
-}
-
-function clientsOf({ nodes, roles }: Deployment): number {
-  return nodes.filter(({ role }) => roles.get(role)?.external === true).length;
 }

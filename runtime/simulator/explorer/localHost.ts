@@ -137,7 +137,7 @@ export class LocalHost {
 
   /** Of a client: whether all of its operations have been issued, and are complete. */
   get isDone(): boolean {
-    return !this.isExternal || (this.#issued === this.#limits.operations && this.#inFlight.size === 0);
+    return !this.#host.issuesOperations || (this.#issued === this.#limits.operations && this.#inFlight.size === 0);
   }
 
   /** All that it has become: instances with equal texts do the same with the same inputs. */
@@ -250,7 +250,7 @@ export class LocalHost {
 
   get #mayIssue(): boolean {
     const { operations, window } = this.#limits;
-    return this.#host.isDriver && this.#issued < operations && this.#inFlight.size < window;
+    return this.#host.issuesOperations && this.#issued < operations && this.#inFlight.size < window;
   }
 
   #mayFire(timer: string): boolean {

@@ -197,7 +197,7 @@ describe("start handlers and timers", () => {
 describe("drivers", () => {
   it("request operations, and say which one a message completes", () => {
     const customer = host(asWritten, "Customer/customer-2#main.0");
-    expect(customer.host.isDriver).toBe(true);
+    expect(customer.host.issuesOperations).toBe(true);
     expect(customer.host.request(3)).toBe("customer-2:3");
     expect(shown(customer)).toEqual([
       'Customer/customer-2 -> Bank/bank#main.0 deposit {"id":"customer-2:3","amount":1}',

@@ -25,7 +25,7 @@ describe("a relay whose messages are not taken", () => {
 
   beforeAll(async () => {
     runtime.start();
-    const clients = runtime.hosts.filter((host) => host.isDriver);
+    const clients = runtime.hosts.filter((host) => host.issuesOperations);
     const port = await relay.listen(clients, backPressure, 0);
     socket = connect({ host: "127.0.0.1", port });
     await once(socket, "connect");

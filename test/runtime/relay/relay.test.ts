@@ -1,51 +1,11 @@
 /** Voting through a relay, by programs that know nothing but sockets and JSON. */
-import { once } from "node:events";
-import { connect, type Socket } from "node:net";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
 import voting from "../../../samples/voting/run.ts";
 import rewrittenVoting from "../../../samples/voting/rewritten/index.ts";
+import { ForeignClient } from "./foreignClient.ts";
 
 const folder = join(__dirname, "..", "..", "..", "samples", "voting");
-
-/** A client of a relay: a socket, and the lines that came. */
-class ForeignClient {
-  readonly #socket: Socket;
-  readonly #lines: AsyncIterator<string>;
-
-  private constructor(socket: Socket) {
-    this.#socket = socket;
-    this.#lines = createInterface({ input: socket })[Symbol.asyncIterator]();
-  }
-
-  static async connect(port: number): Promise<ForeignClient> {
-    const socket = connect({ host: "127.0.0.1", port });
-    await once(socket, "connect");
-    return new ForeignClient(socket);
-  }
-
-  write(...lines: readonly (object | string)[]): void {
-    this.#socket.write(lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""));
-  }
-
-  async read(): Promise<unknown> {
-    const next = await this.#lines.next();
-    if (next.done === true) throw new Error("The relay hung up.");
-    return JSON.parse(next.value);
-  }
-
-  async hello(id: string): Promise<unknown> {
-    this.write({ hello: { role: "Client", id }, riven: 1 });
-    return this.read();
-  }
-
-  async end(): Promise<void> {
-    const closed = once(this.#socket, "close");
-    this.#socket.end();
-    await closed;
-  }
-}
 
 function proposal(id: string): object {
   return { to: { role: "Leader", id: "leader" }, handler: "propose", payload: { id, payload: { $bytes: "AAEC" } } };
@@ -107,7 +67,7 @@ describe("a relay", () => {
     const wrong: readonly (readonly [object | string, RegExp])[] = [
       ["no JSON", /^the line is not JSON: /],
       [{ to: {} }, /^the first line has to be a hello$/],
-      [{ hello: { role: "Leader", id: "leader" } }, /^"Leader" is no external role$/],
+      [{ hello: { role: "Leader", id: "leader" } }, /^"Leader" is no external role; use Client$/],
       [
         { hello: { role: "Client", id: "client-9" } },
         /^there is no Client "client-9"; there are 2, the first is client-1$/,

@@ -97,7 +97,11 @@ describe("system()", () => {
     ["no nodes", withRoles(instances(Bank, [])), /Bank has no nodes/],
     ["an id twice", withRoles(instances(Auditor, ["a", "b", "a"])), /Auditor has two nodes called "a"/],
     ["an empty id", withRoles(instances(Bank, [""])), /empty id/],
-    ["an external role among the nodes", withRoles({ role: Depositor, ids: ["a"] }), /Depositor is external/],
+    [
+      "an external role among the nodes",
+      withRoles({ role: Depositor, ids: ["a"] }),
+      /Customer is external.*in clients/,
+    ],
     ["a reserved handler name", withRoles(instances(Reserved, 1)), /Reserved has a handler called id/],
     ["an unmarked driver", { ...good, clients: { driver: Unmarked } }, /Unmarked is not a role/],
     [

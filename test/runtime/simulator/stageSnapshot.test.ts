@@ -1,5 +1,6 @@
 import { deploy } from "../../../runtime/deployment.ts";
 import { StageSnapshot } from "../../../runtime/simulator/index.ts";
+import { externalClientsOf } from "../../../runtime/system.ts";
 import { Audit, Rota, rota, shiftsByShift } from "../../fixtures/verify/rota.ts";
 import { Role } from "../../../decorators/index.ts";
 
@@ -32,7 +33,7 @@ test("what has no nodes of its class is refused", () => {
   }
   const snapshot = new StageSnapshot(original, lookAtNothing, []);
   expect(() => snapshot.all(Other)).toThrow("The system has no role Other.");
-  expect(() => snapshot.all(rota.clients.driver)).toThrow("Worker is external");
+  expect(() => externalClientsOf(rota).map(({ driver }) => snapshot.all(driver))).toThrow("Worker is external");
   const rewritten = new StageSnapshot(deploy(rota, { rewritten: shiftsByShift, clients: 1 }), lookAtNothing, []);
   expect(() => rewritten.all(Rota)).toThrow("Rota is rewritten here");
 });

@@ -1,15 +1,28 @@
 /** Clients that tell what they see, whatever system they are clients of. */
 import { NodeReference } from "../../../runtime/node/references.ts";
 import { roleOf, triggersOf } from "../../../runtime/routing/roleHandlers.ts";
-import type { ClientDriver, ExternalEvent, SystemDefinition } from "../../../runtime/system.ts";
+import {
+  externalClientsOf,
+  type ClientDriver,
+  type ExternalEvent,
+  type SystemDefinition,
+} from "../../../runtime/system.ts";
 
+type Driver = new () => ClientDriver;
 type Tell = (event: ExternalEvent) => void;
 type Address = ExternalEvent["node"];
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
 /** The same system, with clients that tell of every message that they send, and that they receive. */
 export function withRecordingClients(system: SystemDefinition, tell: Tell): SystemDefinition {
-  const { driver: Driver } = system.clients;
+  const clients = externalClientsOf(system).map((entry) => ({
+    ...entry,
+    driver: recording(entry.driver as Driver, tell),
+  }));
+  return { ...system, clients };
+}
+
+function recording(Driver: Driver, tell: Tell): Driver {
   const role = roleOf(Driver).name;
   class Recording extends Driver implements ClientDriver {
     override request(n: number): string {
@@ -27,7 +40,7 @@ export function withRecordingClients(system: SystemDefinition, tell: Tell): Syst
       },
     });
   }
-  return { ...system, clients: { driver: Recording } };
+  return Recording;
 }
 
 /** The client, as its own code sees it: what it sends through its fields is told of. */

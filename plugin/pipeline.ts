@@ -21,6 +21,7 @@ import { readPlans, type PlansRead } from "./frontend/readPlans.ts";
 import { readProtocol } from "./frontend/readProtocol.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
 import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
+import { checkSenders } from "./frontend/schema/senders.ts";
 import { relativePath } from "./frontend/syntax/relativePath.ts";
 import { roleDeclarations } from "./frontend/syntax/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
@@ -124,6 +125,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   );
   const findings = controlledBySource(open, [
     ...language,
+    ...checkSenders(open, protocol),
     ...requested.findings,
     ...applied.findings.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
   ]);
@@ -140,14 +142,20 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   return options.emit === false ? result : withOutput(open, result, options);
 }
 
-/** Adds what `riven build` would write, or what is in its way. There is nothing to add to errors, or without a plan. */
+/** Adds what `riven build` would write, or what is in its way. There is nothing to add to errors. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   const { protocol, plans, rewrite, findings } = result;
   const refused = findings.some((finding) => finding.severity === "error") && options.forceUnsafe !== true;
   if (refused) return result;
   const schema = deriveSchema(open, protocol);
-  if (plans.length === 0) return { ...result, schema };
-  const emitted = emit(open, protocol, rewrite, schema, timer(options));
+  // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
+  const emitted = emit(
+    open,
+    protocol,
+    plans.length === 0 ? { ...rewrite, roles: [] } : rewrite,
+    schema,
+    timer(options),
+  );
   return { ...result, schema, findings: [...findings, ...emitted.findings], files: emitted.files };
 }
 
@@ -191,9 +199,9 @@ function emit(
   const ending = takesTs ? ".ts" : ".js";
   try {
     const files = timed("emitComponents", () =>
-      emitComponents(protocol, rewrite, { folder, ending, messages: digestMessageTypes(schema) }),
+      emitComponents(protocol, rewrite, { folder, ending, schema, messages: digestMessageTypes(schema) }),
     );
-    const errors = timed("checkEmitted", () => checkEmitted(open, files));
+    const errors = rewrite.roles.length === 0 ? [] : timed("checkEmitted", () => checkEmitted(open, files));
     if (errors.length === 0) return { files, findings: [] };
     const findings = errors.map((error) =>
       createFinding(

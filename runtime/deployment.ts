@@ -22,6 +22,7 @@ import { issuesOperations, roleOf, triggersOf } from "./routing/roleHandlers.ts"
 import type { HandlerRoute, KeyFunction, RoleRoutes, RoutingTable } from "./routing/routingTable.ts";
 import { digest, tableVersion } from "./routing/tableVersion.ts";
 import { withPartitions } from "./routing/withPartitions.ts";
+import { createInputRules, findArgumentProblem, roleSchemaOf, type InputRules } from "./schema/inputRules.ts";
 import {
   externalClientsOf,
   externalIds,
@@ -33,6 +34,8 @@ import {
 export interface DeploymentOptions {
   /** Absent: the system runs as written. */
   readonly rewritten?: RewrittenSystem | undefined;
+  /** The schema that input is validated with. @defaultValue that of the system, or else that of its rewrite */
+  readonly schema?: ProtocolSchema | undefined;
   /** The number of nodes of each external role whose entry has no `nodes`. @defaultValue 1 */
   readonly clients?: number | undefined;
   /** The number of partitions of every partitioned component, instead of what the routing table says. */
@@ -55,6 +58,8 @@ export interface DeployedHandler {
   readonly replicated: DeployedReplication | undefined;
   /** There when it may arrive in parts. */
   readonly sealedBy: SealedColumns | undefined;
+  /** Which messages the handler accepts. Undefined on an internal handler, and without a schema. */
+  readonly input: InputRules | undefined;
   /** Learned in this process, to encode and decode faster. */
   readonly shapes: MessageShapes;
 }
@@ -82,6 +87,8 @@ export interface DeployedRole {
   readonly external: boolean;
   /** Whether the role is external and its driver has `request`. */
   readonly issuesOperations: boolean;
+  /** Set when a relay sends for this external role. No compiler has checked those messages. */
+  readonly isRelayed?: true;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
@@ -123,15 +130,16 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
   const table = completeTable(system, options);
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
-  const { clients = 1 } = options;
+  const { clients = 1, schema = system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema } = options;
   for (const members of membership(system, clients)) {
-    const role = deployRole(members, table, options.rewritten, numbering);
+    checkMembers(members, schema);
+    const role = deployRole(members, table, options.rewritten, schema, numbering);
     roles.set(role.name, role);
   }
   return {
     system,
     rewritten: options.rewritten !== undefined,
-    schema: system.schema,
+    schema,
     clients,
     table,
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
@@ -189,10 +197,31 @@ function membership(system: SystemDefinition, clients: number): readonly Members
   ];
 }
 
+/** @throws Error when a constructor argument has the wrong type, or a driver lacks a method of its role. */
+function checkMembers({ roleClass, configuration }: Members, schema: ProtocolSchema | undefined): void {
+  const { name, external } = roleOf(roleClass);
+  if (external) {
+    const methods = triggersOf(roleClass);
+    const missing = Object.keys(roleSchemaOf(schema, name)?.handlers ?? {}).find((handler) => !methods.has(handler));
+    if (missing !== undefined)
+      fail(
+        `The driver ${roleClass.name} has no method ${missing}, which ${name} declares. Implement it in a class that extends ${name}.`,
+      );
+  } else if (roleClass.name === name) {
+    // A subclass has a constructor of its own, which the schema does not describe.
+    const problem = findArgumentProblem(schema, name, configuration);
+    if (problem !== undefined)
+      fail(
+        `${name} cannot be constructed: ${problem}. Pass the arguments after the nodes: instances(${name}, nodes, …).`,
+      );
+  }
+}
+
 function deployRole(
   { roleClass, ids, configuration }: Members,
   table: RoutingTable,
   rewritten: RewrittenSystem | undefined,
+  schema: ProtocolSchema | undefined,
   numbering: Numbering,
 ): DeployedRole {
   const { name, external } = roleOf(roleClass);
@@ -228,7 +257,7 @@ function deployRole(
     external,
     issuesOperations: issuesOperations(roleClass),
     components,
-    handlers: deployHandlers(name, table, components),
+    handlers: deployHandlers(name, table, components, schema),
     timers: deployTimers(name, routes, roleClass),
     nodes,
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
@@ -239,6 +268,7 @@ function deployHandlers(
   role: string,
   table: RoutingTable,
   components: readonly DeployedComponent[],
+  schema: ProtocolSchema | undefined,
 ): ReadonlyMap<string, DeployedHandler> {
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
@@ -251,7 +281,8 @@ function deployHandlers(
     if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
     const to = replicated?.coordinator ?? index;
     const shapes = new MessageShapes();
-    return { name, component: to, key, internal, channel, above, parks, wakes, replicated, sealedBy, shapes };
+    const input = internal ? undefined : createInputRules(schema, role, name, shapes);
+    return { name, component: to, key, internal, channel, above, parks, wakes, replicated, sealedBy, input, shapes };
   });
   const handlers = [...written, ...coordinationHandlers(routes, components)];
   return new Map(handlers.map((handler) => [handler.name, handler]));

@@ -12,6 +12,8 @@ export type {
 } from "./system.ts";
 export { invariantsOf, type NodeSnapshot, type Snapshot, type SnapshotInvariant } from "./snapshot.ts";
 export type { Bound, KeyFunction, KeyValue, RoutingTable } from "./routing/routingTable.ts";
+export type { ProtocolSchema } from "../decorators/schema.ts";
+export { InputError } from "./schema/inputRules.ts";
 export { partitionOf } from "./routing/partitionOf.ts";
 export { runInMemory, type RunOptions } from "./runInMemory.ts";
 export { runWhenExecuted } from "./runWhenExecuted.ts";

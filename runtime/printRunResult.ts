@@ -13,7 +13,7 @@ export function printRunResult(result: RunResult): string {
     ) => sum + failures + deadLetters + dropped + parkedDropped + turnedAway + stoppedDropped + fragmentsDropped,
     0,
   );
-  const total = (name: "held" | "parked" | "rounds" | "stopped" | "fragments"): number =>
+  const total = (name: "held" | "parked" | "rounds" | "stopped" | "fragments" | "rejected"): number =>
     result.processes.reduce((sum, process) => sum + (process[name] ?? 0), 0);
   const [held, parked, rounds] = [total("held"), total("parked"), total("rounds")];
   const lines = [
@@ -31,6 +31,10 @@ export function printRunResult(result: RunResult): string {
           `rounds     ${String(rounds)} by all partitions, ${String(total("stopped"))} messages waited for these, ${String(total("fragments"))} came in parts`,
         ]),
     ...(troubles === 0 ? [] : [`trouble    ${String(troubles)} failures, dead letters and dropped messages`]),
+    ...(total("rejected") === 0
+      ? []
+      : [`rejected   ${String(total("rejected"))} messages had a wrong payload or sender`]),
+    ...(result.validated ? [] : ["input      not validated: no schema describes all roles (riven build writes one)"]),
   ];
   return `${lines.join("\n")}\n`;
 }

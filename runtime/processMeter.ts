@@ -37,6 +37,7 @@ export class ProcessMeter {
       failures: now.failures,
       deadLetters: now.deadLetters,
       dropped: now.dropped,
+      ...(now.rejected > 0 && { rejected: now.rejected }),
       ...(now.held > 0 && { held: now.held }),
       ...(now.parked > 0 && { parked: now.parked }),
       ...(now.parkedDropped > 0 && { parkedDropped: now.parkedDropped }),

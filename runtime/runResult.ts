@@ -1,11 +1,14 @@
 /** What a measured run of a system says. Plain data: it is printed, compared and written to files. */
 import { mergeMeasurements, type LatencySummary, type LoadMeasurement } from "./clients/loadMeter.ts";
 import type { Deployment } from "./deployment.ts";
+import { roleSchemaOf } from "./schema/inputRules.ts";
 
 export interface RunResult {
   readonly system: string;
   readonly transport: "memory" | "tcp";
   readonly rewritten: boolean;
+  /** Whether a schema describes every role, so that all input was validated. */
+  readonly validated: boolean;
   /** The version of the routing table and membership. */
   readonly version: string;
   /** How many processes the protocol itself runs in: one for each instance on TCP. Clients are not counted. */
@@ -45,6 +48,8 @@ export interface ProcessMeasurement {
   readonly failures: number;
   readonly deadLetters: number;
   readonly dropped: number;
+  /** Messages whose payload or sender the handler does not accept; left out when there were none. */
+  readonly rejected?: number;
   /** Messages that waited until forwards inside their node had been applied; left out when there were none. */
   readonly held?: number;
   /** Messages that waited for an entry that another component feeds; left out when there were none. */
@@ -97,6 +102,7 @@ export function summariseRun(
     system: deployment.system.name,
     transport,
     rewritten: deployment.rewritten,
+    validated: [...deployment.roles.keys()].every((role) => roleSchemaOf(deployment.schema, role) !== undefined),
     version: deployment.version,
     protocolProcesses: transport === "memory" ? 1 : candidates.length,
     topology: countComponents(deployment),
@@ -109,6 +115,11 @@ export function summariseRun(
     processes,
     busiest: { name: busiest.name, cpuMicrosecondsPerCommand: busiest.cpuMicrosecondsPerCommand },
   };
+}
+
+/** Tells whether activations failed or messages were rejected. Such a run measured something other than the protocol. */
+export function hasFailed({ processes }: Pick<RunResult, "processes">): boolean {
+  return processes.some(({ failures, rejected = 0 }) => failures + rejected > 0);
 }
 
 /** How many instances each component has, external roles left out. */

@@ -2,6 +2,8 @@ import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { printRunResult } from "./printRunResult.ts";
 import { runInMemory, type RunOptions } from "./runInMemory.ts";
+import { hasFailed } from "./runResult.ts";
+import { readBuiltSchema } from "./schema/builtSchema.ts";
 import type { SystemDefinition } from "./system.ts";
 
 /**
@@ -10,16 +12,22 @@ import type { SystemDefinition } from "./system.ts";
  *
  *     export default runWhenExecuted(import.meta.url, system({ … }));
  *
- * @returns the system, for the default export.
+ * @returns the system, for the default export, with the schema that `riven build` wrote beside the module.
  */
 export function runWhenExecuted(
   moduleUrl: string,
-  system: SystemDefinition,
+  definition: SystemDefinition,
   options: RunOptions = {},
 ): SystemDefinition {
+  const schema =
+    definition.schema ?? (moduleUrl.startsWith("file:") ? readBuiltSchema(fileURLToPath(moduleUrl)) : undefined);
+  const system = schema === undefined ? definition : { ...definition, schema };
   if (isProgram(moduleUrl)) {
     void runInMemory(system, options).then(
-      (result) => process.stdout.write(printRunResult(result)),
+      (result) => {
+        process.stdout.write(printRunResult(result));
+        if (hasFailed(result)) process.exitCode = 1;
+      },
       (error: unknown) => {
         process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
         process.exitCode = 1;

@@ -63,7 +63,10 @@ export interface SystemDefinition {
    * `riven/unplugin` or `riven/jest`.
    */
   readonly rewritten?: RewrittenSystem;
-  /** The types at the protocol's boundaries. The command line derives them from the source. */
+  /**
+   * The types at the protocol's boundaries, with which input is validated. The command line, bundlers and `riven/jest` derive
+   * them from the source. Other programs get them from `rewritten/index.ts`.
+   */
   readonly schema?: ProtocolSchema | undefined;
 }
 
@@ -79,6 +82,8 @@ export interface Invariant {
 export interface RewrittenSystem {
   readonly components: { readonly [role: string]: { readonly [component: string]: NodeClass } };
   readonly routing: RoutingTable;
+  /** The types that the protocol had when it was built. */
+  readonly schema?: ProtocolSchema;
 }
 
 /**

@@ -7,10 +7,12 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import MagicString from "magic-string";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { findProtocol } from "../editor/engine/findProtocol.ts";
 import { findImport, type NamedImport } from "../frontend/findImport.ts";
 import { readImportedFiles } from "../frontend/inputFiles.ts";
 import { PLAN_FILE } from "../frontend/protocolFolder.ts";
+import { schemaOfFolder } from "../frontend/schema/deriveSchema.ts";
 import { relativePath } from "../frontend/syntax/relativePath.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
 import {
@@ -30,23 +32,45 @@ export const TYPESCRIPT = /\.(m?ts|tsx)$/;
 export interface Adaptation {
   /** Absolute paths of the protocols that have to be built for it. */
   readonly folders: readonly string[];
+  /** Absolute paths of the protocols that run as written. The module gets only their schemas. */
+  readonly asWritten: readonly string[];
   readonly adapt: (built: readonly BuiltProtocol[]) => AdaptedModule;
 }
 
-/** Undefined for a module that makes no system of a protocol with a plan. */
+/** Undefined for a module that makes no system of a protocol. */
 export function adaptationOf(text: string, file: string, { rewrite = true }: RivenOptions): Adaptation | undefined {
-  if (describesSystem(file)) {
+  if (rewrite && describesSystem(file)) {
     return {
-      folders: rewrite ? [dirname(file)] : [],
+      folders: [dirname(file)],
+      asWritten: [],
       // An import of what could not be written would be one more error, beside those that say why.
       adapt: ([built]) => adaptSystem(text, file, { rewrite: built?.isWritten ?? false }),
     };
   }
-  const imported = rewrite && TYPESCRIPT.test(file) ? findImport(text, file, "system", "riven/runtime") : undefined;
-  if (imported === undefined) return undefined;
-  const reached = [...readImportedFiles(file).keys()].flatMap((one) => findProtocol(one, new Map()) ?? []);
-  const folders = [...new Set(reached)].filter((folder) => existsSync(join(folder, PLAN_FILE)));
-  return folders.length === 0 ? undefined : { folders, adapt: (built) => addRewrites(text, file, imported, built) };
+  const imported = TYPESCRIPT.test(file) ? findImport(text, file, "system", "riven/runtime") : undefined;
+  const files = imported === undefined ? [] : [...readImportedFiles(file).keys()];
+  const reached = [...new Set(files.flatMap((one) => findProtocol(one, new Map()) ?? []))];
+  if (imported === undefined || reached.length === 0) {
+    const adapt = (): AdaptedModule => adaptSystem(text, file, { rewrite: false });
+    return describesSystem(file) ? { folders: [], asWritten: [], adapt } : undefined;
+  }
+  const folders = reached.filter((folder) => rewrite && hasPlan(folder));
+  // Beside another protocol, the roles that this module declares are usually test doubles, not a protocol of their own.
+  const own = reached.length > 1 ? findProtocol(file, new Map()) : undefined;
+  const asWritten = reached.filter((folder) => !folders.includes(folder) && (folder !== own || hasPlan(folder)));
+  const adapt = (built: readonly BuiltProtocol[]): AdaptedModule =>
+    addRewrites(
+      text,
+      file,
+      imported,
+      built,
+      asWritten.flatMap((folder) => schemaOfFolder(folder) ?? []),
+    );
+  return { folders, asWritten, adapt };
+}
+
+function hasPlan(folder: string): boolean {
+  return existsSync(join(folder, PLAN_FILE));
 }
 
 function addRewrites(
@@ -54,6 +78,7 @@ function addRewrites(
   file: string,
   imported: NamedImport,
   built: readonly BuiltProtocol[],
+  schemas: readonly ProtocolSchema[],
 ): AdaptedModule {
   const imports: string[] = [];
   const importAll = (module: string): string => {
@@ -68,15 +93,15 @@ function addRewrites(
     return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(join(folder, OUTPUT_FOLDER, "index.ts"))}.default }`;
   });
   const code = withoutOwnLoad(new MagicString(text));
-  if (protocols.length === 0) return withMap(code, file);
+  if (protocols.length + schemas.length === 0) return withMap(code, file);
   code.update(imported.start, imported.end, "system as rivenSystem");
   code.appendLeft(imported.endOfStatement, `\n${imports.join("\n")}\n`);
-  code.append(systemWithRewrite(imported.local, protocols));
+  code.append(systemWithRewrite(imported.local, protocols, schemas));
   return withMap(code, file);
 }
 
 /** Compares classes, not names: one that extends a role has its name, and other code than what was rewritten. */
-function systemWithRewrite(name: string, protocols: readonly string[]): string {
+function systemWithRewrite(name: string, protocols: readonly string[], schemas: readonly ProtocolSchema[]): string {
   return `
 function ${name}(definition: ReturnType<typeof rivenSystem>): ReturnType<typeof rivenSystem> {
   const asWritten = rivenSystem(definition);
@@ -90,7 +115,9 @@ function ${name}(definition: ReturnType<typeof rivenSystem>): ReturnType<typeof 
         "Give the system exactly these roles, or run it as written, with the option { rewrite: false }.",
     );
   }
-  return asWritten;
+  const schemas: readonly NonNullable<typeof asWritten.schema>[] = JSON.parse(${JSON.stringify(JSON.stringify(schemas))});
+  const schema = schemas.find(({ roles }) => asWritten.roles.every(({ role }) => Object.hasOwn(roles, role.name)));
+  return { schema, ...asWritten };
 }
 `;
 }

@@ -47,7 +47,12 @@ export default transformer;
 function dependencies(text: string, file: string, options: RivenOptions): readonly (string | undefined)[] {
   const config = nearestConfig(dirname(file));
   const always = [config && readFileSync(config, "utf8"), adaptGenerated(text, file)?.map];
-  return [...always, ...(adaptationOf(text, file, options)?.folders ?? []).flatMap(inputAndOutput)];
+  const { folders = [], asWritten = [] } = adaptationOf(text, file, options) ?? {};
+  return [
+    ...always,
+    ...folders.flatMap(inputAndOutput),
+    ...asWritten.map((folder) => hashFiles(readInputFiles(folder))),
+  ];
 }
 
 function inputAndOutput(folder: string): readonly string[] {

@@ -1,3 +1,4 @@
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { readClassParts } from "./classParts.ts";
@@ -5,6 +6,7 @@ import { emitComponent } from "./emitComponent.ts";
 import type { EmittedFile } from "./emittedFile.ts";
 import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./emitRouting.ts";
+import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
 import { selectCode } from "./selectCode.ts";
 import { gatherRoleText } from "./roleText.ts";
@@ -17,12 +19,18 @@ import { importEnding, type ImportEnding } from "./specifiers.ts";
  * @param options.folder Where the files go, relative to the project's root, with forward slashes.
  * @param options.ending How relative imports end when the protocol has none to learn from; `.ts` unless said.
  * @param options.messages Digest of the types of all messages, by which two ends of a connection know that they were built alike.
+ * @param options.schema Written to `schema.ts`, and exported through `index.ts`.
  * @throws EmissionError when the author's text does not allow it: a role that is not exported, for instance.
  */
 export function emitComponents(
   protocol: Protocol,
   rewrite: Rewrite,
-  options: { readonly folder: string; readonly ending?: ImportEnding; readonly messages?: string },
+  options: {
+    readonly folder: string;
+    readonly ending?: ImportEnding;
+    readonly messages?: string;
+    readonly schema?: ProtocolSchema;
+  },
 ): readonly EmittedFile[] {
   const folder = options.folder.replace(/\/+$/, "");
   const ending = importEnding(protocol, options.ending ?? ".ts");
@@ -50,6 +58,7 @@ export function emitComponents(
   return [
     ...files,
     emitRouting(protocol, rewrite, { folder, ending, messages: options.messages }, membersOf),
-    emitIndex(protocol, rewrite, classes, folder, ending),
+    ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
+    emitIndex(protocol, rewrite, classes, { folder, ending, hasSchema: options.schema !== undefined }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

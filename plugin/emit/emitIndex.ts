@@ -11,17 +11,21 @@ export function emitIndex(
   protocol: Protocol,
   rewrite: Rewrite,
   classes: readonly OutputClass[],
-  folder: string,
-  ending: ImportEnding,
+  {
+    folder,
+    ending,
+    hasSchema,
+  }: { readonly folder: string; readonly ending: ImportEnding; readonly hasSchema: boolean },
 ): EmittedFile {
+  const siblings = hasSchema ? ["routing", "schema"] : ["routing"];
   const imports: ImportedName[] = [
     { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true },
-    {
-      specifier: specifierOf(`${folder}/routing.ts`, folder, ending),
-      name: "routing",
-      local: "routing",
+    ...siblings.map((name) => ({
+      specifier: specifierOf(`${folder}/${name}.ts`, folder, ending),
+      name,
+      local: name,
       typeOnly: false,
-    },
+    })),
   ];
   const lines = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
@@ -43,12 +47,17 @@ export function emitIndex(
     return printRole(role.name, entries);
   });
   const header = printHeader(`from ${filesOf(protocol)}: the classes of every component`, []);
-  const body = ["const rewritten: RewrittenSystem = {", "  components: {", ...lines, "  },", "  routing,", "};"].join(
-    "\n",
-  );
+  const body = [
+    "const rewritten: RewrittenSystem = {",
+    "  components: {",
+    ...lines,
+    "  },",
+    ...siblings.map((name) => `  ${name},`),
+    "};",
+  ].join("\n");
   return {
     path: `${folder}/index.ts`,
-    text: `${header}${printImports(imports)}\n${body}\n\nexport default rewritten;\n`,
+    text: `${header}${printImports(imports)}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
   };
 }
 

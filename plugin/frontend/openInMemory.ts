@@ -81,7 +81,7 @@ const NAMED_BY_GENERATED_CODE = [
   "runtime/routing/routingTable.ts",
   "runtime/routing/roleHandlers.ts",
 ];
-const RUNTIME = `export type * from "./system.ts";\nexport type * from "./routing/routingTable.ts";\n`;
+const RUNTIME = `export type * from "./system.ts";\nexport type * from "./routing/routingTable.ts";\nexport type * from "../decorators/schema.ts";\n`;
 
 /** The folder of this repository, upwards from the working directory. */
 function repositoryFolder(): string {

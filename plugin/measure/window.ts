@@ -65,6 +65,7 @@ function whyNotToCount(
 ): string | null {
   const failed = run.processes.find(({ failures }) => failures > 0);
   if (failed !== undefined) return `handlers of ${failed.name} failed`;
+  if (run.processes.some(({ rejected = 0 }) => rejected > 0)) return "messages were rejected";
   if (run.commands === 0) return "no command completed";
   if (limited && clientShare > BUSY_CLIENT) return "the clients had no time left";
   if (limited && idle < LEAST_IDLE) return "the machine had no time left";

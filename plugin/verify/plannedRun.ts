@@ -31,7 +31,7 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
   const deployments = SALTS.map((salt) =>
     deploy(system, { rewritten: rewritten && saltRouting(rewritten, salt), clients, partitions }),
   );
-  const original = deploy(system, { clients });
+  const original = deploy(system, { clients, schema: deployments[0]?.schema });
   const common = { operations, faults, flaws, maxSteps };
   return {
     original,

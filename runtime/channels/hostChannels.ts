@@ -143,9 +143,9 @@ export class HostChannels {
     const { instance, role, counters, peek, keep, onDrop } = this.#options;
     const parks = role.handlers.get(message.handler)?.parks;
     if (parks === undefined || message.stamp !== undefined) return true;
-    const payload = tryDecode(message.payload);
-    if (payload === undefined) return true; // the activation fails, loudly
-    const key = keyOf(parks.key, payload.value, message);
+    const found = tryKeyOf(parks.key, message);
+    if (found === undefined) return true; // the activation fails, loudly
+    const { key } = found;
     if (hasEntry(peek(parks.field), key)) return true;
     counters.parked++;
     const dropped = this.#parking.park(parks.field, key, keep?.(message) ?? message);
@@ -300,9 +300,10 @@ function keyOf(key: KeyFunction, payload: unknown, { from }: Incoming): KeyValue
   return key(payload as never, from);
 }
 
-function tryDecode(payload: Uint8Array): { readonly value: unknown } | undefined {
+/** Returns undefined when the payload is malformed or the key function throws, which must not end the process. */
+function tryKeyOf(key: KeyFunction, message: Incoming): { readonly key: KeyValue } | undefined {
   try {
-    return { value: decodePayload(payload) };
+    return { key: keyOf(key, decodePayload(message.payload), message) };
   } catch {
     return undefined;
   }

@@ -7,6 +7,7 @@
  *     coordination     COORDINATION, round, and a forward
  *     fragment         FRAGMENT, epoch, round, ordinal, part, parts, handler that sends it, and a message
  *     acknowledgement  ACKNOWLEDGEMENT, channel, sequence, sending instance of the forwards, their receiver
+ *     rejection        REJECTION, the reason why a message of a client was rejected (UTF-8, the rest)
  *
  * The numbers are those of the deployment, which the handshake makes sure both ends agree on. Handlers have smaller
  * numbers than all of these.
@@ -45,7 +46,10 @@ export interface MessageFrame {
 /** With the number of the handler that sends it. */
 export type FrameFragment = Omit<Fragment, "by"> & { readonly by: number };
 
-export type Frame = MessageFrame | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement };
+export type Frame =
+  | MessageFrame
+  | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement }
+  | { readonly kind: "rejection"; readonly reason: string };
 
 /** In the order of their numbers on the wire. */
 const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
@@ -54,8 +58,9 @@ const ACKNOWLEDGEMENT = 0x3fff;
 const FORWARD = ACKNOWLEDGEMENT - CHANNELS.length;
 const COORDINATION = FORWARD - 1;
 const FRAGMENT = FORWARD - 2;
+const REJECTION = FORWARD - 3;
 /** There are fewer handlers than this. */
-export const MAX_HANDLERS = FRAGMENT;
+export const MAX_HANDLERS = REJECTION;
 
 /** Takes the body of a frame: the bytes from `start` to `end`, which stay as they are as long as anybody holds them. */
 export type OnBody = (bytes: Uint8Array, start: number, end: number) => void;
@@ -196,6 +201,11 @@ export class FrameBuffer {
     writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
   }
 
+  appendRejection(reason: string): void {
+    const head = new Uint8Array(MAX_VARINT_BYTES);
+    this.appendBody(Buffer.concat([head.subarray(0, writeVarint(head, 0, REJECTION)), Buffer.from(reason)]));
+  }
+
   appendBody(body: Uint8Array): void {
     this.#reserve(LENGTH_BYTES + body.length);
     writeUint32(this.#bytes, this.#length, body.length);
@@ -224,7 +234,8 @@ export class FrameBuffer {
 export function readFrame(bytes: Uint8Array, start: number, end: number): Frame {
   cursor = start;
   const first = readVarint(bytes, end);
-  if (first < FRAGMENT) return readMessage(bytes, end, first, undefined, undefined, undefined);
+  if (first < REJECTION) return readMessage(bytes, end, first, undefined, undefined, undefined);
+  if (first === REJECTION) return { kind: "rejection", reason: Buffer.from(bytes.subarray(cursor, end)).toString() };
   if (first === ACKNOWLEDGEMENT) return { kind: "acknowledgement", acknowledgement: readAcknowledgement(bytes, end) };
   if (first === FRAGMENT) {
     const fragment = readFragment(bytes, end);

@@ -9,7 +9,8 @@ export class TaggedJsonError extends Error {
   override readonly name = "TaggedJsonError";
 }
 
-const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+/** A pattern with a repeated group would exhaust the stack on a long string, so the length is checked separately. */
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 const INTEGER = /^(?:0|-?[1-9]\d*)$/;
 /** Numbers that are written as text. */
 const NUMBERS: ReadonlyMap<string, number> = new Map([
@@ -74,7 +75,8 @@ export function fromTaggedJson(json: unknown, depth = 0): unknown {
   const content: unknown = Object.values(json)[0];
   switch (tag) {
     case "$bytes":
-      if (typeof content === "string" && BASE64.test(content)) return new Uint8Array(Buffer.from(content, "base64"));
+      if (typeof content === "string" && content.length % 4 === 0 && BASE64.test(content))
+        return new Uint8Array(Buffer.from(content, "base64"));
       break;
     case "$bigint":
       if (typeof content === "string" && INTEGER.test(content)) return BigInt(content);

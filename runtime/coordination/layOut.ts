@@ -85,6 +85,13 @@ export function sealedColumns(table: RoutingTable, role: string, handler: string
 }
 
 function forward(name: string, component: number, replicated: DeployedReplication | undefined): DeployedHandler {
-  const nothing = { key: undefined, above: undefined, parks: undefined, wakes: undefined, sealedBy: undefined };
+  const nothing = {
+    key: undefined,
+    above: undefined,
+    parks: undefined,
+    wakes: undefined,
+    sealedBy: undefined,
+    input: undefined,
+  };
   return { name, component, internal: true, channel: "ordered", replicated, shapes: new MessageShapes(), ...nothing };
 }

@@ -20,6 +20,7 @@ import {
   type LogicalAddress,
 } from "../routing/address.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
+import { InputError, printRejection } from "../schema/inputRules.ts";
 import { constructComponent, findMethods, handlersOfTimers, isPromise, type Method } from "./componentObject.ts";
 import type { Description, Rank } from "./description.ts";
 import { Durability } from "./durability.ts";
@@ -329,6 +330,7 @@ export class ComponentHost {
       this.#oneShots?.rollback();
       this.#durability?.rollback();
       this.channels?.rollback();
+      if (error instanceof InputError) return undefined; // #reject has reported it
       this.counters.failures++;
       this.#options.onFailure({ instance: this.instance, handler: handler.name, error });
       return undefined;
@@ -401,7 +403,7 @@ export class ComponentHost {
   }
 
   /** A send statement: the payload is encoded here and now, so later changes to it stay at the sender. */
-  #send(target: Target, handler: DeployedHandler, payload: unknown): void {
+  #send(target: Target, handler: DeployedHandler, payload: unknown, isNarrowed = false): void {
     if (this.#outbox === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Messages belong to an activation.`);
     }
@@ -409,6 +411,14 @@ export class ComponentHost {
     const { name, internal } = handler;
     const sending = this.coordination?.sendingOf(target.role, name);
     if (sending?.leaves === false) return;
+    const { input } = handler;
+    const { name: role, external, isRelayed } = this.#role;
+    const problem = external ? input?.read(role, encoded).problem : input?.findSenderProblem(role);
+    if (problem !== undefined) {
+      if (!external || isRelayed === true || isNarrowed) this.#reject(target, name, problem);
+      else this.#send(target, handler, input?.narrow(decodePayload(encoded)), true);
+      return;
+    }
     if (encoded.length > MAX_PAYLOAD_BYTES) {
       const reason = `it has ${String(encoded.length)} bytes, and no more than ${String(MAX_PAYLOAD_BYTES)} can be sent`;
       if (internal) throw new RangeError(`${name} is not forwarded, because ${reason}.`); // it must not be lost
@@ -432,6 +442,24 @@ export class ComponentHost {
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment };
     const stamped = this.channels === undefined ? message : this.channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#outbox.push(stamped);
+  }
+
+  /**
+   * Rejects a message of this instance. A message of a server is dropped instead of failing the activation, because a
+   * rewrite may already have committed an earlier fragment of that activation.
+   *
+   * @throws InputError when this is an external role.
+   */
+  #reject(target: Target, handler: string, problem: string): void {
+    const rejection = printRejection(printLogical(this.instance), target.role, handler, problem);
+    this.reportRejection(rejection);
+    if (this.#role.external) throw new InputError(rejection);
+  }
+
+  /** Counts and reports a message that its handler does not accept. */
+  reportRejection(rejection: string): void {
+    this.counters.rejected++;
+    this.#options.onRejected?.(rejection);
   }
 
   #reportLost(): void {

@@ -35,6 +35,8 @@ export interface ComponentHostOptions {
   readonly emit: Emit;
   readonly onFailure: (failure: ActivationFailure) => void;
   readonly onDeadLetter: (letter: DeadLetter) => void;
+  /** Takes one sentence about each message that its handler does not accept. */
+  readonly onRejected?: ((rejection: string) => void) | undefined;
   /** Sees what handlers read and write. External roles have no state that anybody may see. */
   readonly observer?: StateObserver | undefined;
   /** Opens the storage of this instance. Called at most once, while the host is constructed, if there is anything to store. */
@@ -57,6 +59,8 @@ export interface HostCounters extends ChannelCounters {
   failures: number;
   sent: number;
   deadLetters: number;
+  /** Messages whose payload or sender the handler does not accept. */
+  rejected: number;
   /** Inputs that were decided here, for all partitions of a component. */
   rounds: number;
 }
@@ -68,6 +72,7 @@ export function createCounters(): HostCounters {
     failures: 0,
     sent: 0,
     deadLetters: 0,
+    rejected: 0,
     rounds: 0,
     held: 0,
     parked: 0,

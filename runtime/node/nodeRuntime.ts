@@ -2,11 +2,13 @@
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "../channels/processChannels.ts";
 import type { Deployment } from "../deployment.ts";
-import { printInstance, printLogical, type DeployedInstance } from "../routing/address.ts";
+import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../routing/address.ts";
+import { printRejection } from "../schema/inputRules.ts";
 import { instanceDirectory } from "../storage/instanceDirectory.ts";
 import { FileLog } from "../storage/fileLog.ts";
 import type { ChannelEvents, Delivery, Log, Transport } from "../transport/transport.ts";
 import { ComponentHost, type ActivationFailure, type DeadLetter, type HostCounters } from "./componentHost.ts";
+import { findArrivalProblem } from "./findArrivalProblem.ts";
 import { createCounters } from "./hostOptions.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Incoming } from "./message.ts";
@@ -41,6 +43,8 @@ export class NodeRuntime {
   readonly #logs: FileLog[] = [];
   /** Hosts whose start handlers have not run. */
   readonly #unstarted = new Set<ComponentHost>();
+  /** The nodes of external roles in other processes. The runtime validates their messages on arrival. */
+  readonly #untrusted: ReadonlySet<LogicalAddress>;
   #complaints = 0;
 
   /**
@@ -50,6 +54,9 @@ export class NodeRuntime {
    */
   constructor(options: NodeRuntimeOptions) {
     this.#options = options;
+    const { nodes, roles } = options.deployment;
+    const local = new Set(options.instances.map(({ node }) => node));
+    this.#untrusted = new Set(nodes.filter((node) => roles.get(node.role)?.external === true && !local.has(node)));
     this.#mailbox = new Mailbox(
       (delivery) => this.#handle(delivery),
       () => {
@@ -151,6 +158,7 @@ export class NodeRuntime {
       },
       onFailure: (failure) => this.#complain(describeFailure(failure)),
       onDeadLetter: (letter) => this.#complain(describeDeadLetter(letter)),
+      onRejected: (rejection) => this.#complain(rejection),
       storage: () => this.#openLog(instance),
       clock,
       channels: {
@@ -176,8 +184,19 @@ export class NodeRuntime {
   #handle(delivery: Delivery): void {
     const host = this.#byNumber[delivery.to];
     if (host === undefined) throw new Error(`Instance ${String(delivery.to)} does not live in this process.`);
+    if (delivery.stamp === undefined && this.#untrusted.has(delivery.from) && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);
     else for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
+  }
+
+  /** Validates a message before any channel, coordinator or activation sees it, and tells the sender of a rejection. */
+  #rejects(host: ComponentHost, message: Incoming): boolean {
+    const problem = findArrivalProblem(this.#options.deployment, host.instance, message);
+    if (problem === undefined) return false;
+    const rejection = printRejection(printLogical(message.from), host.instance.role, message.handler, problem);
+    host.reportRejection(rejection);
+    this.transport.reject?.(message.from, rejection);
+    return true;
   }
 
   #deliverTo(host: ComponentHost, message: Incoming): void {

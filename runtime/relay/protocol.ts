@@ -18,7 +18,7 @@ export function readHello(deployment: Deployment, line: string): LogicalAddress 
   if (!("hello" in json)) throw new BadLine("the first line has to be a hello");
   const version = json["riven"];
   if (version !== undefined && version !== RELAY_VERSION) {
-    throw new BadLine(`this relay speaks version ${String(RELAY_VERSION)}, and you ask for ${JSON.stringify(version)}`);
+    throw new BadLine(`this relay speaks version ${String(RELAY_VERSION)}, and you ask for ${quote(version)}`);
   }
   const address = readAddress(json["hello"], "hello");
   const role = deployment.roles.get(address.role);
@@ -46,7 +46,7 @@ export function readMessage(deployment: Deployment, line: string): ClientMessage
   }
   const handler = json["handler"];
   if (typeof handler !== "string" || role.handlers.get(handler)?.internal !== false) {
-    throw new BadLine(`${to.role} takes no message ${JSON.stringify(handler)}`);
+    throw new BadLine(`${to.role} takes no message ${quote(handler)}`);
   }
   try {
     return { to, handler, payload: fromTaggedJson(json["payload"]) };
@@ -54,6 +54,11 @@ export function readMessage(deployment: Deployment, line: string): ClientMessage
     if (error instanceof TaggedJsonError) throw new BadLine(`the payload has ${error.message}`);
     throw error;
   }
+}
+
+/** Prints a scalar. Printing a deeply nested value would exhaust the stack. */
+function quote(json: unknown): string {
+  return typeof json === "object" && json !== null ? "an object" : JSON.stringify(json);
 }
 
 function readAddress(json: unknown, name: string): LogicalAddress {

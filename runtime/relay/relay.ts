@@ -115,7 +115,7 @@ export class Relay {
     this.#hosts.get(printLogical(client))?.request(0);
     this.#message = undefined;
     const problem = this.#takeProblem();
-    if (problem !== undefined) throw new BadLine(`the message cannot be sent: ${problem}`);
+    if (problem !== undefined) throw new BadLine(problem);
   }
 
   #takeProblem(): string | undefined {

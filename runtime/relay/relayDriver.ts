@@ -6,6 +6,7 @@ import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedRole, Deployment } from "../deployment.ts";
 import { NodeReference } from "../node/references.ts";
 import type { LogicalAddress } from "../routing/address.ts";
+import { InputError } from "../schema/inputRules.ts";
 import type { NodeClass } from "../system.ts";
 
 /** A message from a client that has been checked: there are such a node and such a handler. */
@@ -21,7 +22,7 @@ export interface RelayDriverOptions {
   readonly onMessage: (to: LogicalAddress, handler: string, payload: unknown, from: LogicalAddress) => void;
   /** The message that is to be sent, while `request` runs. */
   readonly next: () => ClientMessage;
-  /** It cannot be sent: its payload is not plain data, or not what its route needs. */
+  /** It cannot be sent: its payload is not plain data, or the handler does not accept it. */
   readonly onProblem: (problem: string) => void;
 }
 
@@ -39,7 +40,7 @@ export function deployRelay(options: RelayDriverOptions): Deployment {
   const relayed = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass, configuration: [] }));
-    return [external.name, { ...external, issuesOperations: true, components }];
+    return [external.name, { ...external, issuesOperations: true, isRelayed: true, components }];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...relayed]) };
 }
@@ -60,7 +61,8 @@ function createDriver(
       try {
         this.#members.get(to.role)?.at(to.id)[handler]?.(payload);
       } catch (error) {
-        onProblem(error instanceof Error ? error.message : String(error));
+        const reason = error instanceof Error ? error.message : String(error);
+        onProblem(error instanceof InputError ? reason : `the message cannot be sent: ${reason}`);
       }
     }
   }

@@ -1,14 +1,32 @@
-/** Checks values against schemas. */
-import type { Definitions, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
-import { kindOf } from "../codec/plainData.ts";
+/**
+ * Checks values against schemas. A schema is compiled once to closures. The time of a check is linear in the size of the
+ * value for a given schema, whatever the value is.
+ */
+import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
+import { kindOf, MAX_NESTING, type ObjectKind } from "../codec/plainData.ts";
+import { matchesText } from "./matchesText.ts";
 
 /** The first place where a value departs from its schema. */
 export interface Mismatch {
   /** Property names and indexes from the root; empty for the value itself. */
   readonly path: readonly (string | number)[];
+  /** The union without members when the schema has no place for the property at `path`. */
   readonly expected: Schema;
   readonly found: unknown;
 }
+
+/**
+ * How closely a value must follow its schema.
+ *
+ * - `data`: plain data, which may have undeclared properties.
+ * - `message`: plain data without undeclared properties, which a handler could spread into its state or mistake for
+ *   another member of a union. An opaque type has no such values.
+ * - `argument`: whatever TypeScript allows, including class instances and cycles.
+ */
+export type Strictness = "data" | "message" | "argument";
+
+/** Returns undefined when the value has the type. */
+export type Validator = (value: unknown) => Mismatch | undefined;
 
 /**
  * Finds the first place where `value` does not have the type that `schema` describes. For a lattice, `value` is its
@@ -18,53 +36,103 @@ export interface Mismatch {
  * @example
  * findMismatch({ kind: "array", element: { kind: "string" } }, ["a", 1])?.path; // [1]
  */
-export function findMismatch(schema: Schema, value: unknown, definitions: Definitions = {}): Mismatch | undefined {
-  const unless = (matches: boolean): Mismatch | undefined =>
-    matches ? undefined : { path: [], expected: schema, found: value };
-  const kind = typeof value === "object" && value !== null ? kindOf(value) : undefined;
+export function findMismatch(schema: Schema, value: unknown, definitions = NO_DEFINITIONS): Mismatch | undefined {
+  let compiled = compiledSchemas.get(schema);
+  if (compiled?.definitions !== definitions) {
+    compiled = { definitions, validate: createValidator(schema, definitions, "data") };
+    compiledSchemas.set(schema, compiled);
+  }
+  return compiled.validate(value);
+}
+
+const NO_DEFINITIONS: Definitions = {};
+const compiledSchemas = new WeakMap<Schema, { readonly definitions: Definitions; readonly validate: Validator }>();
+
+/** Compiles a schema for checking many values. */
+export function createValidator(schema: Schema, definitions: Definitions, strictness: Strictness): Validator {
+  const context: Context = { definitions, strictness, references: new Map(), visited: undefined, depth: 0 };
+  const validate = compile(schema, context);
+  return (value) => {
+    try {
+      return validate(value);
+    } finally {
+      context.visited = undefined;
+      context.depth = 0;
+    }
+  };
+}
+
+interface Context {
+  readonly definitions: Definitions;
+  readonly strictness: Strictness;
+  readonly references: Map<string, Validator>;
+  /** The results of the current check, by recursive type and object. */
+  visited: Map<string, Map<object, Mismatch | undefined>> | undefined;
+  /** The number of recursive types that the current check is inside. */
+  depth: number;
+}
+
+const NEVER: Schema = { kind: "union", members: [] };
+
+function compile(schema: Schema, context: Context): Validator {
+  const fail = (found: unknown): Mismatch => ({ path: [], expected: schema, found });
+  const where =
+    (matches: (value: unknown) => boolean): Validator =>
+    (value) =>
+      matches(value) ? undefined : fail(value);
+  const container =
+    (kind: ObjectKind, validateContent: (value: never) => Mismatch | undefined): Validator =>
+    (value) => {
+      const actual = typeof value === "object" && value !== null ? kindOf(value) : undefined;
+      if (actual === kind) return validateContent(value as never);
+      // An instance of any class may implement the interface of a collection.
+      return actual === "other" && context.strictness === "argument" ? undefined : fail(value);
+    };
   switch (schema.kind) {
     case "unknown":
+      return () => undefined;
     case "opaque":
-      return undefined;
+      return where(() => context.strictness !== "message");
     case "string":
+      return (value) => (typeof value === "string" ? undefined : fail(value));
     case "number":
+      return (value) => (typeof value === "number" ? undefined : fail(value));
     case "bigint":
     case "boolean":
     case "undefined":
-      return unless(typeof value === schema.kind);
+      return where((value) => typeof value === schema.kind);
     case "null":
-      return unless(value === null);
+      return where((value) => value === null);
     case "literal":
-      return unless(value === schema.value);
+      return (value) => (value === schema.value ? undefined : fail(value));
     case "bigintLiteral":
-      return unless(value === BigInt(schema.digits));
+      return where((value) => value === BigInt(schema.digits));
     case "template":
-      return unless(typeof value === "string" && new RegExp(`^${patternOf(schema)}$`, "s").test(value));
+      return where((value) => typeof value === "string" && matchesText(schema, value));
     case "typedArray":
-      return unless(ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === schema.name);
+      return where((value) => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === schema.name);
     case "array":
-    case "set":
-      return kind === schema.kind
-        ? inElements([...(value as Iterable<unknown>)], () => schema.element, definitions)
-        : unless(false);
+    case "set": {
+      const element = compile(schema.element, context);
+      return container(schema.kind, (values: Iterable<unknown>) => inElements(values, () => element));
+    }
     case "tuple":
-      return Array.isArray(value) && hasLength(schema, value.length)
-        ? inElements(value, (index) => elementOf(schema, index, value.length), definitions)
-        : unless(false);
+      return container("array", compileTuple(schema, context));
     case "map": {
-      const entry: Schema = { kind: "tuple", elements: [schema.key, schema.value], required: 2 };
-      return kind === "map" ? inElements([...(value as Iterable<unknown>)], () => entry, definitions) : unless(false);
+      const entry = compileTuple({ kind: "tuple", elements: [schema.key, schema.value], required: 2 }, context);
+      return container("map", (entries: Iterable<unknown>) => inElements(entries, () => entry as Validator));
     }
-    case "object":
-      return kind === "record" ? inObject(schema, value as Record<string, unknown>, definitions) : unless(false);
+    case "object": {
+      const validate = compileObject(schema, context);
+      if (context.strictness !== "argument") return container("record", validate);
+      return (value) => (value === null || value === undefined ? fail(value) : validate(Object(value) as Properties));
+    }
     case "union":
-      return unless(schema.members.some((member) => findMismatch(member, value, definitions) === undefined));
+      return compileUnion(schema, schema.members, context);
     case "lattice":
-      return findMismatch(schema.content, value, definitions);
-    case "reference": {
-      const definition = definitions[schema.name];
-      return definition === undefined ? unless(false) : findMismatch(definition, value, definitions);
-    }
+      return context.strictness === "argument" ? () => undefined : compile(schema.content, context);
+    case "reference":
+      return compileReference(schema, schema.name, context);
   }
 }
 
@@ -72,64 +140,131 @@ function below(step: string | number, mismatch: Mismatch): Mismatch {
   return { ...mismatch, path: [step, ...mismatch.path] };
 }
 
-function inElements(
-  values: readonly unknown[],
-  schemaAt: (index: number) => Schema,
-  definitions: Definitions,
-): Mismatch | undefined {
-  for (const [index, value] of values.entries()) {
-    const mismatch = findMismatch(schemaAt(index), value, definitions);
+function inElements(values: Iterable<unknown>, validatorAt: (index: number) => Validator): Mismatch | undefined {
+  let index = 0;
+  for (const value of values) {
+    const mismatch = validatorAt(index)(value);
     if (mismatch !== undefined) return below(index, mismatch);
+    index++;
   }
   return undefined;
 }
 
-function hasLength({ elements, required, rest }: TupleSchema, length: number): boolean {
-  return rest === undefined
-    ? length >= required && length <= elements.length
-    : length >= required + rest.trailing.length;
+function compileTuple(schema: TupleSchema, context: Context): (values: readonly unknown[]) => Mismatch | undefined {
+  const { required, rest } = schema;
+  const leading = schema.elements.map((element) => compile(element, context));
+  const middle = compile(rest?.element ?? NEVER, context);
+  const trailing = rest?.trailing.map((element) => compile(element, context)) ?? [];
+  return (values) => {
+    const { length } = values;
+    if (length < required + trailing.length || (rest === undefined && length > leading.length))
+      return { path: [], expected: schema, found: values };
+    return inElements(values, (index) => trailing[index - length + trailing.length] ?? leading[index] ?? middle);
+  };
 }
 
-function elementOf({ elements, rest }: TupleSchema, index: number, length: number): Schema {
-  const trailing = rest?.trailing[index - (length - rest.trailing.length)];
-  return trailing ?? elements[index] ?? rest?.element ?? { kind: "undefined" };
-}
+type Properties = Readonly<Record<string, unknown>>;
 
-function inObject(
+function compileObject(
   { properties, index }: ObjectSchema,
-  record: Readonly<Record<string, unknown>>,
-  definitions: Definitions,
-): Mismatch | undefined {
-  for (const { name, schema, optional } of properties) {
-    const value = Object.hasOwn(record, name) ? record[name] : undefined;
-    const mismatch = optional === true && value === undefined ? undefined : findMismatch(schema, value, definitions);
-    if (mismatch !== undefined) return below(name, mismatch);
-  }
-  if (index === undefined) return undefined;
-  const keys = new RegExp(`^${patternOf(index.key)}$`, "s");
-  for (const [name, value] of Object.entries(record)) {
-    if (properties.some((property) => property.name === name)) continue;
-    if (!keys.test(name)) return { path: [name], expected: index.key, found: name };
-    const mismatch = findMismatch(index.value, value, definitions);
-    if (mismatch !== undefined) return below(name, mismatch);
-  }
-  return undefined;
+  context: Context,
+): (record: Properties) => Mismatch | undefined {
+  // Discriminants come first, so that the wrong member of a union fails there.
+  const declared = [...properties.filter(isDiscriminant), ...properties.filter((one) => !isDiscriminant(one))].map(
+    ({ name, schema, optional }) => ({ name, validate: compile(schema, context), optional: optional === true }),
+  );
+  const names = new Set(properties.map(({ name }) => name));
+  const validateIndexed = index && compile(index.value, context);
+  const isExact = context.strictness === "message";
+  const inherits = context.strictness === "argument";
+  return (record) => {
+    let present = 0;
+    for (const { name, validate, optional } of declared) {
+      const isOwn = Object.hasOwn(record, name);
+      if (isOwn) present++;
+      const value = isOwn || inherits ? record[name] : undefined;
+      const mismatch = optional && value === undefined ? undefined : validate(value);
+      if (mismatch !== undefined) return below(name, mismatch);
+    }
+    if (!isExact && index === undefined) return undefined;
+    const keys = Object.keys(record);
+    if (keys.length === present) return undefined;
+    for (const key of keys) {
+      if (names.has(key)) continue;
+      if (index === undefined) return { path: [key], expected: NEVER, found: record[key] };
+      if (!matchesText(index.key, key)) {
+        if (inherits) continue;
+        return { path: [key], expected: index.key, found: key };
+      }
+      const mismatch = validateIndexed?.(record[key]);
+      if (mismatch !== undefined) return below(key, mismatch);
+    }
+    return undefined;
+  };
 }
 
-/** Returns the source of a regular expression for the strings that values of `schema` convert to. */
-function patternOf(schema: Schema): string {
-  switch (schema.kind) {
-    case "template": {
-      const spans = schema.spans.map(patternOf);
-      return schema.texts.map((text, i) => text.replace(/[^\w\s]/g, "\\$&") + (spans[i] ?? "")).join("");
-    }
-    case "union":
-      return `(?:${schema.members.map(patternOf).join("|")})`;
-    case "number":
-      return String.raw`(?:-?(?:\d+(?:\.\d+)?(?:e[+-]?\d+)?|Infinity)|NaN)`;
-    case "bigint":
-      return String.raw`-?\d+`;
-    default:
-      return ".*";
-  }
+function isDiscriminant({ schema }: Pick<NamedSchema, "schema">): boolean {
+  return membersOf(schema).every(({ kind }) => kind === "literal") && membersOf(schema).length > 0;
 }
+
+function membersOf(schema: Schema): readonly Schema[] {
+  return schema.kind === "union" ? schema.members : [schema];
+}
+
+function compileUnion(schema: Schema, members: readonly Schema[], context: Context): Validator {
+  const literals = new Set<unknown>(members.flatMap((member) => (member.kind === "literal" ? [member.value] : [])));
+  const others = members.filter(({ kind }) => kind !== "literal").map((member) => compile(member, context));
+  return (value) => {
+    if (literals.has(value)) return undefined;
+    let inner: Mismatch[] | undefined;
+    for (const validate of others) {
+      const mismatch = validate(value);
+      if (mismatch === undefined) return undefined;
+      if (mismatch.path.length > 0) (inner ??= []).push(mismatch);
+    }
+    return (inner && mostRelevant(inner)) ?? { path: [], expected: schema, found: value };
+  };
+}
+
+/** Picks the mismatch of the union member that the value most probably stands for. */
+function mostRelevant(mismatches: readonly Mismatch[]): Mismatch | undefined {
+  const [deepest] = mismatches
+    .filter(({ path, expected }) => path.length > 1 || !isDiscriminant({ schema: expected }))
+    .sort((a, b) => b.path.length - a.path.length);
+  const [first] = mismatches;
+  if (deepest !== undefined || first === undefined) return deepest;
+  const atSamePath = mismatches.filter(({ path }) => path[0] === first.path[0]);
+  return { ...first, expected: { kind: "union", members: atSamePath.flatMap(({ expected }) => membersOf(expected)) } };
+}
+
+/**
+ * Each object is checked once against a recursive type. Otherwise a union whose members share a recursive property would
+ * take time that is exponential in the depth of the value.
+ */
+function compileReference(schema: Schema, name: string, context: Context): Validator {
+  const known = context.references.get(name);
+  if (known !== undefined) return known;
+  const validate: Validator = (value) => {
+    if (typeof value !== "object" || value === null) return validateDefinition(value);
+    context.visited ??= new Map();
+    const results = context.visited.get(name) ?? new Map<object, Mismatch | undefined>();
+    context.visited.set(name, results);
+    if (results.has(value)) return results.get(value);
+    if (context.depth > MAX_DEPTH)
+      return context.strictness === "argument" ? undefined : { path: [], expected: schema, found: value };
+    // A cycle matches if the rest of the value does. Only arguments can have one.
+    if (context.strictness === "argument") results.set(value, undefined);
+    context.depth++;
+    const mismatch = validateDefinition(value);
+    context.depth--;
+    results.set(value, mismatch);
+    return mismatch;
+  };
+  context.references.set(name, validate);
+  const definition = Object.hasOwn(context.definitions, name) ? context.definitions[name] : undefined;
+  const validateDefinition = compile(definition ?? NEVER, context);
+  return validate;
+}
+
+/** Protects the stack. One level of a value can pass through two recursive types: a union and its member. */
+const MAX_DEPTH = 2 * MAX_NESTING;

@@ -213,6 +213,8 @@ export interface SimulatedRun {
   readonly pendingTimers: ReadonlyMap<DeployedNode, readonly PendingTimer[]>;
   /** What the instances of a node have stored when the run is over: a node, and each of its instances that stores anything. */
   readonly durable: ReadonlyMap<DeployedNode, readonly StoredByInstance[]>;
+  /** One sentence about each message whose payload or sender its handler did not accept. */
+  readonly rejections: readonly string[];
   /** What went wrong outside of handlers of roles: messages that nobody handles, drivers that threw. */
   readonly problems: readonly string[];
   /** Of everything that happened, payloads included. */

@@ -172,6 +172,7 @@ export class Simulation {
         return fields.size > 0 ? [{ instance, fields }] : [];
       }),
       problems: this.#problems,
+      rejections: this.#stage.rejections,
       hash: this.#trace.digest(),
     };
   }

@@ -72,6 +72,8 @@ interface Life<Owner> {
 
 /** `Owner` is what those who run steps want to be reminded of when messages of a step leave later. */
 export class Stage<Owner> {
+  /** One sentence about each message that its handler did not accept. */
+  readonly rejections: string[] = [];
   readonly #deployment: Deployment;
   readonly #parts: ReadonlyMap<DeployedInstance, Part<Owner>>;
   readonly #recorder = new Recorder();
@@ -294,6 +296,7 @@ export class Stage<Owner> {
       emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
       onFailure: ({ error }) => (this.#failure = { error }),
       onDeadLetter: (letter) => this.#deadLetters.push(letter),
+      onRejected: (rejection) => this.rejections.push(rejection),
     });
     return { host, clock, owners };
   }

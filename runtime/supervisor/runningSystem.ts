@@ -6,6 +6,7 @@ import { deploy, issuingInstances, type Deployment } from "../deployment.ts";
 import { printInstance } from "../routing/address.ts";
 import { logToStandardError, RUN_DEFAULTS } from "../runInMemory.ts";
 import { summariseRun, type Load, type RunResult } from "../runResult.ts";
+import { readBuiltSchema } from "../schema/builtSchema.ts";
 import { takeDataDirectory, type DataDirectory } from "../storage/dataDirectory.ts";
 import type { SystemDefinition } from "../system.ts";
 import type { ProcessAddress } from "../transport/tcpTransport.ts";
@@ -41,7 +42,11 @@ export class RunningSystem {
     const { modulePath, rewrittenPath, partitions, giveUpSeconds } = options;
     this.#options = options;
     const { clients = RUN_DEFAULTS.clients, inflight = RUN_DEFAULTS.inflight } = options;
-    this.#deployment = deploy(system, { ...options, clients });
+    const described = {
+      ...system,
+      schema: system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema ?? readBuiltSchema(modulePath),
+    };
+    this.#deployment = deploy(described, { ...options, clients });
     this.#load = { clients: issuingInstances(this.#deployment).length, inflight };
     const plans = planProcesses(this.#deployment, options.clientProcesses ?? 1, options.basePort, options.relayPort);
     this.#plans = new Map(plans.map((plan) => [plan.name, plan]));

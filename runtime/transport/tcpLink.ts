@@ -117,6 +117,14 @@ export class TcpLink {
     this.#grown(before);
   }
 
+  /** Queues the reason why a message of the peer was rejected, unless the queue is full. */
+  reject(reason: string): void {
+    const before = this.queuedBytes;
+    if (this.#isFull(before)) return;
+    this.#buffer.appendRejection(reason);
+    this.#grown(before);
+  }
+
   #isFull(queued: number): boolean {
     if (queued < this.#options.limits.hardQueueBytes) return false;
     if (!this.#dropping) {

@@ -13,7 +13,7 @@ import { toWire } from "../codec/readablePayload.ts";
 import type { Acknowledgement } from "../channels/stamp.ts";
 import type { Deployment } from "../deployment.ts";
 import type { Outgoing } from "../node/message.ts";
-import type { DeployedInstance } from "../routing/address.ts";
+import type { DeployedInstance, LogicalAddress } from "../routing/address.ts";
 import { BackPressure } from "./backPressure.ts";
 import { Dialling, RefusedError } from "./dialling.ts";
 import {
@@ -195,6 +195,13 @@ export class TcpTransport implements Transport {
     }
   }
 
+  reject({ role, id }: LogicalAddress, rejection: string): void {
+    const sender = this.#options.deployment.roles.get(role)?.instances.get(id)?.[0]?.[0];
+    const link = sender && this.#links[sender.number];
+    if (link?.isEmpty === true) this.#waiting.push(link);
+    link?.reject(rejection);
+  }
+
   flush(): void {
     for (const link of this.#waiting) link.flush();
     this.#waiting.length = 0;
@@ -372,6 +379,11 @@ export class TcpTransport implements Transport {
     const { deployment, receive, events } = this.#options;
     if (frame.kind === "message") {
       receive(readDelivery(deployment, this.#here, peer, frame));
+      return;
+    }
+    if (frame.kind === "rejection") {
+      if (peer.external) throw new FrameError("a rejection, which only servers send");
+      this.#options.log(frame.reason);
       return;
     }
     const acknowledgement = readAcknowledgement(deployment, this.#here, peer, frame);

@@ -1,6 +1,7 @@
 /** How messages leave a process and arrive in it. One interface; in-process queues and sockets behind it. */
 import type { Acknowledgement } from "../channels/stamp.ts";
 import type { Incoming, Outgoing } from "../node/message.ts";
+import type { LogicalAddress } from "../routing/address.ts";
 
 /** A message that has arrived for one of the instances of this process. */
 export interface Delivery extends Incoming {
@@ -37,6 +38,8 @@ export interface Transport {
   send(messages: readonly Outgoing[]): void;
   /** Queues an acknowledgement. It leaves at the next {@link flush}. */
   acknowledge(acknowledgement: Acknowledgement): void;
+  /** Tells an external node in another process that its message was rejected, at the next {@link flush}. */
+  reject?(sender: LogicalAddress, rejection: string): void;
   /** Sends what is queued: one write for each peer. Called once per turn of the event loop. */
   flush(): void;
   close(): Promise<void>;

@@ -23,6 +23,15 @@ import {
 const GOSSIP_DUE = 1000;
 const CLOSING_DUE = 1000;
 
+/**
+ * How many additions, and how many removals, a replica takes for one cart, and how long a name may be. A cart that no
+ * message can carry would be sent again for ever.
+ */
+const MOST_TAGS = 1000;
+const LONGEST_NAME = 256;
+
+const areShort = (names: readonly string[]): boolean => names.every((name) => name.length <= LONGEST_NAME);
+
 /** An addition of one piece. */
 export interface Addition {
   /** Chosen by the shopper; no two additions have the same. */
@@ -36,6 +45,8 @@ export abstract class Shopper {
   abstract removed(m: { cart: string; request: string }): void;
   /** The cart is, or is about to be, ordered; `request` is the tag of an addition, or the request of a removal. */
   abstract closed(m: { cart: string; request: string }): void;
+  /** The cart is full, or a name is too long. `request` is as in `closed`, and empty for a checkout. */
+  abstract refused(m: { cart: string; request: string }): void;
   /** What is in the cart, as far as the replica knows, by tag. */
   abstract contents(m: { cart: string; request: string; pieces: readonly Addition[] }): void;
   abstract ordered(m: { cart: string; pieces: readonly Addition[] }): void;
@@ -68,6 +79,10 @@ export class Replica {
       return;
     }
     const additions = this.additions.get(m.cart) ?? new Map<string, string>();
+    if (!areShort([m.cart, m.tag, m.item]) || (additions.size >= MOST_TAGS && !additions.has(m.tag))) {
+      from.refused({ cart: m.cart, request: m.tag });
+      return;
+    }
     this.additions.set(m.cart, additions.set(m.tag, m.item));
     this.timers.gossip.set(GOSSIP_DUE, m.cart);
     from.added({ cart: m.cart, tag: m.tag });
@@ -81,6 +96,10 @@ export class Replica {
       from.closed({ cart: m.cart, request: m.request });
       return;
     }
+    if (!areShort([m.cart, ...m.tags]) || (this.removals.get(m.cart)?.size ?? 0) + m.tags.length > MOST_TAGS) {
+      from.refused({ cart: m.cart, request: m.request });
+      return;
+    }
     this.removals.at(m.cart).merge(m.tags);
     this.timers.gossip.set(GOSSIP_DUE, m.cart);
     from.removed({ cart: m.cart, request: m.request });
@@ -91,7 +110,7 @@ export class Replica {
 
   @On() look(m: { cart: string; request: string }, from: Ref<Shopper>): void {
     const additions = this.additions.get(m.cart) ?? new Map<string, string>();
-    const removals = new Set(this.removals.at(m.cart));
+    const removals = new Set(this.removals.get(m.cart) ?? []);
     from.contents({ cart: m.cart, request: m.request, pieces: present(additions, removals) });
   }
 
@@ -171,6 +190,10 @@ export class Till {
   private readonly replies = new Map<string, Map<string, Reply>>();
 
   @On() checkout(m: { cart: string }, from: Ref<Shopper>): void {
+    if (!areShort([m.cart])) {
+      from.refused({ cart: m.cart, request: "" });
+      return;
+    }
     const pieces = this.orders.get(m.cart);
     if (pieces !== undefined) {
       from.ordered({ cart: m.cart, pieces });

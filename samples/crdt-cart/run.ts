@@ -70,6 +70,10 @@ class Family extends Shopper {
     return m.request;
   }
 
+  refused(m: { request: string }): string {
+    return m.request;
+  }
+
   closed(m: { request: string }): string {
     return m.request;
   }

@@ -6,6 +6,11 @@
  */
 import { After, Durable, Invariant, On, OnRecover, peers, Role, timers, type Ref, type Snapshot } from "riven";
 
+/** A longer lease is shortened to this, in milliseconds. */
+const LONGEST_LEASE = 60_000;
+/** How far a token may be ahead of the last one that the store knows to be issued: a write may overtake the news of its grant. */
+const TOKENS_AHEAD = 100;
+
 @Role({ external: true })
 export abstract class Client {
   abstract granted(m: { lock: string; request: number; token: number }): void;
@@ -20,7 +25,7 @@ export abstract class Client {
   abstract expired(m: { lock: string; token: number }): void;
 
   abstract written(m: { lock: string; token: number }): void;
-  /** Somebody with a later token was there before. */
+  /** Somebody with a later token was there before, or the server has not issued this token. */
   abstract fenced(m: { lock: string; token: number; highest: number }): void;
 
   /** Without `holder` nobody holds the lock, as far as the directory knows. */
@@ -43,6 +48,7 @@ interface Grant extends Request {
 export class LockServer {
   private readonly clients = peers(() => Client);
   private readonly directories = peers(() => Directory);
+  private readonly stores = peers(() => Store);
   private readonly timers = timers<"lease">();
 
   /** The token of each lock's last grant. */
@@ -65,7 +71,8 @@ export class LockServer {
     requests.set(from.id, m.request);
     const queue = this.queues.get(m.lock) ?? [];
     this.queues.set(m.lock, queue);
-    queue.push({ client: from.id, request: m.request, lease: m.lease });
+    // A lease that no timer accepts would fail every later attempt to pass the lock on.
+    queue.push({ client: from.id, request: m.request, lease: Math.min(Math.max(m.lease, 0), LONGEST_LEASE) });
     if (this.grants.has(m.lock)) {
       from.waiting({ lock: m.lock, request: m.request, ahead: queue.length });
     } else {
@@ -123,6 +130,7 @@ export class LockServer {
     this.tokens.set(lock, token);
     this.grants.set(lock, { ...next, token });
     this.timers.lease.set(next.lease, lock);
+    for (const store of this.stores) store.issued({ lock, token });
     this.clients.at(next.client).granted({ lock, request: next.request, token });
     return { token, holder: next.client };
   }
@@ -164,10 +172,16 @@ export class LockServer {
 @Role()
 export class Store {
   @Durable() private readonly texts = new Map<string, { readonly token: number; readonly text: string }>();
+  /** The last token that the server is known to have issued for each lock. A made-up token must not fence all later holders. */
+  @Durable() private readonly latest = new Map<string, number>();
+
+  @On() issued(m: { lock: string; token: number }): void {
+    if (m.token > (this.latest.get(m.lock) ?? 0)) this.latest.set(m.lock, m.token);
+  }
 
   @On() write(m: { lock: string; token: number; text: string }, from: Ref<Client>): void {
     const highest = this.texts.get(m.lock)?.token ?? 0;
-    if (m.token < highest) {
+    if (m.token < highest || m.token > (this.latest.get(m.lock) ?? 0) + TOKENS_AHEAD) {
       from.fenced({ lock: m.lock, token: m.token, highest });
       return;
     }

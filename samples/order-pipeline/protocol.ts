@@ -12,6 +12,13 @@ const CONSENT_DUE = 5000;
 /** How many orders of an article make it a bestseller. */
 const BESTSELLING = 3;
 
+/** The largest quantity of an order or a delivery. Stock is a sum of these, and must stay an exact integer. */
+const MOST_PIECES = 1_000_000;
+/** The longest id of an order or an article. A request that no message can carry would be repeated for ever. */
+const LONGEST_ID = 256;
+
+const isQuantity = (quantity: number): boolean => Number.isInteger(quantity) && quantity > 0 && quantity <= MOST_PIECES;
+
 export interface Order {
   readonly order: string;
   readonly sku: string;
@@ -28,6 +35,8 @@ export abstract class Customer {
   abstract confirmed(m: { order: string }): void;
   abstract shipped(m: { order: string; sku: string; quantity: number }): void;
   abstract restocked(m: { delivery: string; sku: string }): void;
+  /** The order or delivery with this id was not taken: a quantity or a price is impossible, or an id is too long. */
+  abstract refused(m: { id: string }): void;
   /** News for everybody; once for each article. */
   abstract bestseller(m: { sku: string }): void;
 }
@@ -54,6 +63,11 @@ export class Orders {
 
   @On() place(m: Order, from: Ref<Customer>): void {
     if (this.orders.has(m.order)) return;
+    const isPrice = Number.isSafeInteger(m.cents) && m.cents >= 0;
+    if (!isQuantity(m.quantity) || !isPrice || m.order.length > LONGEST_ID || m.sku.length > LONGEST_ID) {
+      from.refused({ id: m.order });
+      return;
+    }
     this.orders.set(m.order, { ...m, customer: from.id, step: "reserving" });
     this.proceed(m.order);
   }
@@ -176,6 +190,10 @@ export class Inventory {
   }
 
   @On() restock(m: { delivery: string; sku: string; quantity: number }, from: Ref<Customer>): void {
+    if (!isQuantity(m.quantity)) {
+      from.refused({ id: m.delivery });
+      return;
+    }
     const deliveries = this.deliveries.get(m.sku) ?? new Set<string>();
     this.deliveries.set(m.sku, deliveries);
     if (!deliveries.has(m.delivery)) {

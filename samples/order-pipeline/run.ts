@@ -42,6 +42,10 @@ class Shopper extends Customer {
     return m.delivery;
   }
 
+  refused(m: { id: string }): string {
+    return m.id;
+  }
+
   bestseller(): undefined {
     return undefined;
   }

@@ -28,6 +28,10 @@ class Putter extends Client {
     return String(m.sequence);
   }
 
+  refused(m: { sequence: number }): string {
+    return this.replied(m);
+  }
+
   redirected(m: { sequence: number; leader?: string | undefined }): undefined {
     this.outstanding.redirect(this.proposers, m.sequence, m.leader);
   }

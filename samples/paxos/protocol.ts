@@ -59,6 +59,9 @@ const SENT_AGAIN = 100;
 const LONGEST_CAMPAIGN = 4;
 /** How long votes are kept; by then they are complete, or the proposal is sent again. */
 const VOTES_KEPT = 2000;
+/** The longest key and the longest value, in UTF-16 code units. A command that no message can carry would block its slot. */
+const LONGEST_KEY = 1024;
+const LONGEST_VALUE = 65_536;
 
 @Role({ external: true })
 export abstract class Client {
@@ -66,6 +69,8 @@ export abstract class Client {
   abstract replied(m: { sequence: number; value: string }): void;
   /** The command was not taken: there is another leader, as far as is known. */
   abstract redirected(m: { sequence: number; leader?: string | undefined }): void;
+  /** No proposer takes the command: its key or value is too long, or its sequence number is not an integer. */
+  abstract refused(m: { sequence: number }): void;
 }
 
 @Role()
@@ -131,6 +136,10 @@ export class Proposer {
   }
 
   @On() request(m: Omit<Command, "client">, from: Ref<Client>): void {
+    if (!Number.isSafeInteger(m.sequence) || !fits(m.operation)) {
+      from.refused({ sequence: m.sequence });
+      return;
+    }
     if (!this.leads) {
       if (this.campaigns) this.waiting.set(from.id, (this.waiting.get(from.id) ?? new Set<number>()).add(m.sequence));
       else from.redirected({ sequence: m.sequence, leader: this.leader });
@@ -446,9 +455,22 @@ export class Replica {
     const before = session.replies.get(sequence);
     const value = before ?? this.apply(command.operation);
     session.replies.set(sequence, value);
-    for (; session.answered < answered; session.answered++) session.replies.delete(session.answered);
+    if (answered > session.answered) this.forget(session, Math.ceil(answered));
     const isMine = this.replicas.ids[slot % this.replicas.size] === this.self.id;
     if (isMine || before !== undefined) this.clients.at(client).replied({ sequence, value });
+  }
+
+  /** Forgets the replies below `answered`. The client chooses that number, so the work depends only on the stored replies. */
+  private forget(session: Session, answered: number): void {
+    const gap = answered - session.answered;
+    if (gap <= session.replies.size) {
+      for (let offset = 0; offset < gap; offset++) session.replies.delete(session.answered + offset);
+    } else {
+      for (const sequence of session.replies.keys()) {
+        if (sequence < answered) session.replies.delete(sequence);
+      }
+    }
+    session.answered = answered;
   }
 
   private activate(client: string): Session {
@@ -457,10 +479,11 @@ export class Replica {
     return session;
   }
 
-  /** The value of the key afterwards, or an empty text. */
+  /** The value of the key afterwards, or an empty text. An append that would make the value too long has no effect. */
   private apply(operation: Operation): string {
     if (operation.kind === "get") return this.read(operation.key);
     const after = operation.kind === "put" ? operation.value : this.read(operation.key) + operation.value;
+    if (after.length > LONGEST_VALUE) return this.read(operation.key);
     this.written.set(operation.key, after);
     return after;
   }
@@ -504,6 +527,10 @@ const NO_SESSION: Session = { answered: 0, replies: new Map() };
 
 function copyOf({ answered, replies }: Readonly<Session>): Session {
   return { answered, replies: new Map(replies) };
+}
+
+function fits(operation: Operation): boolean {
+  return operation.key.length <= LONGEST_KEY && (operation.kind === "get" || operation.value.length <= LONGEST_VALUE);
 }
 
 function majority(size: number): number {

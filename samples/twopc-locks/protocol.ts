@@ -138,7 +138,8 @@ export class Participant {
   @Durable() private readonly prepared = new Map<string, Prepared>();
 
   @On() prepare(m: Transaction & { client: string }, from: Ref<Coordinator>): void {
-    const free = m.writes.every(({ key }) => !this.locks.has(key));
+    // A second transaction of the same id would replace the first, whose locks would then never be released.
+    const free = !this.prepared.has(m.id) && m.writes.every(({ key }) => !this.locks.has(key));
     if (free) {
       for (const { key } of m.writes) this.locks.set(key, m.id);
       this.prepared.set(m.id, { writes: m.writes, client: m.client, coordinator: from.id });

@@ -21,11 +21,14 @@ it.each(chosen)("%s: two builds are the same, byte by byte", (_, fixture) => {
 });
 
 it.each(chosen)(
-  "%s: without a plan nothing is written, and nodes that no plan names run as they are",
+  "%s: without a plan no component is written, and nodes that no plan names run as they are",
   async (_, fixture) => {
     const { "riven.plan.ts": _plan, ...files } = fixture.files;
     const unplanned: Fixture = { ...fixture, files };
-    expect(judgeStatically(unplanned)).toMatchObject({ errors: [], files: [] });
+    expect(judgeStatically(unplanned)).toMatchObject({
+      errors: [],
+      files: ["index", "routing", "schema"].map((name) => ({ path: `rewritten/${name}.ts` })),
+    });
     const { system } = await loadBoth(fixture, judgeStatically(fixture));
     for (const seed of SEEDS) {
       const [asWritten, asRewritten] = [undefined, { components: {}, routing: { roles: {} } }].map((rewritten) => {

@@ -94,8 +94,9 @@ function recordSample(name: string): Sample {
   const { project } = opened;
   const { protocol, plans, files } = compileProject(project);
   const committed = files.map((file) => ({ ...file, text: readFileSync(file.path, "utf8") }));
-  const messages = digestMessageTypes(deriveSchema(project, protocol));
-  return { protocol, plans, folder: join("samples", name, "rewritten"), messages, committed };
+  const schema = deriveSchema(project, protocol);
+  const messages = digestMessageTypes(schema);
+  return { protocol, plans, folder: join("samples", name, "rewritten"), messages, schema, committed };
 }
 
 /** What unit tests read is known when they have run. */

@@ -2,6 +2,7 @@
  * What the frontend makes of fixtures, samples and the protocols in unit tests, kept in a file: analysis, planner and rules
  * work on plain data alone, so a mutant of theirs is judged in milliseconds, with no TypeScript in sight.
  */
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
@@ -31,6 +32,7 @@ export interface Sample extends Read {
   readonly folder: string;
   /** Digest of the types of all messages, which only TypeScript can tell. */
   readonly messages: string;
+  readonly schema: ProtocolSchema;
   readonly committed: readonly EmittedFile[];
 }
 

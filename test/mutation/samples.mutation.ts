@@ -3,12 +3,15 @@ import { emitComponents } from "../../plugin/emit/emitComponents.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { injected } from "./injected.ts";
 
-it.each([...injected.recordings.samples])("samples/%s", (_name, { protocol, plans, folder, messages, committed }) => {
-  const { findings, rewrite } = applyPlans({ ...protocol }, plans);
-  expect(findings).toEqual([]);
-  // Not by `toEqual`, which takes a second to say how two files differ.
-  const changed = emitComponents(protocol, rewrite, { folder, messages }).filter(
-    ({ path, text }) => !committed.some((file) => file.path === path && file.text === text),
-  );
-  expect(changed.map(({ path }) => path)).toEqual([]);
-});
+it.each([...injected.recordings.samples])(
+  "samples/%s",
+  (_name, { protocol, plans, folder, messages, schema, committed }) => {
+    const { findings, rewrite } = applyPlans({ ...protocol }, plans);
+    expect(findings).toEqual([]);
+    // Not by `toEqual`, which takes a second to say how two files differ.
+    const changed = emitComponents(protocol, rewrite, { folder, messages, schema }).filter(
+      ({ path, text }) => !committed.some((file) => file.path === path && file.text === text),
+    );
+    expect(changed.map(({ path }) => path)).toEqual([]);
+  },
+);

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { Option, type Command } from "commander";
 import { runInMemory } from "../../../runtime/runInMemory.ts";
+import { hasFailed } from "../../../runtime/runResult.ts";
 import { launch } from "../../../runtime/supervisor/launch.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
@@ -87,7 +88,5 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
           basePort: options.basePort,
         }),
   );
-  // A run in which handlers threw measured something else than the protocol.
-  const failed = run.processes.some(({ failures }) => failures > 0);
-  return { findings: [], root: io.cwd, text: renderRun(run, colours), result: run, failed };
+  return { findings: [], root: io.cwd, text: renderRun(run, colours), result: run, failed: hasFailed(run) };
 }

@@ -25,8 +25,9 @@ function processRow(process: ProcessResult): readonly string[] {
 
 /** What a healthy run has none of. */
 function complaints(processes: readonly ProcessResult[]): readonly string[] {
-  return processes.flatMap(({ name, failures, deadLetters, dropped }) => [
+  return processes.flatMap(({ name, failures, deadLetters, dropped, rejected = 0 }) => [
     ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed and had no effect`] : []),
+    ...(rejected > 0 ? [`${name}: ${count(rejected, "message")} rejected`] : []),
     ...(deadLetters > 0 ? [`${name}: ${count(deadLetters, "message")} to nobody`] : []),
     ...(dropped > 0 ? [`${name}: ${count(dropped, "message")} dropped`] : []),
   ]);

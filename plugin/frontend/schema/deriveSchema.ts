@@ -1,18 +1,26 @@
 /** Derives the one description of a protocol's types that validation, storage and generated clients share. */
 import { ts } from "ts-morph";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
-import { inferMessageFlow, sendersOf } from "../../analysis/inferMessageFlow.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { openProject } from "../openProject.ts";
 import type { OpenProject } from "../protocolFolder.ts";
+import { readProtocol } from "../readProtocol.ts";
 import { roleDeclarations } from "../syntax/roleDeclarations.ts";
 import { createTypeDescriber, named } from "./describeType.ts";
+import { permittedSenders } from "./senders.ts";
+
+/** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
+export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
+  const opened = openProject(folder);
+  return opened.findings === undefined ? deriveSchema(opened.project, readProtocol(opened.project)) : undefined;
+}
 
 /** Describes every payload type, durable field type and constructor parameter of a protocol. */
 export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSchema {
   const checker = strictChecker(open.project.getProgram().compilerObject);
   const { describe, definitions } = createTypeDescriber(checker);
   const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
-  const senders = permittedSenders(protocol);
+  const senders = permittedSenders(open, protocol);
 
   const describeParameter = (parameter: ts.Symbol): readonly NamedSchema[] => {
     const declaration = parameter.valueDeclaration;
@@ -69,18 +77,4 @@ function strictChecker(program: ts.Program): ts.TypeChecker {
   };
   // The files are shared, so only the checker is new.
   return ts.createProgram({ rootNames: files.map(({ fileName }) => fileName), options, host }).getTypeChecker();
-}
-
-/**
- * Lists the roles that may send to a handler: those that `from` names; without `from`, those that send to it in the source;
- * and if none does, the external roles.
- */
-function permittedSenders(protocol: Protocol): (handler: Handler) => readonly string[] {
-  const flow = inferMessageFlow(protocol);
-  return ({ role, name, from }) => {
-    if (from !== undefined) return [...from.roles].sort();
-    const all = sendersOf(flow, role, name);
-    const isSent = all.some(({ kind }) => kind === "send");
-    return [...new Set(all.filter(({ kind }) => !isSent || kind !== "external").map((sender) => sender.role))].sort();
-  };
 }

@@ -143,7 +143,9 @@ function deploySystems(
   const explored = (): Specification => {
     // Its timers may fire any number of times. As often as all of those that one of them has become is enough.
     const timers = { firings: firings * timersForOne(deployed) };
-    return new Specification(explore(deploy(system, { clients }), { ...stateSpace, ...timers }));
+    return new Specification(
+      explore(deploy(system, { clients, schema: deployed.schema }), { ...stateSpace, ...timers }),
+    );
   };
   return { configuration, rewritten: deployed, stateSpace, specification: isKnown ? before.specification : explored() };
 }

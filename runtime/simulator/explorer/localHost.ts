@@ -187,6 +187,7 @@ export class LocalHost {
         this.#send(sent);
       },
       onFailure: ({ handler, error }) => this.#failures.push(`${handler} threw ${String(error)}`),
+      onRejected: (rejection) => this.#failures.push(rejection),
       onDeadLetter: ({ to, handler, reason }) => {
         // A message to an id that nobody has is lost in every system.
         if (to === this.instance.node) this.#failures.push(`Nobody handles ${handler}: ${reason}`);

@@ -6,6 +6,7 @@ import type { RewrittenSystem } from "riven/runtime";
 import { ReplicaHerald } from "./replica.herald.ts";
 import { ReplicaMain } from "./replica.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 import { TillCloser } from "./till.closer.ts";
 import { TillMain } from "./till.main.ts";
 
@@ -15,6 +16,8 @@ const rewritten: RewrittenSystem = {
     Till: { main: TillMain, closer: TillCloser },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

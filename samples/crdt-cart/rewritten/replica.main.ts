@@ -20,6 +20,15 @@ import type { ReplicaHerald } from "./replica.herald.ts";
 /** How long a replica waits until it tells the others again, and the till until it asks again, in milliseconds. */
 const GOSSIP_DUE = 1000;
 
+/**
+ * How many additions, and how many removals, a replica takes for one cart, and how long a name may be. A cart that no
+ * message can carry would be sent again for ever.
+ */
+const MOST_TAGS = 1000;
+const LONGEST_NAME = 256;
+
+const areShort = (names: readonly string[]): boolean => names.every((name) => name.length <= LONGEST_NAME);
+
 /** Additions that were not removed, by tag. */
 const present = (additions: ReadonlyMap<string, string>, removals: ReadonlySet<string>): Addition[] =>
   [...additions]
@@ -47,6 +56,10 @@ export class ReplicaMain {
       return;
     }
     const additions = this.additions.get(m.cart) ?? new Map<string, string>();
+    if (!areShort([m.cart, m.tag, m.item]) || (additions.size >= MOST_TAGS && !additions.has(m.tag))) {
+      from.refused({ cart: m.cart, request: m.tag });
+      return;
+    }
     this.additions.set(m.cart, additions.set(m.tag, m.item));
     this.timers.gossip.set(GOSSIP_DUE, m.cart);
     from.added({ cart: m.cart, tag: m.tag });
@@ -58,6 +71,10 @@ export class ReplicaMain {
       from.closed({ cart: m.cart, request: m.request });
       return;
     }
+    if (!areShort([m.cart, ...m.tags]) || (this.removals.get(m.cart)?.size ?? 0) + m.tags.length > MOST_TAGS) {
+      from.refused({ cart: m.cart, request: m.request });
+      return;
+    }
     this.removals.at(m.cart).merge(m.tags);
     this.timers.gossip.set(GOSSIP_DUE, m.cart);
     from.removed({ cart: m.cart, request: m.request });
@@ -66,7 +83,7 @@ export class ReplicaMain {
 
   look(m: { cart: string; request: string }, from: Ref<Shopper>): void {
     const additions = this.additions.get(m.cart) ?? new Map<string, string>();
-    const removals = new Set(this.removals.at(m.cart));
+    const removals = new Set(this.removals.get(m.cart) ?? []);
     from.contents({ cart: m.cart, request: m.request, pieces: present(additions, removals) });
   }
 

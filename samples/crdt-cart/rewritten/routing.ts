@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "76cc2d478fb83010",
+  messages: "af8aa9128ab56576",
   roles: {
     Replica: {
       components: {

@@ -18,6 +18,10 @@ import type { TillCloser } from "./till.closer.ts";
 
 const CLOSING_DUE = 1000;
 
+const LONGEST_NAME = 256;
+
+const areShort = (names: readonly string[]): boolean => names.every((name) => name.length <= LONGEST_NAME);
+
 /** Additions that were not removed, by tag. */
 const present = (additions: ReadonlyMap<string, string>, removals: ReadonlySet<string>): Addition[] =>
   [...additions]
@@ -44,6 +48,10 @@ export class TillMain {
   private readonly closer = component<TillCloser>("closer");
 
   checkout(m: { cart: string }, from: Ref<Shopper>): void {
+    if (!areShort([m.cart])) {
+      from.refused({ cart: m.cart, request: "" });
+      return;
+    }
     const pieces = this.orders.get(m.cart);
     if (pieces !== undefined) {
       from.ordered({ cart: m.cart, pieces });

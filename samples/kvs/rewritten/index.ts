@@ -8,6 +8,7 @@ import { LeaderCollector } from "./leader.collector.ts";
 import { LeaderDetector } from "./leader.detector.ts";
 import { LeaderMain } from "./leader.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 import { StorageMain } from "./storage.main.ts";
 
 const rewritten: RewrittenSystem = {
@@ -16,6 +17,8 @@ const rewritten: RewrittenSystem = {
     Storage: { main: StorageMain },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

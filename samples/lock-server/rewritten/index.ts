@@ -7,6 +7,7 @@ import { DirectoryMain } from "./directory.main.ts";
 import { LockServerAnnouncer } from "./lock-server.announcer.ts";
 import { LockServerMain } from "./lock-server.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 import { StoreMain } from "./store.main.ts";
 
 const rewritten: RewrittenSystem = {
@@ -16,6 +17,8 @@ const rewritten: RewrittenSystem = {
     Directory: { main: DirectoryMain },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

@@ -14,8 +14,11 @@
  *   another one.
  */
 import { component, peers, type Ref, timers } from "riven";
-import { Client } from "../protocol.ts";
+import { Client, Store } from "../protocol.ts";
 import type { LockServerAnnouncer } from "./lock-server.announcer.ts";
+
+/** A longer lease is shortened to this, in milliseconds. */
+const LONGEST_LEASE = 60_000;
 
 interface Request {
   readonly client: string;
@@ -31,6 +34,7 @@ interface Grant extends Request {
 
 export class LockServerMain {
   private readonly clients = peers(() => Client);
+  private readonly stores = peers(() => Store);
   private readonly timers = timers<"lease">();
 
   /** The token of each lock's last grant. */
@@ -54,7 +58,8 @@ export class LockServerMain {
     requests.set(from.id, m.request);
     const queue = this.queues.get(m.lock) ?? [];
     this.queues.set(m.lock, queue);
-    queue.push({ client: from.id, request: m.request, lease: m.lease });
+    // A lease that no timer accepts would fail every later attempt to pass the lock on.
+    queue.push({ client: from.id, request: m.request, lease: Math.min(Math.max(m.lease, 0), LONGEST_LEASE) });
     if (this.grants.has(m.lock)) {
       from.waiting({ lock: m.lock, request: m.request, ahead: queue.length });
     } else {
@@ -112,6 +117,7 @@ export class LockServerMain {
     this.tokens.set(lock, token);
     this.grants.set(lock, { ...next, token });
     this.timers.lease.set(next.lease, lock);
+    for (const store of this.stores) store.issued({ lock, token });
     this.clients.at(next.client).granted({ lock, request: next.request, token });
     return { token, holder: next.client };
   }

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "7f09b5a3c6b2d27a",
+  messages: "546f60322a0e59b6",
   roles: {
     LockServer: {
       components: {
@@ -51,11 +51,15 @@ export const routing: RoutingTable = {
         main: {
           partitions: 3,
           partitioned: true,
-          durable: ["texts"],
-          owners: { texts: (keys: readonly [string]) => keys[0] },
+          durable: ["texts", "latest"],
+          owners: {
+            texts: (keys: readonly [string]) => keys[0],
+            latest: (keys: readonly [string]) => keys[0],
+          },
         },
       },
       handlers: {
+        issued: { component: "main", key: (m: { lock: string }) => m.lock, by: "m.lock" },
         write: { component: "main", key: (m: { lock: string }) => m.lock, by: "m.lock" },
       },
       timers: {},

@@ -8,6 +8,7 @@ import { OrdersBestsellers } from "./orders.bestsellers.ts";
 import { OrdersMain } from "./orders.main.ts";
 import { PaymentsMain } from "./payments.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 import { ShippingMain } from "./shipping.main.ts";
 
 const rewritten: RewrittenSystem = {
@@ -18,6 +19,8 @@ const rewritten: RewrittenSystem = {
     Shipping: { main: ShippingMain },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

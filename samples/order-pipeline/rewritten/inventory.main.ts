@@ -11,6 +11,11 @@
 import type { Ref } from "riven";
 import type { Customer, Orders } from "../protocol.ts";
 
+/** The largest quantity of an order or a delivery. Stock is a sum of these, and must stay an exact integer. */
+const MOST_PIECES = 1_000_000;
+
+const isQuantity = (quantity: number): boolean => Number.isInteger(quantity) && quantity > 0 && quantity <= MOST_PIECES;
+
 interface Reservation {
   readonly quantity: number;
   readonly state: "held" | "refused" | "given back";
@@ -50,6 +55,10 @@ export class InventoryMain {
   }
 
   restock(m: { delivery: string; sku: string; quantity: number }, from: Ref<Customer>): void {
+    if (!isQuantity(m.quantity)) {
+      from.refused({ id: m.delivery });
+      return;
+    }
     const deliveries = this.deliveries.get(m.sku) ?? new Set<string>();
     this.deliveries.set(m.sku, deliveries);
     if (!deliveries.has(m.delivery)) {

@@ -17,6 +17,13 @@ import type { OrdersBestsellers } from "./orders.bestsellers.ts";
 /** How long answers of another service, and the customer's consent, are waited for, in milliseconds. */
 const ANSWER_DUE = 1000;
 
+/** The largest quantity of an order or a delivery. Stock is a sum of these, and must stay an exact integer. */
+const MOST_PIECES = 1_000_000;
+/** The longest id of an order or an article. A request that no message can carry would be repeated for ever. */
+const LONGEST_ID = 256;
+
+const isQuantity = (quantity: number): boolean => Number.isInteger(quantity) && quantity > 0 && quantity <= MOST_PIECES;
+
 interface Progress extends Order {
   readonly customer: string;
   readonly step: Step;
@@ -36,6 +43,11 @@ export class OrdersMain {
 
   place(m: Order, from: Ref<Customer>): void {
     if (this.orders.has(m.order)) return;
+    const isPrice = Number.isSafeInteger(m.cents) && m.cents >= 0;
+    if (!isQuantity(m.quantity) || !isPrice || m.order.length > LONGEST_ID || m.sku.length > LONGEST_ID) {
+      from.refused({ id: m.order });
+      return;
+    }
     this.orders.set(m.order, { ...m, customer: from.id, step: "reserving" });
     this.proceed(m.order);
   }

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "257563ddefa81e9d",
+  messages: "ec9501f2f8f5d1d3",
   roles: {
     Orders: {
       components: {

@@ -9,6 +9,7 @@ import { ProposerBroadcaster } from "./proposer.broadcaster.ts";
 import { ProposerCollector } from "./proposer.collector.ts";
 import { ProposerMain } from "./proposer.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
@@ -17,6 +18,8 @@ const rewritten: RewrittenSystem = {
     Replica: { main: Replica },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

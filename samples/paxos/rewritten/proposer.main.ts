@@ -4,13 +4,30 @@
  */
 import { component, peers, type Ref, self, timers } from "riven";
 import { jitter } from "../jitter.ts";
-import { Acceptor, Client, type Command, type Proposal, Proposer, Replica, type Value } from "../protocol.ts";
+import {
+  Acceptor,
+  Client,
+  type Command,
+  type Operation,
+  type Proposal,
+  Proposer,
+  Replica,
+  type Value,
+} from "../protocol.ts";
 import type { ProposerBroadcaster } from "./proposer.broadcaster.ts";
 
 /** How many proposals are sent again at a time: what is late because there is much to do must not make more of it. */
 const SENT_AGAIN = 100;
 /** A campaign is given up after the patience that leaders are met with, times two to the power of this at most. */
 const LONGEST_CAMPAIGN = 4;
+
+/** The longest key and the longest value, in UTF-16 code units. A command that no message can carry would block its slot. */
+const LONGEST_KEY = 1024;
+const LONGEST_VALUE = 65_536;
+
+function fits(operation: Operation): boolean {
+  return operation.key.length <= LONGEST_KEY && (operation.kind === "get" || operation.value.length <= LONGEST_VALUE);
+}
 
 function majority(size: number): number {
   return Math.floor(size / 2) + 1;
@@ -76,6 +93,10 @@ export class ProposerMain {
   }
 
   request(m: Omit<Command, "client">, from: Ref<Client>): void {
+    if (!Number.isSafeInteger(m.sequence) || !fits(m.operation)) {
+      from.refused({ sequence: m.sequence });
+      return;
+    }
     if (!this.leads) {
       if (this.campaigns) this.waiting.set(from.id, (this.waiting.get(from.id) ?? new Set<number>()).add(m.sequence));
       else from.redirected({ sequence: m.sequence, leader: this.leader });

@@ -6,7 +6,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "27564ef7e6283370",
+  messages: "ebc9c0abb2456c86",
   roles: {
     Proposer: {
       components: {

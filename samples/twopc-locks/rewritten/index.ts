@@ -8,6 +8,7 @@ import { CoordinatorCommitter } from "./coordinator.committer.ts";
 import { CoordinatorMain } from "./coordinator.main.ts";
 import { CoordinatorRequester } from "./coordinator.requester.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
@@ -15,6 +16,8 @@ const rewritten: RewrittenSystem = {
     Participant: { main: Participant },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

@@ -10,6 +10,7 @@ import { CoordinatorRequester } from "./coordinator.requester.ts";
 import { ParticipantAcker } from "./participant.acker.ts";
 import { ParticipantVoter } from "./participant.voter.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
@@ -22,6 +23,8 @@ const rewritten: RewrittenSystem = {
     Participant: { voter: ParticipantVoter, acker: ParticipantAcker },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

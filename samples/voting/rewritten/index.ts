@@ -8,6 +8,7 @@ import { LeaderCollector } from "./leader.collector.ts";
 import { LeaderMain } from "./leader.main.ts";
 import { ParticipantMain } from "./participant.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
@@ -15,6 +16,8 @@ const rewritten: RewrittenSystem = {
     Participant: { main: ParticipantMain },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

@@ -32,7 +32,7 @@ test("an application gets the protocol rewritten, or as written; what is wrong w
     const ran = node("--enable-source-maps", join(folder, `${bundle}.mjs`)) as { readonly failsAt: string };
     const rewritten = bundle.endsWith("rewritten");
     const own = rewritten ? OWN_SYSTEMS : { same: "as written", changed: "as written", mixed: "as written" };
-    expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten, own });
+    expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten, own, validated: true });
     expect(lineAt(folder, ran.failsAt)).toContain("this.heard.get(m.id)");
   }
 });

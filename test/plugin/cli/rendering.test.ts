@@ -30,6 +30,7 @@ const run = (rewritten: boolean, processes: readonly ProcessResult[]): RunResult
     system: "echo",
     transport: "tcp",
     rewritten,
+    validated: true,
     version: "v",
     protocolProcesses: processes.length,
     topology: [{ component: "Server.main", instances: processes.length }],

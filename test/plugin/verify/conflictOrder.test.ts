@@ -115,6 +115,7 @@ function stage(list: readonly Sketch[]): Scene {
     stopped: [],
     coordination: { begun: 0, decided: 0, overlapping: 0, repeated: 0, stopped: 0, merged: 0 },
     problems: [],
+    rejections: [],
     hash: "",
   };
   const graph = new ActivationGraph(run);

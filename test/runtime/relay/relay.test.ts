@@ -33,6 +33,7 @@ describe("a relay", () => {
       clients: 2,
       partitions: 2,
       relayPort: 0,
+      log: () => undefined,
     });
     port = running.relayPort ?? 0;
   });
@@ -86,7 +87,8 @@ describe("a relay", () => {
       [{ to: { role: "Judge", id: "j" }, handler: "propose" }, /^there is no role "Judge" to send to$/],
       [{ to: { role: "Leader", id: "j" }, handler: "propose" }, /^there is no Leader "j"$/],
       [{ to: leader, handler: "propose", payload: { $bytes: "?" } }, /^the payload has \$bytes with something/],
-      [{ to: leader, handler: "voted" }, /^the message cannot be sent: /],
+      [{ to: leader, handler: "voted" }, /^Leader.voted rejected a message from Client.client-1: only Participant/],
+      [{ to: leader, handler: "propose", payload: { id: "\ud800" } }, /^the message cannot be sent: /],
     ];
     for (const [line, error] of bad) {
       client.write(proposal("before"), line, proposal("after"));

@@ -232,4 +232,47 @@ export const handlerCodes = {
       },
     }),
   },
+  RVN170: {
+    name: "sender-not-accepted",
+    severity: "error",
+    group: "language",
+    title: "A role sends a message to a handler whose `from` does not name that role.",
+    explanation:
+      "A handler accepts messages only from the roles that the type of its `from` parameter names, so the runtime would " +
+      "reject this message. The compiler relies on that type to know where replies go. TypeScript does not check it, " +
+      "because a send statement does not mention the sender.",
+    remedy: "Name the sending role in the type of `from`, as in `Ref<Client | Leader>`, or send to another handler.",
+    example: exampleOf({
+      wrong: {
+        members: ts`
+          private readonly leaders = peers(() => Leader);
+
+          @On() propose(m: { id: string }): void {
+            for (const leader of this.leaders.others) leader.note(m);
+          }
+
+          @On() note(m: { id: string }, from: Ref<Client>): void {
+            this.last = from.id + m.id;
+          }
+
+          private last = "";
+        `,
+      },
+      right: {
+        members: ts`
+          private readonly leaders = peers(() => Leader);
+
+          @On() propose(m: { id: string }): void {
+            for (const leader of this.leaders.others) leader.note(m);
+          }
+
+          @On() note(m: { id: string }, from: Ref<Client | Leader>): void {
+            this.last = from.id + m.id;
+          }
+
+          private last = "";
+        `,
+      },
+    }),
+  },
 } as const satisfies { readonly [code: `RVN1${number}`]: DiagnosticEntry };

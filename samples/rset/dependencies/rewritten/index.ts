@@ -6,6 +6,7 @@ import type { RewrittenSystem } from "riven/runtime";
 import { Leader } from "../protocol.ts";
 import { ReplicaMain } from "./replica.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
@@ -13,6 +14,8 @@ const rewritten: RewrittenSystem = {
     Replica: { main: ReplicaMain },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

@@ -6,12 +6,15 @@ import type { RewrittenSystem } from "riven/runtime";
 import { LeaderAnswerer } from "./leader.answerer.ts";
 import { LeaderMain } from "./leader.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
     Leader: { main: LeaderMain, answerer: LeaderAnswerer },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

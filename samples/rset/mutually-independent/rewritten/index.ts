@@ -7,6 +7,7 @@ import { Replica } from "../protocol.ts";
 import { LeaderCollector } from "./leader.collector.ts";
 import { LeaderMain } from "./leader.main.ts";
 import { routing } from "./routing.ts";
+import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
@@ -14,6 +15,8 @@ const rewritten: RewrittenSystem = {
     Replica: { main: Replica },
   },
   routing,
+  schema,
 };
 
+export { schema };
 export default rewritten;

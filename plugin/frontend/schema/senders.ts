@@ -1,0 +1,104 @@
+/** Determines which roles may send to each handler, and reports the sends that a handler's `from` excludes. */
+import { Node } from "ts-morph";
+import { inferMessageFlow } from "../../analysis/inferMessageFlow.ts";
+import { createFinding } from "../../diagnostics/createFinding.ts";
+import type { Finding } from "../../diagnostics/finding.ts";
+import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import type { OpenProject } from "../protocolFolder.ts";
+import { searchAnew } from "../syntax/ask.ts";
+import { isRef, refTargets } from "../syntax/rivenTypes.ts";
+import { roleDeclaration, roleDeclarations } from "../syntax/roleDeclarations.ts";
+import { spanOf } from "../syntax/spanOf.ts";
+import { roleCode } from "../validate/roleCode.ts";
+import { SearchedCode } from "../validate/searchedCode.ts";
+
+/** A place where the code of one role sends a message. */
+interface Send {
+  readonly sender: string;
+  readonly role: string;
+  readonly handler: string;
+  readonly span: Span;
+}
+
+/**
+ * Lists the roles that may send to a handler: those that `from` names; without `from`, those that send to it in the source;
+ * and if none does, the external roles.
+ */
+export function permittedSenders(open: OpenProject, protocol: Protocol): (handler: Handler) => readonly string[] {
+  const { sends, opaque } = findSends(open, protocol);
+  const externals = protocol.roles.filter(({ external }) => external).map(({ name }) => name);
+  return ({ role, name, from }) => {
+    if (from !== undefined) return [...from.roles].sort();
+    const known = sends.filter((send) => send.role === role && send.handler === name).map(({ sender }) => sender);
+    // Opaque code can send through an alias that has lost the type of the reference.
+    return [...new Set([...(known.length > 0 ? known : externals), ...opaque])].sort();
+  };
+}
+
+/** Reports RVN170 for each send from a role that the handler's `from` does not name. */
+export function checkSenders(open: OpenProject, protocol: Protocol): readonly Finding[] {
+  const findings = findSends(open, protocol).sends.flatMap(({ sender, role, handler, span }) => {
+    const receiver = findRole(protocol, role);
+    const from = receiver && findHandler(receiver, handler)?.from;
+    // A `from` that names no role has a diagnostic of its own.
+    if (from === undefined || from.roles.length === 0 || from.roles.includes(sender)) return [];
+    const message = `${sender} sends ${role}.${handler}, which accepts messages only from ${from.roles.join(" and ")}.`;
+    const related = [
+      { span: from.span, message: `To accept it, write Ref<${[...from.roles, sender].join(" | ")}> here.` },
+    ];
+    // A helper that several handlers call is reported once.
+    const key = JSON.stringify([span.file, span.line, message]);
+    return [[key, createFinding("RVN170", message, span, { related })] as const];
+  });
+  return [...new Map(findings.reverse()).values()].reverse();
+}
+
+/** Finds the sends of the source, and the roles that have code which the analysis does not follow. */
+function findSends(
+  open: OpenProject,
+  protocol: Protocol,
+): { readonly sends: readonly Send[]; readonly opaque: ReadonlySet<string> } {
+  const { edges } = inferMessageFlow(protocol);
+  const opaque = new Set(edges.filter(({ from }) => from.kind === "unknown").map(({ from }) => from.role));
+  const analysed = edges
+    .filter(({ from }) => from.kind === "send")
+    .map(({ from, to }): Send => ({ sender: from.role, ...to, span: from.span }));
+  if (opaque.size === 0) return { sends: analysed, opaque };
+  // In opaque code the types still show the sends. Missing one would open its handler to external roles.
+  const code = new SearchedCode(open.kept?.search ?? searchAnew);
+  const typed = roleDeclarations(open.sources)
+    .filter(({ name }) => opaque.has(name))
+    .flatMap((role) =>
+      roleCode(role, code)
+        .units.flatMap((unit) => code.find(unit, "is a member of a Ref", (node) => messagesOf(node).length > 0))
+        .flatMap((node) =>
+          messagesOf(node).map((to): Send => ({ sender: role.name, ...to, span: spanOf(node, open.root) })),
+        ),
+    );
+  return { sends: [...analysed, ...typed], opaque };
+}
+
+/** Lists the handlers that `ref.name`, `ref[name]` or `const { name } = ref` may denote. */
+function messagesOf(node: Node): readonly Pick<Send, "role" | "handler">[] {
+  const access = memberAccess(node);
+  const type = access?.object.getType().getNonNullableType();
+  if (access === undefined || type === undefined || !isRef(type)) return [];
+  const roles = (refTargets(type) ?? []).flatMap((target) => roleDeclaration(target)?.name ?? []);
+  return roles.flatMap((role) => access.names().map((handler) => ({ role, handler })));
+}
+
+function memberAccess(node: Node): { readonly object: Node; readonly names: () => readonly string[] } | undefined {
+  if (Node.isPropertyAccessExpression(node)) return { object: node.getExpression(), names: () => [node.getName()] };
+  if (Node.isObjectBindingPattern(node)) {
+    const names = (): readonly string[] =>
+      node.getElements().map((element) => element.getPropertyNameNode()?.getText() ?? element.getName());
+    return { object: node, names };
+  }
+  if (!Node.isElementAccessExpression(node)) return undefined;
+  const names = (): readonly string[] => {
+    const key = node.getArgumentExpressionOrThrow().getType();
+    return (key.isUnion() ? key.getUnionTypes() : [key]).map((one) => String(one.getLiteralValue()));
+  };
+  return { object: node.getExpression(), names };
+}

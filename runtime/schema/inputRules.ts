@@ -1,0 +1,96 @@
+/**
+ * Decides which messages a handler accepts. The rewrite rules assume the declared payload types and senders, so the
+ * original and the rewritten system both enforce them.
+ *
+ * The sender's runtime applies the rules before it computes a key, which lets a client see the error at its send
+ * statement. A receiver applies them again to messages from another process of an external role, which it cannot trust.
+ */
+import type { HandlerSchema, ProtocolSchema, RoleSchema, Schema } from "../../decorators/schema.ts";
+import { decodeMessage } from "../codec/payloadDecoder.ts";
+import { PayloadError } from "../codec/payloadError.ts";
+import type { MessageShapes } from "../codec/messageShapes.ts";
+import { createValidator } from "./findMismatch.ts";
+import { printMismatch } from "./printMismatch.ts";
+import { withoutUndeclared } from "./withoutUndeclared.ts";
+
+/** Thrown at the send statement of an external role when the handler does not accept the message. */
+export class InputError extends Error {
+  override readonly name = "InputError";
+}
+
+export interface InputRules {
+  /** Returns the reason why the handler does not accept messages from a role. */
+  findSenderProblem(role: string): string | undefined;
+  /** Copies a decoded payload without the properties that the handler does not declare. */
+  narrow(payload: unknown): unknown;
+  /** Decodes and validates the payload of a message from an external role. */
+  read(
+    role: string,
+    bytes: Uint8Array,
+  ): { readonly payload: unknown; readonly problem?: never } | { readonly problem: string };
+}
+
+/** Returns the schema of a role; undefined when there is no schema, or the role is declared outside the protocol. */
+export function roleSchemaOf(schema: ProtocolSchema | undefined, role: string): RoleSchema | undefined {
+  return schema !== undefined && Object.hasOwn(schema.roles, role) ? schema.roles[role] : undefined;
+}
+
+/** Creates the rules of one message handler; undefined when the schema does not describe its role. */
+export function createInputRules(
+  schema: ProtocolSchema | undefined,
+  role: string,
+  handler: string,
+  shapes: MessageShapes,
+): InputRules | undefined {
+  const handlers = roleSchemaOf(schema, role)?.handlers;
+  if (schema === undefined || handlers === undefined) return undefined;
+  const described: HandlerSchema | undefined = Object.hasOwn(handlers, handler) ? handlers[handler] : undefined;
+  const declared: Schema = described?.payload ?? { kind: "undefined" };
+  const validate = createValidator(declared, schema.definitions, "message");
+  const senders = new Set(described?.senders);
+  const findSenderProblem = (sender: string): string | undefined => {
+    if (senders.has(sender)) return undefined;
+    if (described === undefined) return "the schema does not list the handler; if it is new, run riven build";
+    const permitted = senders.size === 0 ? "no role" : `only ${described.senders.join(" and ")}`;
+    return `${permitted} may send it; to accept ${sender}, name it in the type of the handler's from parameter`;
+  };
+  return {
+    findSenderProblem,
+    narrow: (payload) => withoutUndeclared(declared, payload, schema.definitions),
+    read(sender, bytes) {
+      const problem = findSenderProblem(sender);
+      if (problem !== undefined) return { problem };
+      try {
+        const payload = decodeMessage(bytes, shapes.reading);
+        const mismatch = validate(payload);
+        return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
+      } catch (error) {
+        if (!(error instanceof PayloadError)) throw error;
+        return { problem: error.message.slice(0, LONGEST_PROBLEM).replace(/\.$/, "") };
+      }
+    },
+  };
+}
+
+/** The path of a NaN contains property names, whose length the sender chooses. */
+const LONGEST_PROBLEM = 1_000;
+
+/** Prints the sentence that the sender and the log get. */
+export function printRejection(sender: string, role: string, handler: string, problem: string): string {
+  return `${role}.${handler} rejected a message from ${sender}: ${problem}.`;
+}
+
+/** Returns the first constructor argument that does not have its parameter's type, as a phrase. */
+export function findArgumentProblem(
+  schema: ProtocolSchema | undefined,
+  role: string,
+  values: readonly unknown[],
+): string | undefined {
+  for (const [index, parameter] of roleSchemaOf(schema, role)?.parameters.entries() ?? []) {
+    const value = values[index];
+    if (value === undefined && parameter.optional === true) continue;
+    const mismatch = createValidator(parameter.schema, schema?.definitions ?? {}, "argument")(value);
+    if (mismatch !== undefined) return printMismatch(parameter.name, mismatch);
+  }
+  return undefined;
+}

@@ -1,0 +1,85 @@
+/** Describes mismatches in one line each. The text stays short, because the value may be hostile. */
+import type { Schema } from "../../decorators/schema.ts";
+import { kindOf } from "../codec/plainData.ts";
+import type { Mismatch } from "./findMismatch.ts";
+
+const LONGEST_STRING = 40;
+const MOST_MEMBERS = 8;
+const IDENTIFIER = /^[A-Za-z_$][\w$]{0,39}$/;
+
+/**
+ * Prints a mismatch, such as `payload.operation is null, but must be an object`.
+ *
+ * @param root the name of the whole value
+ */
+export function printMismatch(root: string, { path, expected, found }: Mismatch): string {
+  const place = root + path.map(printStep).join("");
+  if (expected.kind === "union" && expected.members.length === 0) return `${place} is not declared by the type`;
+  return `${place} is ${printValue(found)}, but must be ${printSchema(expected)}`;
+}
+
+function printStep(step: string | number): string {
+  if (typeof step === "number") return `[${String(step)}]`;
+  return IDENTIFIER.test(step) ? `.${step}` : `[${quote(step)}]`;
+}
+
+function quote(text: string): string {
+  return JSON.stringify(text.length > LONGEST_STRING ? `${text.slice(0, LONGEST_STRING)}…` : text);
+}
+
+function printValue(value: unknown): string {
+  if (value === undefined) return "missing";
+  if (typeof value === "string") return quote(value);
+  if (value === null || typeof value === "number" || typeof value === "boolean") return String(value);
+  if (typeof value !== "object") return `a ${typeof value}`;
+  if (Array.isArray(value)) return `an array of length ${String(value.length)}`;
+  const kind = kindOf(value);
+  return kind === "map" ? "a Map" : kind === "set" ? "a Set" : kind === "bytes" ? "a Uint8Array" : "an object";
+}
+
+function printSchema(schema: Schema): string {
+  switch (schema.kind) {
+    case "string":
+    case "number":
+    case "bigint":
+    case "boolean":
+      return `a ${schema.kind}`;
+    case "unknown":
+    case "null":
+      return schema.kind;
+    case "undefined":
+      return "absent";
+    case "literal":
+      return JSON.stringify(schema.value);
+    case "bigintLiteral":
+      return `${schema.digits}n`;
+    case "template": {
+      const spans = schema.spans.map(({ kind }) => `\${${kind}}`);
+      return `a string of the form \`${schema.texts.map((text, index) => text + (spans[index] ?? "")).join("")}\``;
+    }
+    case "typedArray":
+    case "lattice":
+    case "reference":
+      return `of type ${schema.name}`;
+    case "opaque":
+      return `of type ${schema.type}, which is not serializable`;
+    case "array":
+      return "an array";
+    case "set":
+      return "a Set";
+    case "map":
+      return "a Map";
+    case "object":
+      return "an object";
+    case "tuple": {
+      const least = schema.required + (schema.rest?.trailing.length ?? 0);
+      const most = schema.elements.length;
+      const range = schema.rest !== undefined ? " or more" : most > least ? ` to ${String(most)}` : "";
+      return `an array of length ${String(least)}${range}`;
+    }
+    case "union": {
+      const members = [...new Set(schema.members.map(printSchema))];
+      return [...members.slice(0, MOST_MEMBERS), ...(members.length > MOST_MEMBERS ? ["…"] : [])].join(" or ");
+    }
+  }
+}

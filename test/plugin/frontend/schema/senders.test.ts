@@ -1,0 +1,40 @@
+import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
+import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
+
+function compileGateway(body: string, from = ""): CompileResult {
+  const source = `import { On, peer, Role, type Ref } from "riven";
+    @Role({ external: true }) export abstract class Client { abstract reply(m: { id: string }): void; }
+    @Role() export class Monitor { @On() stored(m: { id: string }): void {} }
+    @Role() export class Gateway {
+      private readonly server = peer(() => Server);
+      @On() write(m: { id: string }): void { ${body} }
+    }
+    @Role() export class Server { @On() put(m: { id: string }${from}): void {} }
+    function repeat(server: Ref<Server>, n: number): void { if (n > 0) { repeat(server, n - 1); server.put({ id: "" }); } }`;
+  return compileProject(openInMemory({ "protocol.ts": source }));
+}
+
+const SENDS = [
+  "this.server.put(m);",
+  "repeat(this.server, 2);",
+  "try { this.server.put(m); } catch { return; }",
+  "const later = [() => this.server.put(m)]; later[0]?.();",
+];
+
+test.each(SENDS)("a handler without from accepts only the role that sends to it: %s", (body) => {
+  expect(compileGateway(body).schema?.roles["Server"]?.handlers["put"]?.senders).toEqual(["Gateway"]);
+});
+
+test("a handler that no role sends to accepts external roles", () => {
+  expect(compileGateway("").schema?.roles["Server"]?.handlers["put"]?.senders).toEqual(["Client"]);
+});
+
+test.each(SENDS)("a send from a role that from does not name is an error: %s", (body) => {
+  const errors = (from: string): readonly string[] =>
+    compileGateway(body, `, from: ${from}`).findings.flatMap(({ severity, message }) =>
+      severity === "error" ? [message] : [],
+    );
+  expect(errors("Ref<Monitor>")).toEqual(["Gateway sends Server.put, which accepts messages only from Monitor."]);
+  expect(errors("Ref<Monitor | Gateway>")).toEqual([]);
+  expect(errors("Ref<Monitor> | Ref<Gateway>")).toEqual([]);
+});

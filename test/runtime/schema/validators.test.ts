@@ -1,0 +1,117 @@
+import fc from "fast-check";
+import type { Definitions, Schema } from "../../../decorators/schema.ts";
+import { createValidator, type Strictness } from "../../../runtime/schema/findMismatch.ts";
+import { matchesText } from "../../../runtime/schema/matchesText.ts";
+import { printMismatch } from "../../../runtime/schema/printMismatch.ts";
+import { withoutUndeclared } from "../../../runtime/schema/withoutUndeclared.ts";
+
+const STRING: Schema = { kind: "string" };
+const NUMBER: Schema = { kind: "number" };
+const literal = (value: string): Schema => ({ kind: "literal", value });
+const union = (...members: readonly Schema[]): Schema => ({ kind: "union", members });
+const object = (properties: Readonly<Record<string, Schema>>): Schema => ({
+  kind: "object",
+  properties: Object.entries(properties).map(([name, schema]) => ({ name, schema })),
+});
+
+function problemOf(schema: Schema, value: unknown, strictness: Strictness = "message", definitions: Definitions = {}) {
+  const mismatch = createValidator(schema, definitions, strictness)(value);
+  return mismatch && printMismatch("m", mismatch);
+}
+
+const OPERATION = union(
+  object({ key: STRING, kind: literal("get") }),
+  object({ key: STRING, kind: literal("put"), value: STRING }),
+);
+const EITHER = union(object({ get: STRING }), object({ put: STRING }));
+const RECORD: Schema = { kind: "object", properties: [], index: { key: STRING, value: NUMBER } };
+
+test.each<readonly [Schema, unknown, string | undefined]>([
+  [OPERATION, { kind: "put", key: "k", value: "v" }, undefined],
+  [OPERATION, null, "m is null, but must be an object"],
+  [OPERATION, { kind: "put", key: "k", value: 1 }, "m.value is 1, but must be a string"],
+  [OPERATION, { kind: "put", key: "k" }, "m.value is missing, but must be a string"],
+  [OPERATION, { kind: "drop", key: "k" }, 'm.kind is "drop", but must be "get" or "put"'],
+  [OPERATION, { kind: "get", key: "k", value: "v" }, "m.value is not declared by the type"],
+  [EITHER, { get: "a", put: "b" }, "m.put is not declared by the type"],
+  [EITHER, { get: "a", put: undefined }, "m.put is not declared by the type"],
+  [EITHER, JSON.parse('{"get":"a","__proto__":{}}'), "m.__proto__ is not declared by the type"],
+  [object({ constructor: STRING }), {}, "m.constructor is missing, but must be a string"],
+  [RECORD, JSON.parse('{"__proto__":1}'), undefined],
+  [RECORD, JSON.parse('{"__proto__":{}}'), "m.__proto__ is an object, but must be a number"],
+  [RECORD, [], "m is an array of length 0, but must be an object"],
+  [RECORD, { ["\n".repeat(1000)]: "" }, `m["${"\\n".repeat(40)}…"] is "", but must be a number`],
+  [{ kind: "array", element: RECORD }, [{}, { a: "1" }], 'm[1].a is "1", but must be a number'],
+  [{ kind: "opaque", type: "Date" }, {}, "m is an object, but must be of type Date, which is not serializable"],
+])("a message is checked exactly: case %#", (schema, value, problem) => {
+  expect(problemOf(schema, value)).toBe(problem);
+});
+
+describe("a recursive type", () => {
+  const tree: Schema = { kind: "reference", name: "Tree" };
+  const definitions = {
+    Tree: union({ kind: "null" }, object({ next: tree, a: STRING }), object({ next: tree, b: STRING })),
+  };
+  const nest = (depth: number): unknown => Array.from({ length: depth }).reduce((next) => ({ next, b: "" }), null);
+
+  it("is checked once for each object, although every member of the union descends into it", () => {
+    expect(problemOf(tree, nest(190), "message", definitions)).toBeUndefined();
+  });
+
+  it("does not exhaust the stack", () => {
+    expect(problemOf(tree, nest(100_000), "message", definitions)).toMatch(/must be of type Tree$/);
+  });
+
+  it("may be cyclic in an argument", () => {
+    const cycle = { b: "", next: {} };
+    cycle.next = cycle;
+    expect(problemOf(tree, cycle, "argument", definitions)).toBeUndefined();
+  });
+});
+
+test("an argument may be an instance with further members", () => {
+  class Settings {
+    readonly other = 1;
+    get name(): string {
+      return String(this.other);
+    }
+  }
+  expect(problemOf(object({ name: STRING }), new Settings(), "argument")).toBeUndefined();
+  expect(problemOf(object({ name: NUMBER }), new Settings(), "argument")).toBe('m.name is "1", but must be a number');
+});
+
+describe("a template literal type", () => {
+  it("matches what the corresponding regular expression matches", () => {
+    const schema: Schema = { kind: "template", texts: ["", "-", "."], spans: [STRING, NUMBER] };
+    const text = fc.string({ unit: fc.constantFrom("-", ".", "1", "e", "x"), maxLength: 7 });
+    fc.assert(
+      fc.property(text, (one) => matchesText(schema, one) === /^.*--?\d+(\.\d+)?(e[+-]?\d+)?\.$/.test(one)),
+      { numRuns: 3000, examples: [["a-b--1.5e-3."]] },
+    );
+  });
+
+  it("does not backtrack", () => {
+    const schema: Schema = {
+      kind: "template",
+      texts: ["", "-", "-", "-", "!"],
+      spans: [STRING, STRING, STRING, STRING],
+    };
+    expect(matchesText(schema, "-".repeat(100_000))).toBe(false);
+  });
+});
+
+test("undeclared properties are removed at any depth, unless the member of a union is ambiguous", () => {
+  const schema = object({ list: { kind: "array", element: EITHER }, map: { kind: "map", key: STRING, value: EITHER } });
+  const value = {
+    x: 1,
+    list: [
+      { get: "a", x: 1 },
+      { get: "a", put: "b" },
+    ],
+    map: new Map([["k", { put: "b", x: 1 }]]),
+  };
+  expect(withoutUndeclared(schema, value, {})).toEqual({
+    list: [{ get: "a" }, { get: "a", put: "b" }],
+    map: new Map([["k", { put: "b" }]]),
+  });
+});

@@ -7,6 +7,7 @@ import { inferFootprints } from "./analysis/inferFootprints.ts";
 import { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 import { inferMessageFlow } from "./analysis/inferMessageFlow.ts";
 import { inferRewrites, type RoleRewrites } from "./planner/inferRewrites.ts";
+import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { createFinding } from "./diagnostics/createFinding.ts";
 import { obeyComments } from "./diagnostics/disabling/obeyComments.ts";
 import type { Finding } from "./diagnostics/finding.ts";
@@ -14,9 +15,12 @@ import { checkEmitted } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import type { EmittedFile } from "./emit/emittedFile.ts";
+import { packageImports } from "./emit/packageImports.ts";
+import { defaultEnding } from "./emit/specifiers.ts";
 import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { openProject, type OpenProject } from "./frontend/openProject.ts";
+import { unreadableCode } from "./frontend/project/unreadableCode.ts";
 import { readPlans, type PlansRead } from "./frontend/readPlans.ts";
 import { readProtocol } from "./frontend/readProtocol.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
@@ -25,6 +29,7 @@ import { checkSenders } from "./frontend/schema/senders.ts";
 import { relativePath } from "./frontend/syntax/relativePath.ts";
 import { roleDeclarations } from "./frontend/syntax/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
+import { textsOf } from "./frontend/withEdits.ts";
 import { offerFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
@@ -82,6 +87,8 @@ export interface CompileResult {
   /** What could be rewritten, plan or no plan, and what could not and why; empty when nobody asked. */
   readonly exploration: readonly RoleRewrites[];
   readonly findings: readonly Finding[];
+  /** The code does not parse or resolve. Then the diagnostics are TypeScript's errors, and nothing else here is reliable. */
+  readonly isUnreadable: boolean;
   /** What `riven build` would write; empty when a finding is an error. */
   readonly files: readonly EmittedFile[];
   /** The types at the protocol's boundaries. Absent when a diagnostic is an error or emission is off. */
@@ -123,20 +130,25 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const applied = timed("applyPlans", () =>
     applyPlans(protocol, requested.plans, { force: options.forceUnsafe === true }),
   );
-  const findings = controlledBySource(open, [
-    ...language,
-    ...checkSenders(open, protocol),
-    ...requested.findings,
-    ...applied.findings.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
-  ]);
+  const unreadable = unreadableCode(open, language);
+  const isUnreadable = unreadable.length > 0;
+  const findings = isUnreadable
+    ? unreadable
+    : controlledBySource(open, [
+        ...language,
+        ...checkSenders(open, protocol),
+        ...requested.findings,
+        ...applied.findings.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
+      ]);
   const result: CompileResult = {
     root: open.root,
     folder: open.folder,
     protocol,
     plans: requested.plans,
     rewrite: applied.rewrite,
-    exploration,
+    exploration: isUnreadable ? [] : exploration,
     findings,
+    isUnreadable,
     files: [],
   };
   return options.emit === false ? result : withOutput(open, result, options);
@@ -162,7 +174,11 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
 /** Without what comments disable, and with the offer to disable what is no error. Emission only ever reports errors. */
 function controlledBySource(open: OpenProject, findings: readonly Finding[]): readonly Finding[] {
   const offered = findings.map((finding) => offerDisabling(open, finding));
-  return obeyComments(offered, readDisablingComments(open, findings));
+  const texts = textsOf(open);
+  return obeyComments(offered, readDisablingComments(open, findings)).map((finding) => ({
+    ...finding,
+    fixes: finding.fixes.map((fix) => withLineEndings(fix, texts)),
+  }));
 }
 
 /** What the language forbids is not followed either; saying so once, with the better reason, is enough. */
@@ -193,13 +209,11 @@ function emit(
   timed: Timed,
 ): { readonly files: readonly EmittedFile[]; readonly findings: readonly Finding[] } {
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
-  // TypeScript takes `.js` for a file that is TypeScript everywhere, and `.ts` only where that is allowed.
-  const options = open.project.getProgram().compilerObject.getCompilerOptions();
-  const takesTs = options.allowImportingTsExtensions === true || options.rewriteRelativeImportExtensions === true;
-  const ending = takesTs ? ".ts" : ".js";
+  const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
+  const viaPackage = packageImports(open, folder);
   try {
     const files = timed("emitComponents", () =>
-      emitComponents(protocol, rewrite, { folder, ending, schema, messages: digestMessageTypes(schema) }),
+      emitComponents(protocol, rewrite, { folder, ending, viaPackage, schema, messages: digestMessageTypes(schema) }),
     );
     const errors = rewrite.roles.length === 0 ? [] : timed("checkEmitted", () => checkEmitted(open, files));
     if (errors.length === 0) return { files, findings: [] };
@@ -238,6 +252,7 @@ export function nothing(folder: string, findings: readonly Finding[]): CompileRe
     rewrite: { roles: [] },
     exploration: [],
     findings,
+    isUnreadable: false,
     files: [],
   };
 }

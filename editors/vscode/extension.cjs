@@ -48,6 +48,7 @@ async function start(folder) {
       initializationOptions: {
         codeLenses: settings.get("codeLenses.enabled", true),
         inlayHints: settings.get("inlayHints.enabled", true),
+        typeErrors: settings.get("typeErrors.enabled", false),
       },
       synchronize: { configurationSection: "riven" },
     },

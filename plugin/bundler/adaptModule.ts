@@ -3,10 +3,10 @@
  * and generated files lead back to the lines that they were made from.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
 import MagicString from "magic-string";
 import { isGenerated } from "../emit/emittedFile.ts";
-import { PLAN_FILE } from "../frontend/protocolFolder.ts";
+import { findModule, isNamed, PLAN_FILE } from "../frontend/protocolFolder.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
 
 /** Options of `riven/unplugin` and `riven/jest`. */
@@ -23,7 +23,7 @@ export interface AdaptedModule {
 
 /** Whether a module is the `run.ts` of a protocol with a plan. */
 export function describesSystem(file: string): boolean {
-  return basename(file) === "run.ts" && existsSync(join(dirname(file), PLAN_FILE));
+  return isNamed(basename(file), "run.ts") && findModule(dirname(file), PLAN_FILE) !== undefined;
 }
 
 /** @throws Error when the default export of the module is not where it can be seen. */

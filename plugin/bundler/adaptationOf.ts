@@ -4,14 +4,13 @@
  * The module of the roles cannot bring the rewrite along. The components import it, and would be evaluated before it; and what is
  * proven is proven of all roles of a protocol together, which only a system can be held against.
  */
-import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import MagicString from "magic-string";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { findProtocol } from "../editor/engine/findProtocol.ts";
 import { findImport, type NamedImport } from "../frontend/findImport.ts";
 import { readImportedFiles } from "../frontend/inputFiles.ts";
-import { PLAN_FILE } from "../frontend/protocolFolder.ts";
+import { findModule, PLAN_FILE } from "../frontend/protocolFolder.ts";
 import { schemaOfFolder } from "../frontend/schema/deriveSchema.ts";
 import { relativePath } from "../frontend/syntax/relativePath.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
@@ -26,7 +25,7 @@ import {
 import type { BuiltProtocol } from "./builtProtocols.ts";
 
 /** The modules that may have to be adapted. */
-export const TYPESCRIPT = /\.(m?ts|tsx)$/;
+export const TYPESCRIPT = /\.([cm]?ts|tsx)$/;
 
 /** What is to be done with a module that makes systems. */
 export interface Adaptation {
@@ -70,7 +69,7 @@ export function adaptationOf(text: string, file: string, { rewrite = true }: Riv
 }
 
 function hasPlan(folder: string): boolean {
-  return existsSync(join(folder, PLAN_FILE));
+  return findModule(folder, PLAN_FILE) !== undefined;
 }
 
 function addRewrites(

@@ -10,6 +10,7 @@ import { messageOf } from "../editor/messageOf.ts";
 import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
+import { lowerDecorators } from "./lowerDecorators.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
 
@@ -26,6 +27,9 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
     buildStart() {
       reported.clear();
     },
+    ...((framework === "vite" || framework === "rolldown") && {
+      transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
+    }),
     // Not `transform`: bundlers only take a map that leads to another file from what loads a module, and only there do they
     // leave an error its place.
     load: {

@@ -5,6 +5,7 @@ import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts"
 import { openProject } from "../frontend/openProject.ts";
 import { readProtocol } from "../frontend/readProtocol.ts";
 import { deriveSchema } from "../frontend/schema/deriveSchema.ts";
+import { findModule } from "../frontend/protocolFolder.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
 import { shown } from "./folder.ts";
 import type { Io } from "./io.ts";
@@ -12,13 +13,12 @@ import { Mistake } from "./mistake.ts";
 
 /** The absolute path of the module that describes a system. */
 export function systemFile(folder: string): string {
-  return join(folder, "run.ts");
+  return findModule(folder, "run.ts") ?? join(folder, "run.ts");
 }
 
 /** The absolute path of the module that describes a system to be measured: one of its own, where there is one. */
 export function benchFile(folder: string): string {
-  const own = join(folder, "bench.ts");
-  return existsSync(own) ? own : systemFile(folder);
+  return findModule(folder, "bench.ts") ?? systemFile(folder);
 }
 
 /** The absolute path of the module that `riven build` writes for the runtime. */

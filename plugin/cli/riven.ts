@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
+import { pathToFileURL } from "node:url";
 
 const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 
@@ -18,7 +19,7 @@ if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
 }
 
 async function runCommand(): Promise<number> {
-  const [{ main }, { importWithTsx }] = await Promise.all([import("./main.ts"), import("./importWithTsx.ts")]);
+  const [{ main }, { importUserModule }] = await Promise.all([import("./main.ts"), import("./importUserModule.ts")]);
   return main(argv, {
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
@@ -27,7 +28,7 @@ async function runCommand(): Promise<number> {
     watched: isatty(2),
     columns: isatty(1) ? process.stdout.columns : undefined,
     version,
-    importModule: (file) => importWithTsx(file, underTsx),
+    importModule: (file) => (underTsx ? import(pathToFileURL(file).href) : importUserModule(file)),
     interrupted,
   });
 }

@@ -18,7 +18,8 @@ export function sourceFiles(root: string, cwd: string): Sources {
 /** The text of a file; undefined for what is none (findings about a missing or unreadable folder name that). */
 function readText(path: string): string | undefined {
   try {
-    return readFileSync(path, "utf8");
+    // Offsets count from after a byte order mark.
+    return readFileSync(path, "utf8").replace(/^\uFEFF/, "");
   } catch {
     return undefined;
   }

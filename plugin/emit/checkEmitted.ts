@@ -5,6 +5,7 @@
 import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { asDeclared } from "../frontend/project/compilerOptions.ts";
 import type { OpenProject } from "../frontend/protocolFolder.ts";
 import { withTexts } from "../frontend/withTexts.ts";
 import type { Span } from "../model/span.ts";
@@ -32,7 +33,10 @@ export function checkEmitted(open: OpenProject, files: readonly EmittedFile[]): 
     return sources.flatMap(({ path }) => {
       const file = program.getSourceFile(posix.join(open.root, path));
       if (file === undefined) throw new Error(`${path} was to be checked, and is not there.`);
-      const errors = ts.getPreEmitDiagnostics(program, file);
+      // Diagnostics without a file are about the options, which the project's own TypeScript judges.
+      const errorsIn = (one: ts.Program): readonly ts.Diagnostic[] =>
+        ts.getPreEmitDiagnostics(one, file).filter((error) => error.file === file);
+      const errors = errorsIn(program).length === 0 ? [] : errorsIn(asDeclared(program));
       return errors.map((error) => describe(error, file, path, maps.get(`${path}.map`), program));
     });
   });

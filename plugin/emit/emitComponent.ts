@@ -12,6 +12,7 @@ import { beginsLine, hasBlankLine, indentationAt } from "./layout.ts";
 import { resolveNames, type NamingContext } from "./moduleNames.ts";
 import { camelCase, freshName } from "./names.ts";
 import type { OutputClass } from "./outputClasses.ts";
+import type { ViaPackage } from "./packageImports.ts";
 import { PieceWriter, type Edit, type Origin } from "./pieceWriter.ts";
 import { arrivingRanges, selectCode, type Arrival, type SelectedCode } from "./selectCode.ts";
 import { freeNames, readSourceText, subtract, within, type SourceText } from "./sourceText.ts";
@@ -22,6 +23,7 @@ export interface ComponentToEmit extends NamingContext {
   readonly rewritten: RewrittenRole;
   readonly component: Component;
   /** The classes of all components of the role. */
+  readonly viaPackage: ViaPackage;
   readonly classes: readonly OutputClass[];
   /** The files that its text comes from. */
   readonly origins: readonly Origin[];
@@ -44,7 +46,7 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   }));
   const writer = new PieceWriter(module.text, origins);
   writer.generated(printComponentHeader(role, component));
-  writer.generated(printImports([...imports, ...importsOfNeighbours(input, neighbours)]));
+  writer.generated(printImports([...imports.map(input.viaPackage), ...importsOfNeighbours(input, neighbours)]));
   for (const [i, range] of copied.entries()) {
     const gap = source.text.slice(copied[i - 1]?.end ?? 0, range.start);
     writer.generated(i > 0 && /^\r?\n$/.test(gap) ? "\n" : "\n\n".slice(i === 0 ? 1 : 0));

@@ -8,6 +8,7 @@ import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./emitRouting.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
+import type { ViaPackage } from "./packageImports.ts";
 import { selectCode } from "./selectCode.ts";
 import { gatherRoleText } from "./roleText.ts";
 import { importEnding, type ImportEnding } from "./specifiers.ts";
@@ -18,6 +19,7 @@ import { importEnding, type ImportEnding } from "./specifiers.ts";
  *
  * @param options.folder Where the files go, relative to the project's root, with forward slashes.
  * @param options.ending How relative imports end when the protocol has none to learn from; `.ts` unless said.
+ * @param options.viaPackage Redirects imports that would reach into another package by a relative path.
  * @param options.messages Digest of the types of all messages, by which two ends of a connection know that they were built alike.
  * @param options.schema Written to `schema.ts`, and exported through `index.ts`.
  * @throws EmissionError when the author's text does not allow it: a role that is not exported, for instance.
@@ -30,10 +32,12 @@ export function emitComponents(
     readonly ending?: ImportEnding;
     readonly messages?: string;
     readonly schema?: ProtocolSchema;
+    readonly viaPackage?: ViaPackage;
   },
 ): readonly EmittedFile[] {
   const folder = options.folder.replace(/\/+$/, "");
   const ending = importEnding(protocol, options.ending ?? ".ts");
+  const { viaPackage = (name) => name } = options;
   const classes = outputClasses(protocol, rewrite, folder);
   const texts = new Map(
     rewrite.roles.flatMap((rewritten) => {
@@ -45,7 +49,7 @@ export function emitComponents(
   );
   const files = [...texts.values()].flatMap((text) =>
     text.rewritten.components.flatMap((component) =>
-      emitComponent({ protocol, ...text, folder, ending, component, classes }),
+      emitComponent({ protocol, ...text, folder, ending, viaPackage, component, classes }),
     ),
   );
   const membersOf = (role: Role, component: Component): ReadonlySet<string> => {
@@ -57,7 +61,7 @@ export function emitComponents(
   };
   return [
     ...files,
-    emitRouting(protocol, rewrite, { folder, ending, messages: options.messages }, membersOf),
+    emitRouting(protocol, rewrite, { folder, ending, viaPackage, messages: options.messages }, membersOf),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
     emitIndex(protocol, rewrite, classes, { folder, ending, hasSchema: options.schema !== undefined }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));

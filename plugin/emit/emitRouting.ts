@@ -17,6 +17,7 @@ import {
 import { printAccess, printPropertyName } from "./names.ts";
 import { indented } from "./objects.ts";
 import { printOwners } from "./owners.ts";
+import type { ViaPackage } from "./packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
 import { RoutingNames } from "./routingNames.ts";
 import { shapesOf } from "./shapesOf.ts";
@@ -33,8 +34,14 @@ export function emitRouting(
   {
     folder,
     ending,
+    viaPackage,
     messages,
-  }: { readonly folder: string; readonly ending: ImportEnding; readonly messages?: string | undefined },
+  }: {
+    readonly folder: string;
+    readonly ending: ImportEnding;
+    readonly viaPackage: ViaPackage;
+    readonly messages?: string | undefined;
+  },
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
 ): EmittedFile {
   const names = new RoutingNames(protocol, folder, ending);
@@ -53,7 +60,7 @@ export function emitRouting(
   const types = ["RoutingTable", ...["KeyValue", "Bound"].filter((name) => new RegExp(`\\b${name}\\b`).test(body))];
   const imports = printImports([
     ...types.map((name) => ({ specifier: "riven/runtime", name, local: name, typeOnly: true })),
-    ...names.imports,
+    ...names.imports.map(viaPackage),
   ]);
   const header = printHeader(
     `from ${filesOf(protocol)}: which component takes each message, and by what it is partitioned`,

@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
 /**
@@ -12,11 +12,14 @@ export function replaceFiles(root: string, files: readonly { readonly path: stri
   const prepared: { readonly temporary: string; readonly final: string }[] = [];
   try {
     for (const { path, text } of files) {
-      const final = join(root, path);
+      // A replaced file keeps its permissions, and a symbolic link stays one.
+      const present = statSync(join(root, path), { throwIfNoEntry: false });
+      const final = present === undefined ? join(root, path) : realpathSync(join(root, path));
       const temporary = join(dirname(final), `.${basename(final)}.${String(process.pid)}.tmp`);
       mkdirSync(dirname(final), { recursive: true });
       prepared.push({ temporary, final });
       writeFileSync(temporary, text);
+      if (present !== undefined) chmodSync(temporary, present.mode);
     }
     for (const { temporary, final } of prepared) renameSync(temporary, final);
   } catch (error) {

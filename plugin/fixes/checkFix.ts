@@ -30,9 +30,14 @@ export function checkFix(
     if (typeErrorsOf(edited).some((error) => !before.typeErrors.has(error))) return false;
     const after = compile(edited);
     if (after.some((one) => isSame(finding, one, edits))) return false;
-    const errors = before.findings.filter(isError);
-    return after.filter(isError).every((one) => errors.some((error) => isSame(error, one, edits)));
+    return addsNoError(before.findings, after, edits);
   });
+}
+
+/** Tells whether every error after some edits was there before them, with its code and at its place. */
+export function addsNoError(before: readonly Finding[], after: readonly Finding[], edits: readonly Edit[]): boolean {
+  const errors = before.filter(isError);
+  return after.filter(isError).every((one) => errors.some((error) => isSame(error, one, edits)));
 }
 
 function isError({ severity }: Finding): boolean {

@@ -1,4 +1,5 @@
 /** Attaches to findings the changes that mend them. Costs a compilation for each change that is tried. */
+import { withLineEndings } from "../diagnostics/applyEdits.ts";
 import type { Finding, Fix } from "../diagnostics/finding.ts";
 import type { OpenProject } from "../frontend/protocolFolder.ts";
 import { textsOf, typeErrorsOf } from "../frontend/withEdits.ts";
@@ -30,7 +31,9 @@ export function offerFixes(
   isWanted: (finding: Finding) => boolean = () => true,
 ): readonly Finding[] {
   const context: FixContext = { protocol, plans, texts: textsOf(open) };
-  const proposed = findings.map((finding) => (isWanted(finding) ? proposeFixes(finding, context) : []));
+  const proposed = findings.map((finding) =>
+    isWanted(finding) ? proposeFixes(finding, context).map((fix) => withLineEndings(fix, context.texts)) : [],
+  );
   if (proposed.every((fixes) => fixes.length === 0)) return findings;
   const before: Before = { findings, typeErrors: new Set(typeErrorsOf(open)) };
   let left = MOST_CHECKED;

@@ -25,3 +25,9 @@ export function findImport(text: string, file: string, name: string, from: strin
   }
   return undefined;
 }
+
+/** Tells whether a module has a decorator, by syntax alone. */
+export function hasDecorator(text: string, file: string): boolean {
+  const search = (node: ts.Node): boolean => ts.isDecorator(node) || ts.forEachChild(node, search) === true;
+  return search(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
+}

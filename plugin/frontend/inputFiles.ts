@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { dirname, join, resolve } from "node:path";
 import { ts } from "ts-morph";
 import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
-import { PLAN_FILE } from "./protocolFolder.ts";
+import { findModule, PLAN_FILE } from "./protocolFolder.ts";
 
 /** Texts by absolute path; undefined for what is imported and not there, or not yet. Packages are left out. */
 export type InputFiles = ReadonlyMap<string, string | undefined>;
@@ -15,10 +15,12 @@ export type InputFiles = ReadonlyMap<string, string | undefined>;
 export function readInputFiles(folder: string): InputFiles {
   const located = locateProtocol(folder);
   if ("findings" in located) return new Map();
-  const { configFile, options, files } = located;
+  const { root, configFile, options, files } = located;
+  const plan = findModule(folder, PLAN_FILE) ?? join(folder, PLAN_FILE);
+  const configs = [join(root, "tsconfig.json"), ...(configFile === undefined ? [] : [configFile])];
   return new Map([
-    [configFile, ts.sys.readFile(configFile)],
-    ...followImports([join(folder, PLAN_FILE), ...files], options),
+    ...configs.map((file) => [file, ts.sys.readFile(file)] as const),
+    ...followImports([plan, ...files], options),
   ]);
 }
 

@@ -5,7 +5,9 @@
  * would notice.
  */
 import { posix } from "node:path";
-import { createWrappedNode, Node, SymbolFlags, ts, type SourceFile } from "ts-morph";
+import { createWrappedNode, Node, SymbolFlags, type SourceFile, type ts } from "ts-morph";
+import { uncheckedBy, withStrictTypes } from "./project/compilerOptions.ts";
+import { programLike } from "./project/programLike.ts";
 import { PLAN_FILE, type OpenProject } from "./protocolFolder.ts";
 
 /** Where a protocol is: absolute paths with forward slashes. */
@@ -20,9 +22,11 @@ export interface ProtocolPlace {
 /** Opens a protocol in a program. The program is not changed; it stays usable, and is used, as long as the result is. */
 export function openForeign(program: ts.Program, place: ProtocolPlace): OpenProject {
   const files = place.plan === undefined ? place.files : [...place.files, place.plan];
-  const isWhole = files.every((file) => program.getSourceFile(file) !== undefined) && isStrictAsOurs(program);
-  const whole = isWhole ? program : programLike(program, files, new Map());
-  return openProgram(whole, place, (before, texts) => programLike(before, [...files, ...texts.keys()], texts));
+  const isWhole =
+    files.every((file) => program.getSourceFile(file) !== undefined) &&
+    uncheckedBy(program.getCompilerOptions()).length === 0;
+  const whole = isWhole ? program : programOf(program, files, new Map());
+  return openProgram(whole, place, (before, texts) => programOf(before, [...files, ...texts.keys()], texts));
 }
 
 /**
@@ -83,44 +87,10 @@ function wrapperFor(program: ts.Program): (file: ts.SourceFile) => SourceFile | 
   };
 }
 
-/** Before TypeScript 6 what nobody had said was not strict; Riven reads protocols as 6 does. */
-function isStrictAsOurs(program: ts.Program): boolean {
-  return program.getCompilerOptions().strict !== undefined || Number.parseInt(ts.version, 10) >= 6;
-}
-
-/** A program of some files and what they need. All syntax trees but those of the given texts are those of the other program. */
-function programLike(program: ts.Program, files: readonly string[], texts: ReadonlyMap<string, string>): ts.Program {
-  const {
-    composite: _composite,
-    incremental: _incremental,
-    tsBuildInfoFile: _info,
-    ...given
-  } = program.getCompilerOptions();
-  const options = { ...given, strict: given.strict ?? true, noEmit: true, skipLibCheck: true };
-  const disk = ts.createCompilerHost(options);
-  const library = program.getSourceFiles().find((file) => program.isSourceFileDefaultLibrary(file));
-  const libraryFolder = library === undefined ? undefined : posix.dirname(library.fileName);
-  const host: ts.CompilerHost = {
-    ...disk,
-    getSourceFile: (name, how) => {
-      const text = texts.get(name);
-      return text === undefined
-        ? (program.getSourceFile(name) ?? disk.getSourceFile(name, how))
-        : ts.createSourceFile(name, text, how, true);
-    },
-    fileExists: (name) => texts.has(name) || program.getSourceFile(name) !== undefined || disk.fileExists(name),
-    directoryExists: (name) =>
-      [...texts.keys()].some((path) => path.startsWith(`${name}/`)) || disk.directoryExists?.(name) !== false,
-    readFile: (name) => texts.get(name) ?? program.getSourceFile(name)?.text ?? disk.readFile(name),
-    getCurrentDirectory: () => program.getCurrentDirectory(),
-    ...(libraryFolder === undefined
-      ? {}
-      : {
-          getDefaultLibLocation: () => libraryFolder,
-          getDefaultLibFileName: (forOptions) => posix.join(libraryFolder, ts.getDefaultLibFileName(forOptions)),
-        }),
-  };
+/** Creates a program of some files and what they need, with the options of the analysis. */
+function programOf(program: ts.Program, files: readonly string[], texts: ReadonlyMap<string, string>): ts.Program {
   // What a project declares for everybody is there for these files too.
   const declarations = program.getRootFileNames().filter((name) => /\.d\.[cm]?ts$/.test(name));
-  return ts.createProgram({ rootNames: [...new Set([...declarations, ...files])], options, host });
+  const rootNames = [...new Set([...declarations, ...files])];
+  return programLike(program, rootNames, withStrictTypes(program.getCompilerOptions()), texts);
 }

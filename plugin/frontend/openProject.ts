@@ -1,14 +1,18 @@
 /** From a folder on disk to the sources of one protocol, ready to be analysed. Nothing here throws for what a user has. */
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { Project, ts, type CompilerOptions } from "ts-morph";
 import { createFinding } from "../diagnostics/createFinding.ts";
 import type { Finding } from "../diagnostics/finding.ts";
 import type { Span } from "../model/span.ts";
+import { folderWith, nearestConfig } from "./nearestConfig.ts";
+import { optionsForAnalysis, WITHOUT_CONFIG } from "./project/compilerOptions.ts";
 import {
+  findModule,
   isProtocolFile,
   isProtocolFolder,
   PLAN_FILE,
+  variantsOf,
   type EditableProject,
   type OpenProject,
 } from "./protocolFolder.ts";
@@ -24,10 +28,11 @@ export type OpenResult<Opened extends OpenProject = EditableProject> =
 
 /** A protocol on disk, before anything of it is read. */
 export interface LocatedProtocol {
-  /** Absolute path of the folder of the nearest tsconfig.json. */
+  /** Absolute path of the folder of the nearest tsconfig.json, or else of the nearest package.json. */
   readonly root: string;
-  readonly configFile: string;
-  /** What that file says, without what concerns output. */
+  /** The configuration that applies; undefined in a package that has none. */
+  readonly configFile: string | undefined;
+  /** The options with which the protocol is read. */
   readonly options: CompilerOptions;
   /** Absolute paths of the files that are part of the protocol, sorted. */
   readonly files: readonly string[];
@@ -58,20 +63,32 @@ export function locateProtocol(
   if (!statSync(absolute).isDirectory()) {
     return refuse("RVN400", absolute, `${name} is a file. Riven reads the folder of a protocol.`);
   }
-  const configFile = ts.findConfigFile(absolute, (file) => ts.sys.fileExists(file));
-  if (configFile === undefined) {
-    return refuse("RVN401", absolute, `There is no tsconfig.json in ${name} or in any folder above it.`);
+  const root = rootOf(absolute);
+  if (root === undefined) {
+    return refuse(
+      "RVN401",
+      absolute,
+      `There is no tsconfig.json or package.json in ${name} or in any folder above it.`,
+    );
   }
-  const root = dirname(configFile);
+  for (const module of [PLAN_FILE, "run.ts"]) {
+    const [first = "", second] = variantsOf(absolute, module).filter((path) => existsSync(path));
+    if (second !== undefined)
+      return refuse("RVN404", second, `${name} has both ${basename(first)} and ${basename(second)}.`);
+  }
+  const configFile = nearestConfig(absolute);
   const config = readConfig(configFile, root);
   return "findings" in config ? config : { root, configFile, ...config, files: protocolFiles(absolute) };
 }
 
-/** What the nearest tsconfig.json says; nothing where there is none that can be used. */
+function rootOf(folder: string): string | undefined {
+  return folderWith("tsconfig.json", folder) ?? folderWith("package.json", folder);
+}
+
+/** Reads the options that apply to a folder; there are none when its configuration cannot be used. */
 export function compilerOptionsIn(folder: string): CompilerOptions {
-  const configFile = ts.findConfigFile(folder, (file) => ts.sys.fileExists(file));
-  const config = configFile === undefined ? undefined : readConfig(configFile, dirname(configFile));
-  return config === undefined || "findings" in config ? {} : config.options;
+  const config = readConfig(nearestConfig(folder), rootOf(folder) ?? folder);
+  return "findings" in config ? {} : config.options;
 }
 
 /** A protocol that is open, unless it has no role. */
@@ -90,8 +107,8 @@ function load(
 ): EditableProject {
   const project = new Project({ compilerOptions, skipAddingFilesFromTsConfig: true });
   const sources = files.map((file) => project.addSourceFileAtPath(file));
-  const planFile = join(folder, PLAN_FILE);
-  const plan = existsSync(planFile) ? project.addSourceFileAtPath(planFile) : undefined;
+  const planFile = findModule(folder, PLAN_FILE);
+  const plan = planFile === undefined ? undefined : project.addSourceFileAtPath(planFile);
   return { root: slashes(root), folder: slashes(folder), project, sources, plan };
 }
 
@@ -116,7 +133,8 @@ function protocolFiles(folder: string): readonly string[] {
     readdirSync(join(folder, relative), { withFileTypes: true }).flatMap((entry) => {
       const path = relative === "" ? entry.name : `${relative}/${entry.name}`;
       if (entry.isDirectory()) {
-        const isOther = [PLAN_FILE, "tsconfig.json"].some((name) => existsSync(join(folder, path, name)));
+        const isOther =
+          findModule(join(folder, path), PLAN_FILE) !== undefined || existsSync(join(folder, path, "tsconfig.json"));
         const isPart = isProtocolFolder([entry.name]) && !isOther;
         return isPart ? walk(path) : [];
       }
@@ -128,13 +146,14 @@ function protocolFiles(folder: string): readonly string[] {
 }
 
 function readConfig(
-  configFile: string,
+  configFile: string | undefined,
   root: string,
 ): { readonly options: CompilerOptions } | { readonly findings: readonly Finding[] } {
+  if (configFile === undefined) return { options: optionsForAnalysis(WITHOUT_CONFIG, root) };
   const read = ts.readConfigFile(configFile, (file) => ts.sys.readFile(file));
   const parsed =
     read.error === undefined
-      ? ts.parseJsonConfigFileContent(read.config, ts.sys, root, undefined, configFile)
+      ? ts.parseJsonConfigFileContent(read.config, ts.sys, dirname(configFile), undefined, configFile)
       : undefined;
   const errors = read.error === undefined ? (parsed?.errors ?? []) : [read.error];
   // A project may well list no files of its own: Riven looks for them itself.
@@ -154,8 +173,10 @@ function readConfig(
       ],
     };
   }
-  const { composite: _composite, incremental: _incremental, tsBuildInfoFile: _info, ...options } = parsed.options;
-  return { options: { ...options, noEmit: true, skipLibCheck: true } };
+  // Riven reads referenced projects from their sources, which lie outside the `rootDir` of this one.
+  const { rootDir: _rootDir, ...withoutRootDir } = parsed.options;
+  const declared = parsed.projectReferences === undefined ? parsed.options : withoutRootDir;
+  return { options: optionsForAnalysis(declared, dirname(configFile)) };
 }
 
 /** TypeScript's codes for a configuration without input files. */
@@ -184,7 +205,7 @@ function noRole(folder: string, files: readonly string[]): string {
 }
 
 function refuse(
-  code: "RVN400" | "RVN401" | "RVN403",
+  code: "RVN400" | "RVN401" | "RVN403" | "RVN404",
   path: string,
   message: string,
   root = process.cwd(),

@@ -4,7 +4,7 @@ import { applyEdits } from "../diagnostics/applyEdits.ts";
 import type { Edit } from "../diagnostics/finding.ts";
 import type { OpenProject } from "./protocolFolder.ts";
 import { relativePath } from "./syntax/relativePath.ts";
-import { withTexts } from "./withTexts.ts";
+import { setText, withTexts } from "./withTexts.ts";
 
 /** The texts of a protocol's files and of its plan, by the path that spans name them with. */
 export function textsOf(open: OpenProject): ReadonlyMap<string, string> {
@@ -20,7 +20,7 @@ export function withEdits<T>(open: OpenProject, edits: readonly Edit[], run: (ed
 export function edited(open: OpenProject, edits: readonly Edit[]): OpenProject {
   const texts = textsWith(open, edits);
   if (!(open.project instanceof Project)) return open.project.withTexts(texts);
-  for (const [path, text] of texts) open.project.getSourceFileOrThrow(path).replaceWithText(text);
+  for (const [path, text] of texts) setText(open.project, path, text);
   return open;
 }
 

@@ -16,13 +16,17 @@ export function withTexts<T>(
   if (!(project instanceof Project)) return run(project.withTexts(texts));
   const before = [...texts.keys()].map((path) => ({ path, text: project.getSourceFile(path)?.getFullText() }));
   try {
-    for (const [path, text] of texts) project.createSourceFile(path, text, { overwrite: true });
+    for (const [path, text] of texts) setText(project, path, text);
     return run(open);
   } finally {
     for (const { path, text } of before) {
-      const file = project.getSourceFileOrThrow(path);
-      if (text === undefined) project.removeSourceFile(file);
-      else file.replaceWithText(text);
+      if (text === undefined) project.removeSourceFile(project.getSourceFileOrThrow(path));
+      else setText(project, path, text);
     }
   }
+}
+
+/** Sets the text of a file exactly. ts-morph's `replaceWithText` would change its line endings, and so every offset. */
+export function setText(project: Project, path: string, text: string): void {
+  project.createSourceFile(path, text, { overwrite: true });
 }

@@ -1,5 +1,7 @@
+import { dirname } from "node:path";
 import type { LaunchOptions } from "../../runtime/supervisor/launch.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { nearestConfig } from "../frontend/nearestConfig.ts";
 
 /** One of those that are compared. */
 export interface Contender {
@@ -7,7 +9,7 @@ export interface Contender {
   /** The horizontal place in plots; 0 for what was not rewritten. */
   readonly partitions: number;
   readonly system: SystemDefinition;
-  readonly launch: Pick<LaunchOptions, "modulePath" | "rewritten" | "rewrittenPath" | "partitions">;
+  readonly launch: Pick<LaunchOptions, "modulePath" | "tsconfig" | "rewritten" | "rewrittenPath" | "partitions">;
 }
 
 interface Module<T> {
@@ -23,10 +25,11 @@ export function baseAndRewritten(
   partitions: readonly number[],
 ): readonly Contender[] {
   const { system, path: modulePath } = written;
-  const launch = { modulePath, rewritten: rewritten.system, rewrittenPath: rewritten.path };
+  const base = { modulePath, tsconfig: nearestConfig(dirname(modulePath)) };
+  const launch = { ...base, rewritten: rewritten.system, rewrittenPath: rewritten.path };
   const planned: Contender = { name: "rewritten", partitions: 1, system, launch };
   return [
-    { name: "as written", partitions: 0, system, launch: { modulePath } },
+    { name: "as written", partitions: 0, system, launch: base },
     ...(partitions.length === 0 ? [planned] : []),
     ...partitions.map((count) => ({
       name: count === 1 ? "1 partition" : `${String(count)} partitions`,

@@ -32,5 +32,5 @@ async function obey(program: ChildProgram, message: ToChild): Promise<void> {
 function explain(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if ((error as NodeJS.ErrnoException).code !== "ERR_UNKNOWN_FILE_EXTENSION") return error.message;
-  return `${error.message}. A system is compiled before its processes start: import TypeScript by a path that is written out, not computed, and from outside node_modules.`;
+  return `${error.message}. A system is compiled before its processes start: import TypeScript by a path that is written out, not computed.`;
 }

@@ -9,6 +9,8 @@ export interface LaunchOptions extends RunOptions {
   readonly modulePath: string;
   /** The absolute path of the module whose default export is `rewritten`. Needed exactly when that is given. */
   readonly rewrittenPath?: string | undefined;
+  /** The configuration with which the modules are compiled. By default each module has its nearest `tsconfig.json`. */
+  readonly tsconfig?: string | undefined;
   /** Over how many processes the clients are shared out; 1 unless said. */
   readonly clientProcesses?: number | undefined;
   /** The port of the first process, the next one for the second and so on. Any free ports unless said. */

@@ -1,6 +1,4 @@
 /** A system that runs as processes, and can be disturbed while it does. */
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { shareOf, type ClientLoad } from "../clients/clientPool.ts";
 import { deploy, issuingInstances, type Deployment } from "../deployment.ts";
 import { printInstance } from "../routing/address.ts";
@@ -71,7 +69,7 @@ export class RunningSystem {
     try {
       const { modulePath, rewrittenPath } = options;
       const modules = rewrittenPath === undefined ? [modulePath] : [modulePath, rewrittenPath];
-      running.#program = await writeProgram(modules, nearestConfig(dirname(modulePath)));
+      running.#program = await writeProgram(modules, options.tsconfig);
       await running.#begin([...running.#plans.values()]);
       return running;
     } catch (error) {
@@ -268,12 +266,4 @@ function partOf(load: ClientLoad, processes: number, index: number): ClientLoad 
     case "open":
       return { kind: "open", perSecond: load.perSecond / processes };
   }
-}
-
-/** The tsconfig.json that holds for a folder. */
-function nearestConfig(folder: string): string | undefined {
-  const candidate = join(folder, "tsconfig.json");
-  if (existsSync(candidate)) return candidate;
-  const parent = dirname(folder);
-  return parent === folder ? undefined : nearestConfig(parent);
 }

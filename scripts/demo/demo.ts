@@ -4,8 +4,8 @@
  */
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
+import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { importWithTsx } from "../../plugin/cli/importWithTsx.ts";
 import type { Io } from "../../plugin/cli/io.ts";
 import { main } from "../../plugin/cli/main.ts";
 import { coloursFor, wrap } from "../../plugin/diagnostics/renderText.ts";
@@ -25,7 +25,7 @@ const io: Io = {
   colour: isatty(1) && process.env["NO_COLOR"] === undefined,
   watched: isatty(2),
   version,
-  importModule: (file) => importWithTsx(file, true),
+  importModule: (file) => import(pathToFileURL(file).href),
   interrupted: () => new Promise(() => undefined),
 };
 const colours = coloursFor(io.colour);

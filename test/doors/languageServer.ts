@@ -23,7 +23,7 @@ export async function openLanguageServer(project: Workspace): Promise<Door> {
     }));
   return {
     name: "language server",
-    expected: (findings) => printShown(findings.map(shownOf)),
+    expected: (findings) => printShown(findings.filter(({ code }) => code !== "RVN100").map(shownOf)),
     ask: async (folders) => {
       const files = folders.map((folder) => sourcesIn(project, folder));
       await editor.settled(async () => {

@@ -2,7 +2,7 @@
  * The package as a user gets it: built, packed, unpacked into a project of theirs. Every way to use it is tried there,
  * in processes of their own, because Jest resolves "riven" to the sources.
  */
-import { execFileSync } from "node:child_process";
+import { execFileSync, execSync } from "node:child_process";
 import {
   cpSync,
   existsSync,
@@ -17,6 +17,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
+import { writeFiles } from "../support/writeFiles.ts";
+import { ordinaryProjects } from "./ordinaryProjects.ts";
 
 const root = join(__dirname, "..", "..");
 const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
@@ -29,6 +31,7 @@ const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
 
 let scratch: string;
 let project: string;
+let tarball: string;
 
 /** Runs a program of Node's in the project; what it printed. A failure throws with what it printed. */
 function node(...args: readonly string[]): string {
@@ -40,13 +43,8 @@ function node(...args: readonly string[]): string {
   }
 }
 
-beforeAll(() => {
-  scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-package-")));
-  const staging = join(scratch, "staging");
-  project = join(scratch, "project");
-  const modules = join(project, "node_modules");
-  mkdirSync(staging);
-  mkdirSync(modules, { recursive: true });
+/** Builds the package in a folder, and packs it there. Returns the path of the tarball. */
+function pack(staging: string): string {
   execFileSync(process.execPath, [tsc, "-p", join(root, "tsconfig.build.json"), "--outDir", join(staging, "dist")]);
   execFileSync(process.execPath, [
     join(root, "plugin/cli/viz/page/build.mjs"),
@@ -65,7 +63,18 @@ beforeAll(() => {
     shell: true,
   });
   const [{ filename = "" } = {}] = JSON.parse(packed) as readonly { readonly filename?: string }[];
-  execFileSync("tar", ["-xzf", join(staging, filename), "-C", modules]);
+  return join(staging, filename);
+}
+
+beforeAll(() => {
+  scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-package-")));
+  const staging = join(scratch, "staging");
+  project = join(scratch, "project");
+  const modules = join(project, "node_modules");
+  mkdirSync(staging);
+  mkdirSync(modules, { recursive: true });
+  tarball = pack(staging);
+  execFileSync("tar", ["-xzf", tarball, "-C", modules]);
   cpSync(join(modules, "package"), join(modules, "riven"), { recursive: true });
   rmSync(join(modules, "package"), { recursive: true });
   for (const name of [...Object.keys(packageJson.dependencies), "@types/node"]) {
@@ -173,3 +182,46 @@ test("the packed command takes a protocol in a project of its own all the way to
   const load = ["--transport", "tcp", "--seconds", "0.5", "--warm-up", "0.1"];
   expect(ok("run", "echo", ...load)).toMatchObject({ ok: true, result: { rewritten: true, protocolProcesses: 2 } });
 });
+
+test("every step that riven init prints works in a project made by npm init -y", () => {
+  const cwd = join(scratch, "fresh");
+  mkdirSync(cwd);
+  const env = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
+  const shell = (command: string): string => execSync(command, { cwd, env, encoding: "utf8", stdio: "pipe" });
+  shell("npm init -y");
+  // Links to the packages of this repository satisfy Riven's dependencies, so the test needs no registry.
+  const linked = [...Object.keys(packageJson.dependencies), "typescript"].map((name) =>
+    join(root, "node_modules", name),
+  );
+  shell(`npm install ${[...linked, tarball].map((path) => JSON.stringify(path)).join(" ")}`);
+
+  const steps = [...shell("npx riven init").matchAll(/^ {2}(np[mx] .*?)(?: {2}.*)?$/gm)].map(([, step = ""]) => step);
+  expect(steps).toEqual([
+    "npm install",
+    ...["check", "build", "verify", "run"].map((name) => `npx riven ${name} voting`),
+  ]);
+  const outputs = steps.map(shell);
+  expect(outputs.at(-1)).toContain("rewritten");
+  expect(shell("npx tsc -p .")).toBe("");
+  expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).not.toMatchObject({ type: "module" });
+});
+
+test.each(Object.entries(ordinaryProjects))(
+  "%s: builds, verifies, runs, and passes the project's own tsc",
+  (name, files) => {
+    const folder = join(project, "kinds", name.replace(/\W+/g, "-"));
+    writeFiles(folder, files);
+    mkdirSync(join(folder, "node_modules"), { recursive: true });
+    symlinkSync(join(root, "node_modules/typescript-5.9"), join(folder, "node_modules/typescript"));
+    const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
+    const riven = (command: string, ...options: readonly string[]): unknown =>
+      JSON.parse(node(bin, command, join(folder, "p"), ...options, "--json"));
+    expect(riven("build")).toMatchObject({ ok: true, findings: [] });
+    expect(riven("verify", "--seeds", "2")).toMatchObject({ ok: true, result: { verdict: "refines" } });
+    expect(riven("run", "--transport", "tcp", "--seconds", "0.1", "--warm-up", "0.1")).toMatchObject({
+      ok: true,
+      result: { rewritten: true, protocolProcesses: 2 },
+    });
+    expect(node(join(folder, "node_modules/typescript/bin/tsc"), "-b", folder)).toBe("");
+  },
+);

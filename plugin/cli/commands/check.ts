@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -64,7 +65,11 @@ function checkAndFix(folder: string, context: Context): Outcome {
 function write({ result: { root }, changed }: Mended, cwd: string): void {
   const files = changed.map(({ path, before, text }) => {
     const file = join(root, path);
-    const now = existsSync(file) ? readFileSync(file, "utf8") : undefined;
+    const bytes = existsSync(file) ? readFileSync(file) : undefined;
+    if (bytes !== undefined && !isUtf8(bytes)) {
+      throw new Mistake(`${shown(file, cwd)} is not UTF-8. Nothing was written.`, "Save it as UTF-8, and try again.");
+    }
+    const now = bytes?.toString();
     const mark = now?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : "";
     if (now !== mark + before) {
       throw new Mistake(`${shown(file, cwd)} has changed while it was checked. Nothing was written.`, "Try again.");

@@ -35,7 +35,7 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
   const path = existingFolder(folder, io.cwd);
   const standard = existsSync(join(path, "src")) ? "src/voting" : "voting";
   const example = options.example === false ? undefined : (options.example ?? standard);
-  const changes = planInit(path, { example, version: io.version });
+  const { changes, hasPlugins } = planInit(path, { example, version: io.version });
   const dryRun = options.dryRun === true;
   if (!dryRun) write(path, changes);
   const place = (file: string): string => shown(join(path, file), io.cwd);
@@ -47,7 +47,9 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
       : [dryRun ? "This would be written:" : "Written:", ...lines.map((line) => `  ${line}`)].join("\n");
   const hasExample = changes.some((change) => change.path.endsWith("/run.ts"));
   const next =
-    dryRun || changes.length === 0 ? "" : nextSteps(hasExample && example !== undefined ? place(example) : "");
+    dryRun || changes.length === 0
+      ? ""
+      : nextSteps(hasExample && example !== undefined ? place(example) : "") + editorStep(hasPlugins);
   const result = { dryRun, written: changes.map((change) => place(change.path)) };
   return { findings: [], root: path, text: text + next, result };
 }
@@ -66,9 +68,24 @@ function nextSteps(example: string): string {
     [`npx riven check ${example}`, "what Riven has to say about it"],
     [`npx riven build ${example}`, "writes the protocol as the plan wants it, to read and to commit"],
     [`npx riven verify ${example}`, "runs it against the original"],
+    [`npx riven run ${example}`, "runs it under load, and measures it"],
   ] as const;
   const shownSteps = example === "" ? steps.slice(0, 1) : steps;
   const width = Math.max(...shownSteps.map(([command]) => command.length));
   const lines = shownSteps.map(([command, why]) => `  ${command.padEnd(width)}  ${why}`.trimEnd());
   return `\n\nNext:\n${lines.join("\n")}`;
+}
+
+/** No setting can take this step for the user: VS Code runs a workspace's TypeScript only with consent. */
+function editorStep(hasPlugins: boolean): string {
+  const lines = hasPlugins
+    ? [
+        "VS Code shows Riven's diagnostics only when it uses the project's TypeScript. Open a .ts file and choose",
+        '"Allow" when it asks, or run "TypeScript: Select TypeScript Version" and choose "Use Workspace Version".',
+      ]
+    : [
+        "The editor plugin needs TypeScript 5.9 or 6 in this project: install it, and run riven init again.",
+        "The language server works with any version; see node_modules/riven/docs/reference/editor.md.",
+      ];
+  return `\n\nEditor:\n${lines.map((line) => `  ${line}`).join("\n")}`;
 }

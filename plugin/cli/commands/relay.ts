@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
+import { nearestConfig } from "../../frontend/nearestConfig.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadRewritten, loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
@@ -59,6 +60,7 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
       basePort,
       relayPort: port,
       modulePath: systemFile(path),
+      tsconfig: nearestConfig(path),
       rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
       data: options.data === undefined ? undefined : resolve(io.cwd, options.data),
       log: (line) => io.err(`${line}\n`),

@@ -3,6 +3,7 @@ import { Option, type Command } from "commander";
 import { runInMemory } from "../../../runtime/runInMemory.ts";
 import { hasFailed } from "../../../runtime/runResult.ts";
 import { launch } from "../../../runtime/supervisor/launch.ts";
+import { nearestConfig } from "../../frontend/nearestConfig.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { loadRewritten, loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
@@ -84,6 +85,7 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
       : launch(system, {
           ...common,
           modulePath: systemFile(path),
+          tsconfig: nearestConfig(path),
           rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
           basePort: options.basePort,
         }),

@@ -12,6 +12,8 @@ import {
 } from "jsonc-parser";
 import { Mistake } from "../mistake.ts";
 
+const BYTE_ORDER_MARK = /^\uFEFF/;
+
 /**
  * The value of a JSON text, which may have comments and trailing commas.
  *
@@ -20,7 +22,7 @@ import { Mistake } from "../mistake.ts";
  */
 export function parseObject(text: string, name: string): { readonly [key: string]: unknown } {
   const errors: ParseError[] = [];
-  const value: unknown = parse(text, errors, { allowTrailingComma: true });
+  const value: unknown = parse(text.replace(BYTE_ORDER_MARK, " "), errors, { allowTrailingComma: true });
   const [error] = errors;
   if (error !== undefined) {
     const line = text.slice(0, error.offset).split("\n").length;
@@ -36,6 +38,7 @@ export function isObject(value: unknown): value is { readonly [key: string]: unk
 
 /** The text with a value at a path. A new key comes last, or where the alphabet wants it if it has ordered the others. */
 export function withValue(text: string, path: JSONPath, value: unknown): string {
+  if (BYTE_ORDER_MARK.test(text)) return text.charAt(0) + withValue(text.slice(1), path, value);
   const indent = /^[ \t]+/m.exec(text)?.[0] ?? "  ";
   const edits = modify(text, path, value, {
     formattingOptions: {

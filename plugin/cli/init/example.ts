@@ -1,13 +1,14 @@
 /** The protocol that `riven init` leaves in a project: small, with a bottleneck, and a plan that takes it away. */
+import type { ImportEnding } from "../../emit/specifiers.ts";
 
 export interface ExampleFile {
   readonly name: "protocol.ts" | "riven.plan.ts" | "run.ts";
   readonly text: string;
 }
 
-/** @param extension What relative imports of the project end with. */
-export function exampleFiles(extension: "ts" | "js"): readonly ExampleFile[] {
-  const protocol = `"./protocol.${extension}"`;
+/** @param ending What relative imports of the project end with. */
+export function exampleFiles(ending: ImportEnding): readonly ExampleFile[] {
+  const protocol = `"./protocol${ending}"`;
   return [
     { name: "protocol.ts", text: PROTOCOL },
     { name: "riven.plan.ts", text: PLAN.replace("PROTOCOL", protocol) },

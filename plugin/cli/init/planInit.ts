@@ -1,8 +1,11 @@
 /** What `riven init` would change in a project. Nothing is written here, and what is there already is left alone. */
 import { existsSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
-import { locateProtocol } from "../../frontend/openProject.ts";
+import { defaultEnding } from "../../emit/specifiers.ts";
+import { folderWith, nearestConfig } from "../../frontend/nearestConfig.ts";
+import { compilerOptionsIn } from "../../frontend/openProject.ts";
+import { installedTypeScript } from "../../frontend/project/compilerOptions.ts";
+import { shown } from "../folder.ts";
 import { Mistake } from "../mistake.ts";
 import { isObject, parseObject, withValue } from "./editJson.ts";
 import { exampleFiles } from "./example.ts";
@@ -13,6 +16,12 @@ export interface Change {
   readonly text: string;
   /** What it does, for people. */
   readonly what: string;
+}
+
+export interface InitPlan {
+  readonly changes: readonly Change[];
+  /** Whether the project's TypeScript can load the editor plugin. */
+  readonly hasPlugins: boolean;
 }
 
 export interface InitOptions {
@@ -26,16 +35,17 @@ export interface InitOptions {
  * @param folder Absolute path of the project.
  * @throws Mistake when there is no package.json, or a file that has to be changed is not understood.
  */
-export function planInit(folder: string, { example, version }: InitOptions): readonly Change[] {
+export function planInit(folder: string, { example, version }: InitOptions): InitPlan {
   const manifest = readText(folder, "package.json");
   if (manifest === undefined) throw new Mistake("There is no package.json here.", "Run npm init first.");
   const hasPlugins = takesPlugins(folder, parseObject(manifest, "package.json"));
-  return [
+  const changes = [
     ...addDependency(manifest, version),
-    ...configureTypeScript(folder, hasPlugins),
+    ...configureTypeScript(folder, join(folder, example ?? "src"), hasPlugins),
     ...(hasPlugins ? chooseTypeScript(folder) : []),
     ...(example === undefined ? [] : addExample(folder, example)),
   ];
+  return { changes, hasPlugins };
 }
 
 const DEPENDENCIES = ["dependencies", "devDependencies", "peerDependencies", "optionalDependencies"];
@@ -55,19 +65,8 @@ function dependencyIn(manifest: { readonly [key: string]: unknown }, name: strin
 function takesPlugins(folder: string, manifest: { readonly [key: string]: unknown }): boolean {
   const listed = dependencyIn(manifest, "typescript");
   const wanted = isObject(listed) ? listed["typescript"] : undefined;
-  const version = installedTypeScript(folder) ?? (typeof wanted === "string" ? wanted : undefined);
-  const major = /\d+/.exec(version ?? "")?.[0];
+  const major = installedTypeScript(folder) ?? (typeof wanted === "string" ? /\d+/.exec(wanted)?.[0] : undefined);
   return major !== undefined && Number(major) < 7;
-}
-
-function installedTypeScript(folder: string): string | undefined {
-  try {
-    const file = createRequire(join(folder, "package.json")).resolve("typescript/package.json");
-    const { version } = parseObject(readFileSync(file, "utf8"), file);
-    return typeof version === "string" ? version : undefined;
-  } catch {
-    return undefined; // not installed yet
-  }
 }
 
 const NEW_CONFIG = `{
@@ -76,21 +75,24 @@ const NEW_CONFIG = `{
     "module": "nodenext",
     "strict": true,
     "allowImportingTsExtensions": true,
-    "noEmit": true
+    "noEmit": true,
+    "skipLibCheck": true
   }
 }
 `;
 
-function configureTypeScript(folder: string, hasPlugins: boolean): readonly Change[] {
-  const path = "tsconfig.json";
+/** @param sources Absolute path of the folder for protocols. Editors read plugins from the configuration that covers it. */
+function configureTypeScript(folder: string, sources: string, hasPlugins: boolean): readonly Change[] {
+  const config = existsSync(join(folder, "tsconfig.json")) ? nearestConfig(sources) : undefined;
+  const path = config === undefined ? "tsconfig.json" : shown(config, folder);
   const present = readText(folder, path);
   const text = present ?? NEW_CONFIG;
   const own = parseObject(text, path)["compilerOptions"];
   // A list of plugins replaces the one that is inherited, so that has to be repeated.
-  const listed = (isObject(own) ? own["plugins"] : undefined) ?? optionsOf(folder)["plugins"];
+  const listed = (isObject(own) ? own["plugins"] : undefined) ?? compilerOptionsIn(sources)["plugins"];
   const plugins: readonly unknown[] = Array.isArray(listed) ? listed : [];
   const isListed = plugins.some((plugin) => isObject(plugin) && plugin["name"] === "riven");
-  const what = "editors show in protocols what riven check says";
+  const what = "lists the editor plugin";
   if (hasPlugins && !isListed) {
     const changed = withValue(text, ["compilerOptions", "plugins"], [...plugins, { name: "riven" }]);
     return [{ path, text: changed, what }];
@@ -101,31 +103,31 @@ function configureTypeScript(folder: string, hasPlugins: boolean): readonly Chan
 /** The server only finds plugins beside the TypeScript of the project, and VS Code has one of its own. */
 function chooseTypeScript(folder: string): readonly Change[] {
   const path = ".vscode/settings.json";
-  if (!existsSync(join(folder, ".vscode"))) return [];
-  const text = readText(folder, path) ?? "{}\n";
-  const setting = "typescript.tsdk";
-  if (setting in parseObject(text, path)) return [];
-  const changed = withValue(text, [setting], "node_modules/typescript/lib");
-  return [{ path, text: changed, what: "VS Code uses the TypeScript of the project, where plugins are found" }];
+  const present = readText(folder, path) ?? "{}\n";
+  const settings = parseObject(present, path);
+  // A project that has chosen its TypeScript keeps the choice, under the old name of the setting or the new one.
+  if ("typescript.tsdk" in settings || "js/ts.tsdk.path" in settings) return [];
+  // In a workspace, TypeScript is installed at the root.
+  const owner = folderWith("node_modules/typescript", folder) ?? folder;
+  const located = withValue(
+    present,
+    ["typescript.tsdk"],
+    `${shown(owner, folder)}/node_modules/typescript/lib`.replace(/^\.\//, ""),
+  );
+  const text = withValue(located, ["typescript.enablePromptUseWorkspaceTsdk"], true);
+  return [{ path, text, what: "VS Code offers to use the project's TypeScript, which loads the plugin" }];
 }
 
 function addExample(folder: string, example: string): readonly Change[] {
   if (existsSync(join(folder, example))) return [];
-  const options = optionsOf(folder);
   const hasConfig = existsSync(join(folder, "tsconfig.json"));
-  const takesTs = options["allowImportingTsExtensions"] === true || options["rewriteRelativeImportExtensions"] === true;
+  const ending = hasConfig ? defaultEnding(compilerOptionsIn(join(folder, example))) : ".ts";
   const what = { "protocol.ts": "an example", "riven.plan.ts": "what runs where", "run.ts": "a system to try it with" };
-  return exampleFiles(takesTs || !hasConfig ? "ts" : "js").map(({ name, text }) => ({
+  return exampleFiles(ending).map(({ name, text }) => ({
     path: `${example}/${name}`,
     text,
     what: what[name],
   }));
-}
-
-/** With what the configuration inherits; empty where there is none. */
-function optionsOf(folder: string): { readonly [option: string]: unknown } {
-  const located = locateProtocol(folder);
-  return "findings" in located ? {} : located.options;
 }
 
 function readText(folder: string, path: string): string | undefined {

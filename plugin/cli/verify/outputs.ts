@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { replaceFiles } from "../../emit/replaceFiles.ts";
+import { endingOf, specifierOf, type ImportEnding } from "../../emit/specifiers.ts";
 import { renderDiagramAsSvg } from "../../verify/counterexample/render/renderSvg.ts";
 import { printCounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { printJestTest } from "../../verify/counterexample/jestTest.ts";
@@ -63,7 +64,7 @@ export function writeOutputs(options: OutputOptions, reported: Reported, { cwd }
   }
   if (saveTest !== undefined) {
     const from = dirname(resolve(cwd, saveTest));
-    const moduleOf = (file: string): string => specifierFor(file, from, importEnding(folder));
+    const moduleOf = (file: string): string => specifierOf(withSlashes(file), withSlashes(from), importEnding(folder));
     const modules = { systemModule: moduleOf(systemFile(folder)), rewrittenModule: moduleOf(rewrittenFile(folder)) };
     files.push({ what: "test", file: saveTest, text: printJestTest({ counterexample, system, ...modules }) });
   }
@@ -83,14 +84,9 @@ export function writeFiles(files: readonly { readonly path: string; readonly tex
 }
 
 /** What stands at the end of relative imports in this project: as the emitted files have it, which learnt it from the author. */
-function importEnding(folder: string): string {
+function importEnding(folder: string): ImportEnding {
   const text = readFileSync(rewrittenFile(folder), "utf8");
-  return /from "\.{1,2}\/[^"]*?(\.[cm]?[jt]s)?";/.exec(text)?.[1] ?? "";
-}
-
-function specifierFor(file: string, from: string, ending: string): string {
-  const path = withSlashes(relative(from, file)).replace(/\.ts$/, ending);
-  return path.startsWith("../") ? path : `./${path}`;
+  return endingOf(/from "(\.\/[^"]*)";/.exec(text)?.[1] ?? "");
 }
 
 function withSlashes(path: string): string {

@@ -87,7 +87,7 @@ class SourceFolder {
   constructor(folder: string) {
     const output = join(folder, OUTPUT_FOLDER);
     const all = readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((path) => /(?<!\.d)\.ts$/.test(path) && !path.split(sep).includes("node_modules"))
+      .filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path) && !path.split(sep).includes("node_modules"))
       .map((path) => join(folder, path))
       .sort();
     this.emitted = all.filter((path) => path.startsWith(`${output}${sep}`));

@@ -13,6 +13,7 @@ import { inferRewritesOf, type RoleRewrites } from "../../planner/inferRewrites.
 import { relativePath } from "../../frontend/syntax/relativePath.ts";
 import { describeAt, type Described } from "./describeAt.ts";
 import { Engine } from "./engine.ts";
+import { LastReadable, type Shown } from "./lastReadable.ts";
 import { hintsOf, lensesOf, type Note } from "./notes.ts";
 import { planSteps } from "./planSteps.ts";
 
@@ -24,6 +25,7 @@ export interface Checked {
 
 export class Assistant {
   readonly #engine = new Engine();
+  readonly #lastReadable = new LastReadable();
   readonly #explored = new WeakMap<Role, RoleRewrites>();
   readonly #fixes = new WeakMap<Finding, readonly Fix[]>();
   readonly #stopWhenObsolete: () => void;
@@ -54,12 +56,12 @@ export class Assistant {
 
   /** What is found in the protocol of a folder before anything is emitted. */
   analyse(folder: string): Checked {
-    return checkedOf(this.#engine.analyse(folder, this.#options()));
+    return checkedOf(this.#shown(this.#engine.analyse(folder, this.#options())));
   }
 
   /** What `riven check` says of the protocol in a folder; fixes that have to be tried are left to `fixesAt`. */
   check(folder: string): Checked {
-    return checkedOf(this.#engine.check(folder, this.#options()));
+    return checkedOf(this.#shown(this.#engine.check(folder, this.#options())));
   }
 
   /** See `Engine.rehearse`. */
@@ -96,21 +98,20 @@ export class Assistant {
   /** What is known of the role, handler or field whose name is at a place. */
   describe(file: string, offset: number): Described | undefined {
     const result = this.#resultFor(file);
-    if (result === undefined) return undefined;
+    if (result === undefined || result.isUnreadable) return undefined;
     return describeAt(result, relativeTo(result, file), offset, (role) => this.#explore(result, role));
   }
 
   /** What can be done with each role and handler of a file. */
   lenses(file: string): readonly Note[] {
-    const result = this.#resultFor(file);
-    if (result === undefined) return [];
-    return lensesOf(result, relativeTo(result, file), (role) => this.#explore(result, role));
+    return this.#notes(file, (result) =>
+      lensesOf(result, relativeTo(result, file), (role) => this.#explore(result, role)),
+    );
   }
 
   /** In which component each handler of a file lands. */
   hints(file: string): readonly Note[] {
-    const result = this.#resultFor(file);
-    return result === undefined ? [] : hintsOf(result, relativeTo(result, file));
+    return this.#notes(file, (result) => hintsOf(result, relativeTo(result, file)));
   }
 
   /** Steps for the plan that concern the role or handler at a place, each proven safe. A file of an edit may be new. */
@@ -122,9 +123,23 @@ export class Assistant {
       result,
       relativeTo(result, file),
       offset,
-      (edited) => compileProject(edited, this.#options()).findings,
+      this.#options(),
     );
     return steps.map((step) => fixWithAbsoluteFiles(step, result.root));
+  }
+
+  #shown(result: CompileResult): Shown {
+    return this.#lastReadable.shown(result, (file) => this.#engine.textOf(file));
+  }
+
+  #notes(file: string, notesOf: (result: CompileResult) => readonly Note[]): readonly Note[] {
+    const current = this.#resultFor(file);
+    if (current === undefined) return [];
+    const { result, move } = this.#shown(current);
+    return (result.isUnreadable ? [] : notesOf(result)).flatMap((note) => {
+      const span = move(note.span);
+      return span === undefined ? [] : [{ ...note, span }];
+    });
   }
 
   #resultFor(file: string): CompileResult | undefined {
@@ -158,7 +173,7 @@ export class Assistant {
   }
 }
 
-function checkedOf({ folder, root, findings }: CompileResult): Checked {
+function checkedOf({ result: { folder, root }, findings }: Shown): Checked {
   return { folder, findings: findings.map((finding) => withAbsoluteFiles(finding, root)) };
 }
 

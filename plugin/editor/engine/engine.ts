@@ -2,8 +2,8 @@
  * The engine behind every door that stays open: protocols are kept open while they are edited, and after an edit those are
  * analysed again that it can affect. It says of every state of the sources what `riven check` would say.
  */
-import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { ts } from "ts-morph";
 import { compileProject, nothing, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import type { OpenProject } from "../../frontend/protocolFolder.ts";
 import { findProtocol } from "./findProtocol.ts";
@@ -32,16 +32,21 @@ export class Engine {
     return findProtocol(file, this.#unsaved);
   }
 
+  /** Reads the text of a file as the editor has it, saved or not. */
+  textOf(file: string): string | undefined {
+    return this.#unsaved.get(file) ?? ts.sys.readFile(file);
+  }
+
   /**
    * Says what the text of a file is in the editor, saved or not; undefined: what is on disk counts again.
    *
    * @returns The protocols that were analysed and have to be analysed again.
    */
   setText(file: string, text: string | undefined): readonly string[] {
-    const before = this.#unsaved.get(file) ?? textOnDisk(file);
+    const before = this.textOf(file);
     if (text === undefined) this.#unsaved.delete(file);
     else this.#unsaved.set(file, text);
-    const after = text ?? textOnDisk(file);
+    const after = this.textOf(file);
     if (before === after) return [];
     return before === undefined || after === undefined ? this.#forgetAll() : this.#changed(file);
   }
@@ -102,7 +107,7 @@ export class Engine {
     if (known === undefined || span === undefined) return false;
     const file = join(known.root, span.file);
     const unsaved = this.#unsaved.get(file);
-    const text = unsaved ?? textOnDisk(file) ?? "";
+    const text = this.textOf(file) ?? "";
     const analysed = [...this.#analysed];
     try {
       this.setText(file, `${text.slice(0, span.end - 1)} ${text.slice(span.end - 1)}`);
@@ -144,13 +149,5 @@ export class Engine {
     this.#programs.reset();
     this.#analysed.clear();
     return affected;
-  }
-}
-
-function textOnDisk(file: string): string | undefined {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return undefined;
   }
 }

@@ -1,7 +1,7 @@
 /** Which protocol a file belongs to, as `riven check` would be told its folder. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
-import { isProtocolFile, isProtocolFolder, PLAN_FILE } from "../../frontend/protocolFolder.ts";
+import { findModule, isNamed, isProtocolFile, isProtocolFolder, PLAN_FILE } from "../../frontend/protocolFolder.ts";
 
 /** The texts that are not saved, by absolute path. */
 export type UnsavedTexts = ReadonlyMap<string, string>;
@@ -13,12 +13,12 @@ export type UnsavedTexts = ReadonlyMap<string, string>;
  * @param file Absolute. Generated files, tests, declarations and `run.ts` belong to no protocol.
  */
 export function findProtocol(file: string, unsaved: UnsavedTexts): string | undefined {
-  const isPlan = basename(file) === PLAN_FILE;
+  const isPlan = isNamed(basename(file), PLAN_FILE);
   let topmost: string | undefined;
   for (let folder = dirname(file); ; folder = dirname(folder)) {
     const path = relative(folder, file).split(sep).join("/");
     if (!(isPlan ? isProtocolFolder(path.split("/").slice(0, -1)) : isProtocolFile(path))) return topmost;
-    if (unsaved.has(join(folder, PLAN_FILE)) || existsSync(join(folder, PLAN_FILE))) return folder;
+    if (findModule(folder, PLAN_FILE, (plan) => unsaved.has(plan) || existsSync(plan)) !== undefined) return folder;
     if (hasRole(folder, unsaved)) topmost = folder;
     if (existsSync(join(folder, "tsconfig.json")) || dirname(folder) === folder) return topmost;
   }

@@ -1,15 +1,19 @@
 /** Steps that could be added to a plan, at the role or handler that somebody points at. Only what is proven safe is offered. */
 import { Node, type SourceFile } from "ts-morph";
+import { withLineEndings } from "../../diagnostics/applyEdits.ts";
+import { diagnostics } from "../../diagnostics/codes.ts";
 import type { Edit, Finding, Fix } from "../../diagnostics/finding.ts";
+import { defaultEnding, specifierOf } from "../../emit/specifiers.ts";
+import { addsNoError } from "../../fixes/checkFix.ts";
 import { PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
 import { relativePath } from "../../frontend/syntax/relativePath.ts";
 import { spanOf } from "../../frontend/syntax/spanOf.ts";
-import { withEdits } from "../../frontend/withEdits.ts";
+import { textsOf, withEdits } from "../../frontend/withEdits.ts";
 import { withTexts } from "../../frontend/withTexts.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
-import type { CompileResult } from "../../pipeline.ts";
+import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 
 interface Step {
   readonly title: string;
@@ -18,17 +22,16 @@ interface Step {
   readonly request: string;
 }
 
-/**
- * @param compile Compiles what is open.
- * @returns Steps after which the protocol has no error that it has not now.
- */
+/** Lists the steps at a place that the rules accept, whatever they refuse in the plans of other roles. */
 export function planSteps(
   open: OpenProject,
   result: CompileResult,
   file: string,
   offset: number,
-  compile: (open: OpenProject) => readonly Finding[],
+  options: CompileOptions,
 ): readonly Fix[] {
+  // An error in the language voids the analysis of every role, and with it every proof.
+  if (result.findings.some((finding) => isError(finding) && diagnostics[finding.code].group === "language")) return [];
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
   const role = result.protocol.roles.find(
     (one) => !one.external && [one, ...one.handlers].some(({ nameSpan }) => isHere(nameSpan)),
@@ -36,12 +39,24 @@ export function planSteps(
   if (role === undefined) return [];
   const plan = result.plans.find((one) => one.role === role.name);
   const handler = role.handlers.find(({ nameSpan }) => isHere(nameSpan))?.name;
-  const errors = new Set(result.findings.filter(isError).map(({ code }) => code));
   return steps(role, handler, plan).flatMap((step) => {
-    const fix = { title: step.title, edits: editsFor(open, role, plan, step) };
-    const findings = fix.edits.length === 0 ? undefined : compiledWith(open, fix.edits, compile);
-    return findings?.filter(isError).every(({ code }) => errors.has(code)) === true ? [fix] : [];
+    const fix = withLineEndings({ title: step.title, edits: editsFor(open, role, plan, step) }, textsOf(open));
+    const isProven = (edited: OpenProject): boolean => {
+      const after = compileProject(edited, { ...options, emit: false });
+      if (!isApplied(after, role, step) || !addsNoError(result.findings, after.findings, fix.edits)) return false;
+      // Errors in other plans must not spare this step the check of its output.
+      return !withOutput(edited, { ...after, findings: [] }, options).findings.some(isError);
+    };
+    return fix.edits.length > 0 && compiledWith(open, fix.edits, isProven) ? [fix] : [];
   });
+}
+
+/** A role whose plan is refused in any part comes back as one component `main`, which is not partitioned. */
+function isApplied({ rewrite }: CompileResult, role: Role, step: Step): boolean {
+  const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
+  return components.some(
+    ({ name, partitioning }) => name === step.component && (name !== "main" || partitioning !== undefined),
+  );
 }
 
 function isError({ severity }: Finding): boolean {
@@ -63,11 +78,7 @@ function steps(role: Role, handler: string | undefined, plan: RequestedPlan | un
 }
 
 /** As the plan would be compiled, one that is not there yet too. */
-function compiledWith(
-  open: OpenProject,
-  edits: readonly Edit[],
-  compile: (open: OpenProject) => readonly Finding[],
-): readonly Finding[] {
+function compiledWith<T>(open: OpenProject, edits: readonly Edit[], compile: (open: OpenProject) => T): T {
   if (open.plan !== undefined) return withEdits(open, edits, compile);
   const text = edits.map(({ newText }) => newText).join("");
   return withTexts(open, new Map([[`${open.folder}/${PLAN_FILE}`, text]]), compile);
@@ -82,7 +93,7 @@ function editsFor(
   const entry = `${component}: ${request},`;
   if (open.plan === undefined) {
     const start = { file: relativePath(open.root, `${open.folder}/${PLAN_FILE}`), ...BEGINNING };
-    const from = `import { ${role.name} } from ${JSON.stringify(specifierOf(open, role))};`;
+    const from = `import { ${role.name} } from ${JSON.stringify(specifierOfRole(open, role))};`;
     return [
       { span: start, newText: `import { plan } from "riven";\n${from}\n\nexport default ${planCall(role, entry)};\n` },
     ];
@@ -134,7 +145,7 @@ function indented(text: string): string {
 
 /** Its class is named in the plan, so it has to be imported there; not twice. */
 function importRole(open: OpenProject, file: SourceFile, role: Role): readonly Edit[] {
-  const specifier = specifierOf(open, role);
+  const specifier = specifierOfRole(open, role);
   const imports = file.getImportDeclarations();
   if (imports.some((one) => one.getNamedImports().some((named) => named.getName() === role.name))) return [];
   const same = imports.find((one) => one.getModuleSpecifierValue() === specifier && !one.isTypeOnly());
@@ -147,10 +158,9 @@ function importRole(open: OpenProject, file: SourceFile, role: Role): readonly E
 }
 
 /** With the extension that the project's compiler accepts. */
-function specifierOf(open: OpenProject, role: Role): string {
-  const path = relativePath(open.folder, `${open.root}/${role.file}`);
-  const { allowImportingTsExtensions } = open.project.getProgram().compilerObject.getCompilerOptions();
-  return `./${allowImportingTsExtensions === true ? path : path.replace(/\.ts$/, ".js")}`;
+function specifierOfRole(open: OpenProject, role: Role): string {
+  const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
+  return specifierOf(`${open.root}/${role.file}`, open.folder, ending);
 }
 
 function behind(node: Node, root: string): Span {

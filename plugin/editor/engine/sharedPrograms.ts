@@ -2,6 +2,7 @@
  * One program for all protocols below a tsconfig.json: TypeScript's library and the types of packages are read once, and an
  * edit makes a new program that shares everything with the last one but the syntax tree of the edited file.
  */
+import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
@@ -13,7 +14,7 @@ import {
   type LocatedProtocol,
   type OpenResult,
 } from "../../frontend/openProject.ts";
-import { isProtocolFile, PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
+import { findModule, isProtocolFile, PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
 import { relativePath } from "../../frontend/syntax/relativePath.ts";
 import { findProtocol, type UnsavedTexts } from "./findProtocol.ts";
 import { withTypesOfRiven } from "./typesOfRiven.ts";
@@ -38,14 +39,15 @@ export class SharedPrograms {
     const located = this.#located.get(folder) ?? locateProtocol(folder);
     if ("findings" in located) return located;
     this.#located.set(folder, located);
-    const { root, configFile, options } = located;
+    const { root, configFile = root, options } = located;
     const workspace = this.#workspaces.get(configFile) ?? new Workspace(withTypesOfRiven(options, root), this.#unsaved);
     this.#workspaces.set(configFile, workspace);
     const onlyOpen = [...this.#unsaved.keys()].filter(
       (file) => isProtocolFile(relativePath(folder, file)) && findProtocol(file, this.#unsaved) === folder,
     );
     const files = [...new Set([...located.files, ...onlyOpen])].sort();
-    const plan = join(folder, PLAN_FILE);
+    const plan =
+      findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(path) || existsSync(path)) ?? join(folder, PLAN_FILE);
     const program = workspace.programOf([...files, plan]);
     const place = { root, folder, files, plan: program.getSourceFile(plan) === undefined ? undefined : plan };
     const kept = this.#kept.get(folder) ?? new KeptReadings();

@@ -17,6 +17,7 @@ export class Publisher {
   readonly #connection: Pick<Connection, "sendDiagnostics">;
   readonly #thread: AnalysisThread;
   readonly #onSettled: () => void;
+  readonly #showsTypeErrors: () => boolean;
   /** The protocols of open documents, by file. */
   readonly #open = new Map<string, string>();
   readonly #stale = new Set<string>();
@@ -28,10 +29,16 @@ export class Publisher {
   #isRunning = false;
   #rehearsed = 0;
 
-  constructor(connection: Pick<Connection, "sendDiagnostics">, thread: AnalysisThread, onSettled: () => void) {
+  constructor(
+    connection: Pick<Connection, "sendDiagnostics">,
+    thread: AnalysisThread,
+    onSettled: () => void,
+    showsTypeErrors: () => boolean,
+  ) {
     this.#connection = connection;
     this.#thread = thread;
     this.#onSettled = onSettled;
+    this.#showsTypeErrors = showsTypeErrors;
   }
 
   /** A document says something new; or is closed, when there is no text. */
@@ -118,6 +125,7 @@ export class Publisher {
     for (const finding of findings) {
       // All its documents have been closed while it was looked at.
       if (document === undefined) break;
+      if (finding.code === "RVN100" && !this.#showsTypeErrors()) continue;
       const { file } = finding.span;
       const place =
         statSync(file, { throwIfNoEntry: false })?.isFile() === true || this.#open.has(file) ? file : document;

@@ -43,7 +43,7 @@ export function serve(connection: Connection, version: string): void {
     if (codeLens?.refreshSupport === true) connection.sendRequest(CodeLensRefreshRequest.type).catch(ignore);
     if (inlayHint?.refreshSupport === true) connection.languages.inlayHint.refresh().catch(ignore);
   };
-  const publisher = new Publisher(connection, thread, refreshNotes);
+  const publisher = new Publisher(connection, thread, refreshNotes, () => settings.typeErrors);
   const target: EditTarget = {
     get takesDocumentChanges() {
       return capabilities.workspace?.workspaceEdit?.documentChanges === true;
@@ -70,7 +70,7 @@ export function serve(connection: Connection, version: string): void {
   connection.onInitialized(async () => {
     const { didChangeWatchedFiles, didChangeConfiguration } = capabilities.workspace ?? {};
     if (didChangeWatchedFiles?.dynamicRegistration === true) {
-      const watchers = ["**/*.ts", "**/{tsconfig*,package}.json"].map((globPattern) => ({ globPattern }));
+      const watchers = ["**/*.{ts,mts,cts}", "**/{tsconfig*,package}.json"].map((globPattern) => ({ globPattern }));
       await connection.client.register(DidChangeWatchedFilesNotification.type, { watchers });
     }
     if (didChangeConfiguration?.dynamicRegistration === true) {

@@ -4,15 +4,18 @@ export interface Settings {
   readonly codeLenses: boolean;
   /** In which component a handler lands, behind its name. */
   readonly inlayHints: boolean;
+  /** TypeScript's own errors (RVN100), for editors that run no TypeScript server beside this one. */
+  readonly typeErrors: boolean;
 }
 
-export const DEFAULT_SETTINGS: Settings = { codeLenses: true, inlayHints: true };
+export const DEFAULT_SETTINGS: Settings = { codeLenses: true, inlayHints: true, typeErrors: false };
 
 /** Reads what an editor sends, of which nothing is certain: `{ codeLenses: { enabled: false } }`, `{ codeLenses: false }`. */
 export function readSettings(sent: unknown): Settings {
   return {
     codeLenses: switchOf(sent, "codeLenses") ?? DEFAULT_SETTINGS.codeLenses,
     inlayHints: switchOf(sent, "inlayHints") ?? DEFAULT_SETTINGS.inlayHints,
+    typeErrors: switchOf(sent, "typeErrors") ?? DEFAULT_SETTINGS.typeErrors,
   };
 }
 

@@ -3,11 +3,11 @@
  * keeps in it the syntax trees of all files that did not change: by them one sees which protocols have to be analysed again.
  */
 import { existsSync } from "node:fs";
-import { join, sep } from "node:path";
+import { sep } from "node:path";
 import type { ts } from "ts-morph";
 import { openForeign, type ProtocolPlace } from "../../frontend/openForeign.ts";
 import { locateProtocol, refuseWithoutRole } from "../../frontend/openProject.ts";
-import { isProtocolFile, PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
+import { findModule, isProtocolFile, PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
 import { relativePath } from "../../frontend/syntax/relativePath.ts";
 import { compileProject, nothing, withOutput, type CompileResult } from "../../pipeline.ts";
 import { filesReached } from "../engine/filesReached.ts";
@@ -83,13 +83,12 @@ function analyse(program: ts.Program, folder: string, unsaved: UnsavedTexts): An
   const onlyOpen = [...unsaved.keys()].filter(
     (file) => isProtocolFile(relativePath(folder, file)) && findProtocol(file, unsaved) === folder,
   );
-  const plan = slashes(join(folder, PLAN_FILE));
-  const hasPlan = program.getSourceFile(plan) !== undefined || existsSync(plan);
+  const plan = findModule(folder, PLAN_FILE, (path) => program.getSourceFile(path) !== undefined || existsSync(path));
   const place: ProtocolPlace = {
     root: slashes(located.root),
     folder: slashes(folder),
     files: [...new Set([...located.files, ...onlyOpen].map(slashes))].sort(),
-    plan: hasPlan ? plan : undefined,
+    plan: plan === undefined ? undefined : slashes(plan),
   };
   const opened = refuseWithoutRole(openForeign(program, place), folder);
   if (opened.findings !== undefined) return without(opened.findings);

@@ -1,12 +1,14 @@
 /** What Riven adds to the answers of a TypeScript server, given the program that the server has at that moment. */
 import { posix } from "node:path";
-import type { ts } from "ts-morph";
+import { ts } from "ts-morph";
+import { changeBetween } from "../../diagnostics/applyEdits.ts";
 import type { Finding, Fix } from "../../diagnostics/finding.ts";
 import { mend } from "../../fixes/mend.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import { compileProject, type CompileResult } from "../../pipeline.ts";
+import { LastReadable } from "../engine/lastReadable.ts";
 import { Analyses, type Asked } from "./analyses.ts";
-import { changeBetween, changesOf, diagnosticOf, numberOf } from "./convert.ts";
+import { changesOf, diagnosticOf, numberOf } from "./convert.ts";
 
 /** Names our fixes towards the server, which asks for all of them at once by it. */
 export const FIX = "riven";
@@ -20,11 +22,22 @@ const TIME_FOR_FIXES = 2000;
 
 export class Answers {
   readonly #analyses = new Analyses();
+  readonly #lastReadable = new LastReadable();
   readonly #fixes = new WeakMap<Finding, readonly Fix[]>();
 
   diagnostics(asked: Asked): readonly ts.Diagnostic[] {
     const result = this.#analyses.check(asked);
-    return result === undefined ? [] : diagnosticsIn(asked, result, result.findings);
+    if (result === undefined) return [];
+    const { findings } = this.#lastReadable.shown(
+      result,
+      (file) => asked.program.getSourceFile(file)?.text ?? ts.sys.readFile(file),
+    );
+    // The server reports TypeScript's errors itself.
+    return diagnosticsIn(
+      asked,
+      result,
+      findings.filter(({ code }) => code !== "RVN100"),
+    );
   }
 
   /** What is only found when the output is made and type-checked. */
@@ -58,10 +71,13 @@ export class Answers {
   fixAll(asked: Asked): readonly ts.FileTextChanges[] {
     const open = this.#analyses.open(asked);
     if (open === undefined) return [];
-    return mend(open).changed.map(({ path, before, text }) => ({
-      fileName: posix.join(open.root, path),
-      textChanges: [changeBetween(before, text)],
-    }));
+    return mend(open).changed.map(({ path, before, text }) => {
+      const { start, end, newText } = changeBetween(before, text);
+      return {
+        fileName: posix.join(open.root, path),
+        textChanges: [{ span: { start, length: end - start }, newText }],
+      };
+    });
   }
 
   #tryFixes(asked: Asked, result: CompileResult, findings: readonly Finding[]): void {

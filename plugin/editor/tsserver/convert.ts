@@ -57,16 +57,3 @@ export function changesOf(edits: readonly Edit[], root: string): ts.FileTextChan
       .map(({ span, newText }) => ({ span: { start: span.start, length: span.end - span.start }, newText })),
   }));
 }
-
-/** The one change that makes a text of another: what they begin and end with alike stays. */
-export function changeBetween(before: string, after: string): ts.TextChange {
-  const most = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < most && before[start] === after[start]) start += 1;
-  let end = 0;
-  while (end < most - start && before[before.length - 1 - end] === after[after.length - 1 - end]) end += 1;
-  return {
-    span: { start, length: before.length - end - start },
-    newText: after.slice(start, after.length - end),
-  };
-}

@@ -77,9 +77,7 @@ function decorate(
     getSemanticDiagnostics: (fileName) => {
       const theirs = service.getSemanticDiagnostics(fileName);
       const ours = add(fileName, "The analysis", (asked) => answers.diagnostics(asked));
-      // TypeScript's own errors are findings too (RVN100): here they are on the screen already.
-      const known = new Set([...theirs, ...service.getSyntacticDiagnostics(fileName)].map(({ start }) => start));
-      return [...theirs, ...ours.filter(({ code, start }) => code !== numberOf("RVN100") || !known.has(start))];
+      return [...theirs, ...ours];
     },
     // The server asks for suggestions last, and only when nobody has typed meanwhile: the place for what takes long.
     getSuggestionDiagnostics: (fileName) => {

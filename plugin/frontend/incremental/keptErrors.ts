@@ -3,6 +3,7 @@
  * and not the files that they are in.
  */
 import { ts } from "ts-morph";
+import { asDeclared } from "../project/compilerOptions.ts";
 import { visitTree } from "../syntax/walk.ts";
 import { methodOf } from "./hiddenBodies.ts";
 import type { SeenSources } from "./seenSources.ts";
@@ -42,7 +43,13 @@ export function typeErrorsIn(
   program: ts.Program,
   semantic = describe(program.getSemanticDiagnostics(file)),
 ): readonly TypeError[] {
-  return [...describe(program.getSyntacticDiagnostics(file)), ...semantic];
+  const declared = semantic.length === 0 ? program : asDeclared(program);
+  const errors = declared === program ? semantic : describe(declared.getSemanticDiagnostics(file));
+  return [...syntaxErrorsIn(file, program), ...errors];
+}
+
+export function syntaxErrorsIn(file: ts.SourceFile, program: ts.Program): readonly TypeError[] {
+  return describe(program.getSyntacticDiagnostics(file));
 }
 
 function describe(diagnostics: readonly ts.Diagnostic[]): readonly TypeError[] {

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
-import { PLAN_FILE } from "../protocolFolder.ts";
+import { isNamed, PLAN_FILE } from "../protocolFolder.ts";
 import { placeIn } from "../syntax/spanOf.ts";
 import { factsOf, type Body, type FileFacts } from "./hiddenBodies.ts";
 
@@ -30,7 +30,7 @@ export class SeenSources {
       .filter((file) => !file.fileName.includes("/node_modules/") && !program.isSourceFileDefaultLibrary(file));
     // A plan is read by its syntax alone, and nothing imports it.
     const isImported = files.some(({ text }) => text.includes("riven.plan"));
-    const counted = files.filter(({ fileName }) => isImported || posix.basename(fileName) !== PLAN_FILE);
+    const counted = files.filter(({ fileName }) => isImported || !isNamed(posix.basename(fileName), PLAN_FILE));
     const facts = counted.map(factsOf);
     const variables = union(facts.map((one) => one.variables));
     const global = union(facts.filter(({ isGlobal }) => isGlobal).map((one) => one.variables));

@@ -1,9 +1,21 @@
 /** `riven check` names what mends a finding, and with --fix does it: on copies of protocols that are refused. */
-import { chmodSync, cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mend } from "../../../plugin/fixes/mend.ts";
 import { openProject } from "../../../plugin/frontend/openProject.ts";
+import { compile } from "../../../plugin/pipeline.ts";
 import { repository, riven, type Ended } from "./riven.ts";
 
 const folders: string[] = [];
@@ -101,4 +113,40 @@ test("the texts that come of it are those of the opened files, and generated one
   expect(applied.map(({ finding }) => finding.code)).toEqual(["RVN222"]);
   expect(changed.map(({ path }) => path)).toEqual(["riven.plan.ts"]);
   expect(result.findings.filter(({ severity }) => severity === "error")).toEqual([]);
+});
+
+test.each(["acks-without-key", "ballot-not-forwarded", "likes-as-a-sum", "quorum-answers-every-time"])(
+  "check --fix and build do the same to %s with CRLF and a byte order mark as without",
+  async (name) => {
+    const windows = (text: string): string => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
+    const sources = ["protocol.ts", "riven.plan.ts"];
+    const [plain, other] = [copyOf(name), copyOf(name)];
+    for (const cwd of [plain, other]) {
+      const text = read(cwd, "protocol.ts").replace("  @On(", "  size(): number {\n    return 1;\n  }\n\n  @On(");
+      writeFileSync(join(cwd, "protocol.ts"), text);
+    }
+    for (const file of sources) writeFileSync(join(other, file), windows(read(other, file)));
+    for (const cwd of [plain, other]) expect(await riven(["check", "--fix"], { cwd })).toMatchObject({ exitCode: 0 });
+    expect(read(other, "protocol.ts")).toContain("\r\n  private size(): number {\r\n");
+    for (const file of sources) expect(read(other, file)).toBe(windows(read(plain, file)));
+    expect(compile(other).files).toEqual(compile(plain).files);
+  },
+);
+
+test("check --fix writes through a symbolic link, and keeps permissions", async () => {
+  const cwd = copyOf("locks-released-apart");
+  renameSync(join(cwd, "riven.plan.ts"), join(cwd, "plan.txt"));
+  symlinkSync("plan.txt", join(cwd, "riven.plan.ts"));
+  chmodSync(join(cwd, "plan.txt"), 0o600);
+  await riven(["check", "--fix"], { cwd });
+  expect(read(cwd, "plan.txt")).toContain("hold: true");
+  expect(statSync(join(cwd, "plan.txt")).mode & 0o777).toBe(0o600);
+});
+
+test("check --fix refuses a file that is not UTF-8, whose other bytes it would change", async () => {
+  const cwd = copyOf("locks-released-apart");
+  const bytes = Buffer.from(`// caf\u00e9\n${read(cwd, "riven.plan.ts")}`, "latin1");
+  writeFileSync(join(cwd, "riven.plan.ts"), bytes);
+  expect(await riven(["check", "--fix"], { cwd })).toMatchObject({ exitCode: 2 });
+  expect(readFileSync(join(cwd, "riven.plan.ts"))).toEqual(bytes);
 });

@@ -32,6 +32,11 @@ const manifest = (typescript: string): string =>
     4,
   );
 
+const VS_CODE_SETTINGS = {
+  "typescript.tsdk": "node_modules/typescript/lib",
+  "typescript.enablePromptUseWorkspaceTsdk": true,
+};
+
 /** With "riven" where it is in this repository. */
 const tsconfig = `{
   // What all our projects have in common.
@@ -59,7 +64,7 @@ test("adds what is missing, keeps comments, and the example is in order; a secon
   expect(exitCode).toBe(0);
   expect(out).toContain("\nNext:\n  npm install\n  npx riven check src/voting ");
   expect(JSON.parse(read("package.json"))).toMatchObject({ dependencies: { riven: "^1.2.3", zod: "4.0.0" } });
-  expect(JSON.parse(read(".vscode/settings.json"))).toEqual({ "typescript.tsdk": "node_modules/typescript/lib" });
+  expect(JSON.parse(read(".vscode/settings.json"))).toEqual(VS_CODE_SETTINGS);
   const plugins = '"plugins": [\n      {\n        "name": "riven"\n      }\n    ]';
   const changed = read("tsconfig.json");
   expect(changed).toContain(plugins);
@@ -79,7 +84,9 @@ test("where TypeScript wants .js in imports, the example and what is built from 
   write("package.json", manifest("7.0.2"));
   const own = tsconfig.replace('"types": []', '"allowImportingTsExtensions": false, "types": []');
   write("tsconfig.json", own);
-  await inFolder("init", "--example", "protocols/first");
+  const { out } = await inFolder("init", "--example", "protocols/first");
+  expect(out).toContain("The editor plugin needs TypeScript 5.9 or 6");
+  expect(existsSync(join(folder, ".vscode"))).toBe(false);
   expect(read("tsconfig.json")).toBe(own);
   expect(read("protocols/first/run.ts")).toContain('from "./protocol.js"');
   expect(await inFolder("build", "protocols/first")).toMatchObject({ exitCode: 0 });
@@ -99,4 +106,34 @@ test("where something is not understood, nothing is written", async () => {
   expect(err).toContain("tsconfig.json:3 is no JSON");
   expect(everything()).toEqual(before);
   expect(existsSync(join(folder, "voting"))).toBe(false);
+});
+
+test("sets up VS Code in a project without .vscode, and names the step that only the user can take", async () => {
+  write("package.json", manifest("5.9.3"));
+  expect((await inFolder("init")).out).toContain('choose "Use Workspace Version"');
+  expect(JSON.parse(read(".vscode/settings.json"))).toEqual(VS_CODE_SETTINGS);
+});
+
+test("keeps the byte order mark and the line endings of JSON files", async () => {
+  const windows = (text: string): string => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
+  const results: (readonly string[])[] = [];
+  for (const encode of [String, windows]) {
+    write("package.json", encode(manifest("5.9.3")));
+    write("tsconfig.json", encode(tsconfig));
+    expect(await inFolder("init", "--no-example")).toMatchObject({ exitCode: 0 });
+    results.push(["package.json", "tsconfig.json"].map(read));
+  }
+  expect(results[1]).toEqual(results[0]?.map(windows));
+});
+
+test("lists the plugin in the project that a solution-style tsconfig.json references for the sources", async () => {
+  const solution = JSON.stringify({ files: [], references: [{ path: "./tsconfig.app.json" }] });
+  write("package.json", manifest("5.9.3"));
+  write("tsconfig.json", solution);
+  write("tsconfig.app.json", JSON.stringify({ include: ["src"] }));
+  mkdirSync(join(folder, "src"));
+  write("src/main.ts", "export {};");
+  await inFolder("init");
+  expect(read("tsconfig.json")).toBe(solution);
+  expect(JSON.parse(read("tsconfig.app.json"))).toMatchObject({ compilerOptions: { plugins: [{ name: "riven" }] } });
 });

@@ -11,7 +11,8 @@ export const outsideCodes = {
     title: "TypeScript reports errors in the protocol.",
     explanation:
       "Riven takes from the types what is a message, what is state and what a key may be. Where TypeScript " +
-      "finds a contradiction, an analysis would be void.",
+      "finds a contradiction, an analysis would be void. While the code does not parse, or uses a name that does not " +
+      "resolve, Riven reports nothing else.",
     remedy: "Mend what TypeScript says; `npx tsc --noEmit` shows all of it.",
     example: exampleOf({
       wrong: { members: 'private round: number = "first";' },

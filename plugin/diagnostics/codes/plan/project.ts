@@ -31,10 +31,11 @@ export const projectCodes = {
     name: "no-tsconfig",
     severity: "error",
     group: "plan",
-    title: "No tsconfig.json applies to the folder.",
+    title: "The folder is not inside a project.",
     explanation:
       "What a protocol means depends on the compiler options: strictness, the library, how `riven` is resolved. " +
-      "Riven takes them from the nearest `tsconfig.json`, in the folder of the protocol or above it.",
+      "Riven takes them from the nearest `tsconfig.json`, in the folder of the protocol or above it. " +
+      "A package without one is read with strict defaults. This folder has neither a `tsconfig.json` nor a `package.json` above it.",
     remedy: "Add a `tsconfig.json`, or run Riven on a folder inside a TypeScript project. `npx tsc --init` writes one.",
     example: projectExampleOf({ "voting/protocol.ts": VOTING }, { wrong: {}, right: { "tsconfig.json": TSCONFIG } }),
   },
@@ -65,6 +66,19 @@ export const projectCodes = {
     example: projectExampleOf(
       { "tsconfig.json": TSCONFIG },
       { wrong: { "voting/protocol.ts": "export class Leader {}" }, right: { "voting/protocol.ts": VOTING } },
+    ),
+  },
+  RVN404: {
+    name: "ambiguous-module",
+    severity: "error",
+    group: "plan",
+    title: "The folder has two plans, or two run files.",
+    explanation:
+      "`riven.plan` and `run` may end with `.ts`, `.mts` or `.cts`. With two variants of one of them, Riven would silently ignore one.",
+    remedy: "Delete or rename one of the two files.",
+    example: projectExampleOf(
+      { "voting/protocol.ts": VOTING, "tsconfig.json": TSCONFIG, "voting/run.ts": "export {};" },
+      { wrong: { "voting/run.mts": "export {};" }, right: {} },
     ),
   },
 } as const satisfies { readonly [code: `RVN40${number}`]: DiagnosticEntry };

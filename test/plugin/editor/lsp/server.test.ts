@@ -85,15 +85,30 @@ describe("riven lsp", () => {
     expect(editor.codes("planned/protocol.ts")).toEqual([]);
   });
 
+  it("leaves TypeScript's errors to TypeScript, and keeps its own while a line is half typed", async () => {
+    workspace.write("half/protocol.ts", BANK);
+    const shownFor = async (line: string): Promise<unknown> => {
+      await editor.settled(() =>
+        editor.type("half/protocol.ts", BANK.replace("    from.done", `${line}    from.done`)),
+      );
+      return editor.codes("half/protocol.ts");
+    };
+    const before = await shownFor("");
+    expect(before).not.toEqual([]);
+    expect(await shownFor("const z: number = 'a';\n")).toEqual(before);
+    expect(await shownFor("if (\n")).toEqual(before);
+    await editor.close("half/protocol.ts");
+  });
+
   it("lives on through half-typed code, a broken plan and files that go", async () => {
     workspace.write("typed/protocol.ts", TIDY_BANK);
     workspace.write("typed/riven.plan.ts", `${PLAN_IMPORTS}export default plan(Bank, { a: { mo`);
     workspace.write("other/protocol.ts", BANK);
     workspace.write("other/tsconfig.json", `{ "compilerOptions": { "strict": `);
-    const settings = { riven: { codeLenses: { enabled: false } } };
+    const settings = { riven: { codeLenses: { enabled: false }, typeErrors: { enabled: true } } };
     await editor.connection.sendNotification("workspace/didChangeConfiguration", { settings });
     await editor.type("typed/riven.plan.ts");
-    await editor.until(() => editor.codes("typed/riven.plan.ts").length > 0);
+    await editor.until(() => editor.codes("typed/riven.plan.ts").includes("RVN100"));
     const whole = workspace.read("typed/protocol.ts");
     for (const length of [whole.length - 2, 700, 420, 60, 0])
       await editor.type("typed/protocol.ts", whole.slice(0, length));
@@ -103,7 +118,7 @@ describe("riven lsp", () => {
     await editor.type("typed/protocol.ts", whole);
     const textDocument = { uri: editor.uri("typed/protocol.ts") };
     expect(await editor.connection.sendRequest("textDocument/codeLens", { textDocument })).toEqual([]);
-    await editor.until(() => editor.codes("typed/riven.plan.ts").every((code) => code !== "RVN410"));
+    await editor.until(() => editor.codes("typed/riven.plan.ts").every((code) => code !== "RVN100"));
     expect(editor.log).toEqual([]);
 
     // Deleted behind the editor's back: what is open counts.

@@ -135,6 +135,17 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     expect(await ours(file)).toEqual([]);
   });
 
+  test.each(["const z: number = 'a';", "if (", "const n = ;", "this.totl += 1;"])(
+    "adds nothing to TypeScript's errors for `%s`, and keeps what it had found",
+    async (line) => {
+      const file = join(project, "ledger/protocol.ts");
+      server.tell("open", { file, fileContent: LEDGER });
+      expect(await ours(file)).toMatchObject([{ code: 111, start: { line: 5 } }]);
+      server.tell("open", { file, fileContent: LEDGER.replace("m.amount;\n", `m.amount;\n    ${line}\n`) });
+      expect(await ours(file)).toMatchObject([{ code: 111, start: { line: 5 } }]);
+    },
+  );
+
   test("is silent while an editor has switched it off, before and after a project is open", async () => {
     const file = join(project, "ledger/protocol.ts");
     const configure = (enabled: boolean): Promise<unknown> =>

@@ -1,0 +1,72 @@
+/**
+ * While a line is half typed the compiler reports TypeScript's errors only. Editors then keep showing the last analysis of
+ * code that could be read, moved to where its text now stands, so that problems and notes do not flicker.
+ */
+import { resolve } from "node:path";
+import { changeBetween } from "../../diagnostics/applyEdits.ts";
+import type { Finding } from "../../diagnostics/finding.ts";
+import { placeIn } from "../../frontend/syntax/spanOf.ts";
+import type { Span } from "../../model/span.ts";
+import type { CompileResult } from "../../pipeline.ts";
+
+/** Reads the current text of a file, given its absolute path. */
+type TextOf = (file: string) => string | undefined;
+
+/** An analysis to show, and how its places relate to the current texts. */
+export interface Shown {
+  readonly result: CompileResult;
+  /** The diagnostics to show, at their current places. */
+  readonly findings: readonly Finding[];
+  /** Moves a span of `result` to the current text; undefined when an edit has touched one of its ends. */
+  readonly move: (span: Span) => Span | undefined;
+}
+
+export class LastReadable {
+  readonly #byFolder = new Map<
+    string,
+    { readonly result: CompileResult; readonly texts: ReadonlyMap<string, string> }
+  >();
+
+  /** Records the current analysis if its code could be read, and returns the one to show. */
+  shown(current: CompileResult, textOf: TextOf): Shown {
+    const { folder, root } = current;
+    const last = this.#byFolder.get(folder);
+    if (!current.isUnreadable && last?.result !== current) {
+      const texts = [...filesOf(current)].map((file) => [file, textOf(resolve(root, file)) ?? ""] as const);
+      this.#byFolder.set(folder, { result: current, texts: new Map(texts) });
+    }
+    if (!current.isUnreadable) return { result: current, findings: current.findings, move: (span) => span };
+    if (last === undefined) return { result: current, findings: current.findings, move: () => undefined };
+    const movers = new Map(
+      [...last.texts].map(([file, text]) => [file, mover(text, textOf(resolve(root, file)) ?? "")]),
+    );
+    const move = (span: Span): Span | undefined => movers.get(span.file)?.(span);
+    const kept = last.result.findings.flatMap((finding): readonly Finding[] => {
+      const span = move(finding.span);
+      if (span === undefined || finding.code === "RVN100") return [];
+      const related = finding.related.flatMap(({ message, span: old }) => {
+        const moved = move(old);
+        return moved === undefined ? [] : [{ message, span: moved }];
+      });
+      // The fixes were tried on another text.
+      return [{ ...finding, span, related, fixes: [] }];
+    });
+    return { result: last.result, findings: [...current.findings, ...kept], move };
+  }
+}
+
+function filesOf({ protocol, findings }: CompileResult): ReadonlySet<string> {
+  const spans = findings.flatMap((finding) => [finding, ...finding.related].map(({ span }) => span));
+  return new Set([...protocol.modules, ...spans].map(({ file }) => file));
+}
+
+function mover(before: string, now: string): Shown["move"] {
+  const change = changeBetween(before, now);
+  const growth = now.length - before.length;
+  const text = { text: now };
+  return ({ file, start, end }) => {
+    const from = start >= change.end ? start + growth : start < change.start ? start : undefined;
+    const to = end <= change.start ? end : end >= change.end ? end + growth : undefined;
+    return from === undefined || to === undefined || to < from ? undefined : placeIn(text, from, to, file);
+  };
+}

@@ -1,0 +1,35 @@
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+
+/** Creates a program that shares all syntax trees with another one, except those of the given texts. */
+export function programLike(
+  program: ts.Program,
+  rootNames: readonly string[],
+  options: ts.CompilerOptions,
+  texts: ReadonlyMap<string, string> = new Map(),
+): ts.Program {
+  const disk = ts.createCompilerHost(options);
+  const library = program.getSourceFiles().find((file) => program.isSourceFileDefaultLibrary(file));
+  const libraryFolder = library === undefined ? undefined : posix.dirname(library.fileName);
+  const host: ts.CompilerHost = {
+    ...disk,
+    getSourceFile: (name, how) => {
+      const text = texts.get(name);
+      return text === undefined
+        ? (program.getSourceFile(name) ?? disk.getSourceFile(name, how))
+        : ts.createSourceFile(name, text, how, true);
+    },
+    fileExists: (name) => texts.has(name) || program.getSourceFile(name) !== undefined || disk.fileExists(name),
+    directoryExists: (name) =>
+      [...texts.keys()].some((path) => path.startsWith(`${name}/`)) || disk.directoryExists?.(name) !== false,
+    readFile: (name) => texts.get(name) ?? program.getSourceFile(name)?.text ?? disk.readFile(name),
+    getCurrentDirectory: () => program.getCurrentDirectory(),
+    ...(libraryFolder === undefined
+      ? {}
+      : {
+          getDefaultLibLocation: () => libraryFolder,
+          getDefaultLibFileName: (forOptions) => posix.join(libraryFolder, ts.getDefaultLibFileName(forOptions)),
+        }),
+  };
+  return ts.createProgram({ rootNames, options, host });
+}

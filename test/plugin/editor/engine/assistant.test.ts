@@ -1,0 +1,107 @@
+/** What editors are told while code is wrong elsewhere, or half typed. */
+import { exampleFiles } from "../../../../plugin/cli/init/example.ts";
+import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
+import { compile } from "../../../../plugin/pipeline.ts";
+import { Workspace } from "../lsp/editor.ts";
+
+const [VOTING = "", PLAN = ""] = exampleFiles(".ts").map(({ text }) => text);
+const LEADER_ONLY = PLAN.replace(/^ {2}plan\(Participant.*\n/m, "");
+
+/** With a counter, `Leader` cannot be partitioned. */
+const countDecisions = (text: string): string =>
+  text
+    .replace("  private readonly clients", "  private decisions = 0;\n$&")
+    .replace("      this.votes.delete", "      this.decisions += 1;\n$&");
+const countVotes = (text: string): string =>
+  text.replace("  @On() vote(", "  private seen = 0;\n$&").replace("    from.voted", "    this.seen += 1;\n$&");
+
+const workspace = new Workspace();
+const assistant = new Assistant();
+const [folder, file, planFile] = [workspace.at("v"), workspace.at("v/protocol.ts"), workspace.at("v/riven.plan.ts")];
+beforeAll(() => {
+  workspace.write("v/protocol.ts", VOTING);
+  workspace.write("v/riven.plan.ts", PLAN);
+});
+afterAll(() => workspace.remove());
+
+function type(protocol: string, plan: string): void {
+  assistant.setText(file, protocol);
+  assistant.setText(planFile, plan);
+}
+
+describe("a step for the plan", () => {
+  function stepsAt(protocol: string, name: string, plan = LEADER_ONLY): readonly string[] {
+    type(protocol, plan);
+    return assistant.stepsAt(file, protocol.indexOf(name)).map(({ title }) => title);
+  }
+
+  it("is not offered when it is unsafe for the same reason as another role's plan", () => {
+    expect(stepsAt(countDecisions(countVotes(VOTING)), "Participant {")).toEqual([]);
+  });
+
+  it("is offered when it is safe, although another role's plan is refused", () => {
+    expect(stepsAt(countDecisions(VOTING), "Participant {")).toEqual(["Plan: spread Participant over 3 partitions"]);
+  });
+
+  it("is not offered when an error in the role's plan keeps the rules from deciding it", () => {
+    expect(stepsAt(VOTING, "Leader {", LEADER_ONLY.replace('["voted"]', '["nothing"]'))).toEqual([]);
+  });
+
+  it("is not offered while an error voids the analysis", () => {
+    expect(stepsAt(`${VOTING}export const wrong: number = "";`, "Participant {")).toEqual([]);
+  });
+
+  it("has the line endings of the plan", () => {
+    type(VOTING, LEADER_ONLY.replaceAll("\n", "\r\n"));
+    const [step] = assistant.stepsAt(file, VOTING.indexOf("Participant {"));
+    expect(step?.edits.map(({ newText }) => newText)).toEqual([
+      ",\r\n  plan(Participant, {\r\n    main: { into: 3 },\r\n  })",
+    ]);
+  });
+});
+
+describe.each([
+  "const n = ",
+  "if (",
+  "this.votes.",
+  "this.vots.clear();",
+  "misspelt(m.id);",
+  "const o = { idd };",
+  "let t: Sett = m;",
+])("the half-typed line `%s`", (line) => {
+  const withLine = (text: string): string => text.replace("    const voters", `    ${line}\n$&`);
+
+  it("gives TypeScript's errors only in riven check", () => {
+    workspace.write("checked/protocol.ts", withLine(countDecisions(VOTING)));
+    workspace.write("checked/riven.plan.ts", PLAN);
+    const { findings } = compile(workspace.at("checked"));
+    expect([...new Set(findings.map(({ code }) => code))]).toEqual(["RVN100"]);
+  });
+
+  it("leaves the last diagnostics and notes in the editor, at their new places", () => {
+    const shown = (text: string): readonly (readonly [string, string])[] => {
+      type(text, PLAN);
+      const findings = assistant.check(folder).findings.filter(({ code }) => code !== "RVN100");
+      const notes = [...assistant.lenses(file), ...assistant.hints(file)];
+      return [...findings.map(({ code, span }) => ({ text: code, span })), ...notes].map(({ text: said, span }) => [
+        said,
+        text.split("\n")[span.line - 1]?.slice(span.column - 1) ?? "",
+      ]);
+    };
+    const before = shown(countDecisions(VOTING));
+    expect(before.map(([said]) => said)).toEqual(expect.arrayContaining(["RVN301", "main × 3"]));
+    expect(shown(withLine(countDecisions(VOTING)))).toEqual(before);
+  });
+});
+
+test("a type error among names that resolve hides no refusal", () => {
+  workspace.write("typed/protocol.ts", `${countDecisions(VOTING)}export const wrong: number = "";`);
+  workspace.write("typed/riven.plan.ts", PLAN);
+  expect(compile(workspace.at("typed")).findings.map(({ code }) => code)).toEqual(["RVN100", "RVN301"]);
+});
+
+test("a syntax error in an imported module is reported there", () => {
+  workspace.write("lib.ts", "export const n = (;");
+  workspace.write("importing/protocol.ts", `${VOTING}export { n } from "../lib.ts";`);
+  expect(compile(workspace.at("importing")).findings).toMatchObject([{ code: "RVN100", span: { file: "lib.ts" } }]);
+});

@@ -1,0 +1,94 @@
+/** How the compiler reads the project around a protocol. */
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { nearestConfig } from "../../../../plugin/frontend/nearestConfig.ts";
+import { openProject } from "../../../../plugin/frontend/openProject.ts";
+import { compile } from "../../../../plugin/pipeline.ts";
+import { NORMAL, storeProtocol } from "../../../support/storeProtocol.ts";
+import { writeFiles } from "../../../support/writeFiles.ts";
+
+let root: string;
+beforeEach(() => {
+  root = realpathSync(mkdtempSync(join(tmpdir(), "riven-project-")));
+  const exports = { ".": "./decorators/index.ts", "./runtime": "./runtime/index.ts" };
+  writeFiles(root, { "package.json": { type: "module" }, "node_modules/riven/package.json": { exports } });
+  for (const name of ["decorators", "runtime"])
+    symlinkSync(join(process.cwd(), name), join(root, "node_modules/riven", name));
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+const OPTIONS = { target: "es2022", module: "nodenext" };
+const codes = (): readonly string[] => compile(join(root, "p")).findings.map(({ code }) => code);
+
+function emitted(name: string): string | undefined {
+  const { files, findings } = compile(join(root, "p"));
+  expect(findings).toEqual([]);
+  return files.find(({ path }) => path === `p/rewritten/${name}`)?.text;
+}
+
+test("a package without a tsconfig.json builds, and generated imports end as those of the plan do", () => {
+  writeFiles(root, storeProtocol({ ending: "" }));
+  expect(emitted("index.ts")).toContain('from "./routing";');
+});
+
+test("a solution leads to the project that has the sources, through other solutions and cycles", () => {
+  writeFiles(root, {
+    "tsconfig.json": { files: [], references: [{ path: "./tsconfig.spec.json" }, { path: "./config" }] },
+    "tsconfig.spec.json": { include: ["**/*.test.ts"] },
+    "config/tsconfig.json": { files: [], references: [{ path: ".." }, { path: "./app.json" }] },
+    "config/app.json": { include: ["../p"] },
+    "p/protocol.test.ts": "",
+    "other/tool.ts": "",
+    ...storeProtocol(),
+  });
+  expect(nearestConfig(join(root, "p"))).toBe(join(root, "config/app.json"));
+  expect(nearestConfig(join(root, "p/rewritten"))).toBe(join(root, "config/app.json"));
+});
+
+test("an option that is not set has the default of the project's TypeScript", () => {
+  const keys = `${NORMAL}\nexport const same = (value) => value;\nexport const none: string = null;`;
+  writeFiles(root, { "tsconfig.json": { compilerOptions: OPTIONS }, ...storeProtocol({ keys }) });
+  writeFiles(root, { "node_modules/typescript/package.json": { version: "6.0.3" } });
+  expect(codes()).toEqual(["RVN100", "RVN100"]);
+  writeFiles(root, { "node_modules/typescript/package.json": { version: "5.9.3" } });
+  expect(codes()).toEqual([]);
+});
+
+test("the analysis sees null in the types of a project that is not strict", () => {
+  const keys = `${NORMAL}\nexport declare const name: string | null;`;
+  writeFiles(root, { "tsconfig.json": { compilerOptions: { ...OPTIONS, strict: false } }, ...storeProtocol({ keys }) });
+  const opened = openProject(join(root, "p"));
+  const source = opened.findings === undefined ? opened.project.sources[0] : undefined;
+  expect(source?.getVariableDeclaration("name")?.getType().getText()).toBe("string | null");
+});
+
+test("a protocol may import a package that is ESM only", () => {
+  writeFiles(root, {
+    "tsconfig.json": { compilerOptions: OPTIONS },
+    "node_modules/modern/package.json": { type: "module", exports: { import: "./index.js" } },
+    "node_modules/modern/index.d.ts": "export type Name = string;",
+    ...storeProtocol({ keys: `${NORMAL}\nexport type { Name } from "modern";` }),
+  });
+  expect(codes()).toEqual([]);
+});
+
+test.each([
+  ["directly", 'import { lower as normal } from "@example/keys";'],
+  ["through a module of its own", 'import { lower as normal } from "../barrel.js";'],
+])(
+  "the routing table imports a key function by the name of the workspace package that the protocol imports %s",
+  (_, keys) => {
+    writeFiles(root, {
+      "tsconfig.json": { compilerOptions: OPTIONS },
+      "packages/keys/package.json": { type: "module", exports: "./index.ts" },
+      "packages/keys/index.ts": 'export { normal as lower } from "./normal.js";',
+      "packages/keys/normal.ts": NORMAL,
+      "barrel.ts": 'export * from "@example/keys";',
+      ...storeProtocol({ keys }),
+    });
+    mkdirSync(join(root, "node_modules/@example"));
+    symlinkSync(join(root, "packages/keys"), join(root, "node_modules/@example/keys"));
+    expect(emitted("routing.ts")).toContain('import { lower as normal } from "@example/keys";');
+  },
+);

@@ -36,6 +36,7 @@ import type { Protocol } from "./model/protocol.ts";
 import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
+import { warnOfLostTimers } from "./rules/warnOfLostTimers.ts";
 
 /** The passes, in order. */
 export const PASSES = [
@@ -137,6 +138,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     : controlledBySource(open, [
         ...language,
         ...checkSenders(open, protocol),
+        ...warnOfLostTimers(protocol),
         ...requested.findings,
         ...applied.findings.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
       ]);

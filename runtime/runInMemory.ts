@@ -1,10 +1,11 @@
 import { setTimeout as elapse } from "node:timers/promises";
 import { ClientPool } from "./clients/clientPool.ts";
 import { deploy, issuingInstances, type Deployment, type DeploymentOptions } from "./deployment.ts";
+import { HeldSignals } from "./heldSignals.ts";
 import { NodeRuntime } from "./node/nodeRuntime.ts";
 import { ProcessMeter } from "./processMeter.ts";
 import { summariseRun, type Load, type RunResult } from "./runResult.ts";
-import { takeDataDirectory } from "./storage/dataDirectory.ts";
+import { takeDataDirectory, type DataDirectory } from "./storage/dataDirectory.ts";
 import type { SystemDefinition } from "./system.ts";
 import { MemoryTransport } from "./transport/memoryTransport.ts";
 import type { Log } from "./transport/transport.ts";
@@ -45,11 +46,18 @@ export async function runInMemory(system: SystemDefinition, options: RunOptions 
   const clients = options.clients ?? RUN_DEFAULTS.clients;
   const deployment = deploy(system, { rewritten: system.rewritten, ...options, clients });
   const load = { clients: issuingInstances(deployment).length, inflight: options.inflight ?? RUN_DEFAULTS.inflight };
-  const data = takeDataDirectory(deployment, options.data);
+  const data = await takeDataDirectory(deployment, options.data);
+  const interruption = new AbortController();
+  // Logs that outlive the run must be sealed before a signal ends the process.
+  const signals = options.data === undefined ? undefined : new HeldSignals(() => interruption.abort());
   try {
-    return await runDeployment(deployment, load, options, data.path);
+    return await runDeployment(deployment, load, options, data, interruption.signal);
+  } catch (error) {
+    signals?.throwIfAny();
+    throw error;
   } finally {
     data.release();
+    signals?.release();
   }
 }
 
@@ -57,14 +65,15 @@ async function runDeployment(
   deployment: Deployment,
   load: Load,
   options: RunOptions,
-  data: string,
+  data: DataDirectory,
+  signal: AbortSignal,
 ): Promise<RunResult> {
   const runtime: NodeRuntime = new NodeRuntime({
     deployment,
     instances: deployment.instances,
     transport: (receive, events) => new MemoryTransport(receive, events),
     log: options.log ?? logToStandardError,
-    data,
+    data: data.path,
     onResult: (host, result) => {
       pool.complete(host, result);
     },
@@ -72,12 +81,13 @@ async function runDeployment(
   const pool = new ClientPool(runtime.hosts, options.giveUpSeconds);
   const meter = new ProcessMeter(runtime, "everything", "everything");
   try {
+    data.recordLogs();
     runtime.start();
     pool.load({ kind: "closed", inflight: load.clients * load.inflight });
-    await elapse((options.warmUpSeconds ?? RUN_DEFAULTS.warmUpSeconds) * 1000);
+    await elapse((options.warmUpSeconds ?? RUN_DEFAULTS.warmUpSeconds) * 1000, undefined, { signal });
     pool.meter.begin();
     meter.begin();
-    await elapse((options.seconds ?? RUN_DEFAULTS.seconds) * 1000);
+    await elapse((options.seconds ?? RUN_DEFAULTS.seconds) * 1000, undefined, { signal });
     const processes = [meter.end()];
     const loads = [pool.meter.end()];
     return summariseRun(deployment, "memory", load, { processes, loads });

@@ -54,7 +54,7 @@ export async function perform(
     const sources = sourceFiles(outcome.root, io.cwd);
     const findings = outcome.findings.map((finding) => findingToJson(finding, sources.name));
     const report = {
-      command: command.name(),
+      command: command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name(),
       ok: code === 0,
       exitCode: code,
       error: null,

@@ -63,7 +63,8 @@ export async function loadRewritten(folder: string, io: Io): Promise<RewrittenSy
   return exported;
 }
 
-async function loadDefault(file: string, io: Io, whatItIs: string): Promise<unknown> {
+/** Loads the default export of one of the user's modules. */
+export async function loadDefault(file: string, io: Io, whatItIs: string): Promise<unknown> {
   if (!existsSync(file)) throw new Mistake(`There is no ${shown(file, io.cwd)}.`, whatItIs);
   const module = await io.importModule(file).catch((error: unknown) => {
     throw new Mistake(`${shown(file, io.cwd)} could not be loaded: ${describe(error)}`);

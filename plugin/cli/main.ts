@@ -3,10 +3,12 @@ import { Command, CommanderError } from "commander";
 import { declareBench } from "./commands/bench.ts";
 import { declareBuild } from "./commands/build.ts";
 import { declareCheck } from "./commands/check.ts";
+import { declareCluster } from "./commands/cluster.ts";
 import { declareExplain } from "./commands/explain.ts";
 import { declareInit } from "./commands/init.ts";
 import { declareLinearizable } from "./commands/linearizable.ts";
 import { declareLsp } from "./commands/lsp.ts";
+import { declareMigrate } from "./commands/migrate.ts";
 import { declareRelay } from "./commands/relay.ts";
 import { declareRepartition } from "./commands/repartition.ts";
 import { declareRun } from "./commands/run.ts";
@@ -29,6 +31,8 @@ const COMMANDS = [
   declareBench,
   declareRelay,
   declareRepartition,
+  declareMigrate,
+  declareCluster,
   declareLinearizable,
   declareLsp,
 ];

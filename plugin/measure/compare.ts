@@ -5,7 +5,7 @@ import { deploy } from "../../runtime/deployment.ts";
 import { countComponents } from "../../runtime/runResult.ts";
 import type { Contender } from "./contenders.ts";
 import { CpuGroups } from "./cpuGroups.ts";
-import { HeldSignals } from "./heldSignals.ts";
+import { HeldSignals } from "../../runtime/heldSignals.ts";
 import { describeMachine } from "./machine.ts";
 import { MeasuredSystem } from "./measuredSystem.ts";
 import { printProgress } from "./progress.ts";

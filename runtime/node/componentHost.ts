@@ -19,6 +19,7 @@ import {
   type DeployedNode,
   type LogicalAddress,
 } from "../routing/address.ts";
+import { initialTrimmer } from "../routing/ownership.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import { constructComponent, findMethods, handlersOfTimers, isPromise, type Method } from "./componentObject.ts";
@@ -192,7 +193,7 @@ export class ComponentHost {
       role.external || deployed.coordinates !== undefined
         ? unwatched(object)
         : createMembrane(object, { observer: options.observer, durable });
-    this.recovered = durable?.recover() ?? false;
+    this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
     this.coordination?.recover();
     this.startHandlers = [
       ...(this.coordination?.startHandlers ?? []),

@@ -61,12 +61,13 @@ export class Durability {
    * Puts what earlier lives left into the fields, and writes it down afresh: the first record of this life, which
    * everything in it waits for, for what was recovered may not have reached the disk before.
    *
+   * @param trim see {@link DurableState.restore}
    * @returns whether there was an earlier life.
    * @throws Error when what is stored is damaged, or does not fit the class.
    */
-  recover(): boolean {
+  recover(trim?: (field: string, initial: unknown) => boolean): boolean {
     const records = this.#storage.recover();
-    this.state.restore(records);
+    this.state.restore(records, trim);
     this.#takeSnapshot();
     return records.length > 0;
   }

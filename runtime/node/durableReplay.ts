@@ -1,6 +1,7 @@
 /** From records back to state. */
 import {
   CONTAINER,
+  decodeRecord,
   FIELDS,
   OPERATION,
   type DurableRecord,
@@ -8,6 +9,13 @@ import {
   type WrittenValue,
 } from "./durableRecord.ts";
 import { define } from "./trackedRecord.ts";
+
+/** Returns what the durable fields hold after these records. */
+export function replayFields(records: readonly Uint8Array[]): Map<string, unknown> {
+  const replay = new DurableReplay();
+  for (const record of records) replay.apply(decodeRecord(record));
+  return new Map([...replay.fields].map(([name, value]) => [String(name), value]));
+}
 
 export class DurableReplay {
   /** What the durable fields hold after the records so far. */
@@ -24,6 +32,7 @@ export class DurableReplay {
         this.fields.clear();
         this.#containers.length = FIELDS + 1;
         for (const [name, value] of record.fields) this.fields.set(name, this.#read(value));
+        for (const fill of record.fills) this.#change(fill);
         return;
       case "changes":
         if (!this.#begun) throw makesNoSense("changes before a snapshot");
@@ -51,6 +60,9 @@ export class DurableReplay {
       case OPERATION.bytes:
         (container as Uint8Array).set(first as Uint8Array);
         return;
+      case OPERATION.fill:
+        this.#fill(container, first as number, second as readonly unknown[]);
+        return;
       default:
         throw makesNoSense(`the operation ${String(operation)}`);
     }
@@ -68,23 +80,19 @@ export class DurableReplay {
     switch (kind) {
       case CONTAINER.known:
         return this.#known(content);
-      case CONTAINER.map: {
-        const map = this.#number(new Map<unknown, unknown>());
-        this.#pairs(content, (key, value) => map.set(key, value));
-        return map;
-      }
+      case CONTAINER.map:
+        return this.#fill(this.#number(new Map()), kind, content);
       case CONTAINER.set:
         return this.#number(new Set<unknown>(content));
-      case CONTAINER.array: {
-        const array = this.#number<unknown[]>([]);
-        for (const element of content as readonly unknown[]) array.push(this.#read(element));
-        return array;
-      }
-      case CONTAINER.record: {
-        const record = this.#number<Record<string, unknown>>({});
-        this.#pairs(content, (name, value) => define(record, String(name), value));
-        return record;
-      }
+      case CONTAINER.array:
+      case CONTAINER.sparse:
+        return this.#fill(this.#number([]), kind, content);
+      case CONTAINER.record:
+        return this.#fill(this.#number({}), kind, content);
+      case CONTAINER.dictionary:
+        return this.#fill(this.#number(Object.create(null) as object), kind, content);
+      case CONTAINER.buffer:
+        return this.#number(Buffer.from(new Uint8Array(content).buffer));
       case CONTAINER.bytes:
         return this.#number(new Uint8Array(content));
       case CONTAINER.unchanging:
@@ -92,6 +100,15 @@ export class DurableReplay {
       default:
         throw makesNoSense(`a container of the kind ${String(kind)}`);
     }
+  }
+
+  #fill(container: object, kind: number, content: readonly unknown[]): object {
+    if (container instanceof Map) this.#pairs(content, (key, value) => container.set(key, value));
+    else if (!Array.isArray(container)) {
+      this.#pairs(content, (name, value) => define(container as Record<string, unknown>, String(name), value));
+    } else if (kind === CONTAINER.sparse) this.#changeElements(container, content[0] as number, content.slice(1));
+    else for (const element of content) container.push(this.#read(element));
+    return container;
   }
 
   #pairs(pairs: readonly unknown[], take: (key: unknown, value: unknown) => void): void {

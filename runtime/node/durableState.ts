@@ -2,16 +2,8 @@
 import { contentOf, isLattice, reviveLattice } from "../../decorators/lattice.ts";
 import { WritingPlace } from "../codec/payloadEncoder.ts";
 import { kindOf } from "../codec/plainData.ts";
-import {
-  CONTAINER,
-  decodeRecord,
-  encodeRecord,
-  FIELDS,
-  OPERATION,
-  type WrittenChange,
-  type WrittenValue,
-} from "./durableRecord.ts";
-import { DurableReplay } from "./durableReplay.ts";
+import { CONTAINER, encodeRecord, FIELDS, OPERATION, type WrittenChange, type WrittenValue } from "./durableRecord.ts";
+import { replayFields } from "./durableReplay.ts";
 import { FewOf } from "./fewOf.ts";
 import { isImmutable } from "./immutable.ts";
 import type { JournalEntry } from "./journals.ts";
@@ -23,6 +15,19 @@ import type { TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedSet } from "./trackedSet.ts";
 
+/**
+ * What a log accepts, in encoded bytes. Recovery reads a segment in one piece, which Node limits to 2 GiB, and decodes no
+ * text longer than 512 MiB.
+ */
+export interface SizeLimits {
+  readonly recordBytes: number;
+  readonly snapshotBytes: number;
+}
+
+const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 ** 30 };
+/** The depth at which the content of a container moves to a `fill`. Each level takes two of the codec's. */
+const DEEPEST = 32;
+
 export class DurableState {
   readonly #names: readonly string[];
   readonly #own: readonly OwnState[];
@@ -31,12 +36,16 @@ export class DurableState {
   #numbers = new WeakMap<object, number>();
   #next = FIELDS + 1;
   #activity: StateActivity | undefined;
+  readonly #limits: SizeLimits;
+  /** An upper bound on the size of a snapshot: the last measured size, plus all changes since. */
+  #sizeBound = 0;
 
   /**
    * @param names the durable fields of the class
    * @param own what the runtime keeps beside them
    */
-  constructor(names: readonly string[], own: readonly OwnState[] = []) {
+  constructor(names: readonly string[], own: readonly OwnState[] = [], limits = SIZE_LIMITS) {
+    this.#limits = limits;
     this.#names = names;
     this.#own = own;
     for (const { slot } of own) this.#slots.set(slot.name, slot);
@@ -88,6 +97,7 @@ export class DurableState {
       const written = writer.finish();
       if (written.length === 0 && journals.length === 0) return undefined;
       const record = encode(() => encodeRecord({ kind: "changes", changes: written, journals }, this.#place));
+      this.#sizeBound = this.#checkSize(record.length);
       this.#next = writer.next;
       for (const own of this.#own) own.written();
       return record;
@@ -97,29 +107,64 @@ export class DurableState {
     }
   }
 
+  /**
+   * Fails an activation whose record, or whose resulting state, could be written but not read back.
+   *
+   * @returns the new bound on the size of a snapshot.
+   */
+  #checkSize(recordBytes: number): number {
+    const limits = this.#limits;
+    if (recordBytes > limits.recordBytes) throw tooLarge("What one activation stores", recordBytes, limits.recordBytes);
+    const bound = this.#sizeBound + recordBytes;
+    return bound <= limits.snapshotBytes ? bound : this.#checked(this.#snapshot(new WeakMap()).record).length;
+  }
+
   /** All durable fields as they are now, between activations. Numbers the containers anew. */
   encodeSnapshot(): Uint8Array {
     this.#numbers = new WeakMap();
-    const writer = new ChangeWriter(this.#slots, this.#numbers, FIELDS + 1, false);
-    const fields = [...this.#slots].map(([name, slot]) => [name, writer.value(slot.value)] as const);
-    this.#next = writer.next;
+    const { record, next } = this.#snapshot(this.#numbers);
+    this.#next = next;
+    this.#sizeBound = record.length;
     for (const own of this.#own) own.written();
-    return encode(() => encodeRecord({ kind: "snapshot", fields }, this.#place));
+    return record;
+  }
+
+  /** Throws when a snapshot could not be read back. For state that no activation has checked. */
+  encodeCheckedSnapshot(): Uint8Array {
+    return this.#checked(this.encodeSnapshot());
+  }
+
+  #checked(snapshot: Uint8Array): Uint8Array {
+    const { snapshotBytes } = this.#limits;
+    if (snapshot.length <= snapshotBytes) return snapshot;
+    throw tooLarge("The durable state of one instance", snapshot.length, snapshotBytes);
+  }
+
+  #snapshot(numbers: WeakMap<object, number>): { readonly record: Uint8Array; readonly next: number } {
+    const writer = new ChangeWriter(this.#slots, numbers, FIELDS + 1, false);
+    const fields = [...this.#slots].map(([name, slot]) => [name, writer.value(slot.value)] as const);
+    const fills = writer.finish();
+    return { record: encode(() => encodeRecord({ kind: "snapshot", fields, fills }, this.#place)), next: writer.next };
   }
 
   /**
    * Puts back into the fields what these records say. A {@link encodeSnapshot} has to follow, which numbers the
    * containers.
    *
+   * @param trim removes, in place, the entries of a field's initial value that belong to other partitions, and says whether
+   *   there were any
    * @throws Error when the records do not fit the class.
    */
-  restore(records: readonly Uint8Array[]): void {
-    const replay = new DurableReplay();
-    for (const record of records) replay.apply(decodeRecord(record));
-    for (const [name, value] of replay.fields) {
-      const slot = this.#slots.get(String(name));
+  restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean): void {
+    const stored = replayFields(records);
+    if (trim !== undefined && this.#names.some((name) => !stored.has(name))) {
+      const initial = replayFields([this.#snapshot(new WeakMap()).record]);
+      for (const [name, value] of initial) if (!stored.has(name) && trim(name, value)) stored.set(name, value);
+    }
+    for (const [name, value] of stored) {
+      const slot = this.#slots.get(name);
       if (slot === undefined) {
-        throw new Error(`The stored state has a durable field ${String(name)}, and the class has none of that name.`);
+        throw new Error(`The stored state has a durable field ${name}, and the class has none of that name.`);
       }
       const initial = slot.value;
       const holdsLattice = typeof initial === "object" && initial !== null && isLattice(initial);
@@ -144,6 +189,9 @@ class ChangeWriter implements ChangeListener {
   /** What was written down, by container: mostly few entries of one or two. */
   #seen: Map<object, FewOf<unknown>> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
+  #depth = 0;
+  /** Containers that were written empty, because they are nested deeply. */
+  #unfilled: object[] | undefined;
 
   constructor(
     slots: ReadonlyMap<string, FieldSlot>,
@@ -216,13 +264,21 @@ class ChangeWriter implements ChangeListener {
   }
 
   finish(): readonly WrittenChange[] {
-    if (this.#arrays === undefined) return this.#written;
-    for (const [array, indexes] of this.#arrays) {
-      const elements: unknown[] = [];
-      for (const index of indexes) if (index < array.length) elements.push(index, this.value(array[index]));
-      this.#written.push([this.#numbers.get(array) ?? FIELDS, OPERATION.elements, array.length, elements]);
+    if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
+    for (let raw = this.#unfilled?.pop(); raw !== undefined; raw = this.#unfilled?.pop()) {
+      this.#written.push([this.#numbers.get(raw) ?? FIELDS, OPERATION.fill, ...this.#content(raw)]);
     }
     return this.#written;
+  }
+
+  #writeElements(array: readonly unknown[], indexes: ReadonlySet<number>): void {
+    const number = this.#numbers.get(array) ?? FIELDS;
+    const elements: unknown[] = [];
+    for (const index of indexes) {
+      if (index in array) elements.push(index, this.value(array[index]));
+      else if (index < array.length) this.#written.push([number, OPERATION.remove, index]);
+    }
+    this.#written.push([number, OPERATION.elements, array.length, elements]);
   }
 
   /** Takes back the numbers that were given. */
@@ -240,10 +296,18 @@ class ChangeWriter implements ChangeListener {
     if (number !== undefined) return [CONTAINER.known, number];
     this.#numbers.set(raw, this.next++);
     this.#numbered.push(raw);
-    return this.#content(raw);
+    const empty = this.#depth < DEEPEST ? undefined : emptyFormOf(raw);
+    if (empty !== undefined) {
+      (this.#unfilled ??= []).push(raw);
+      return empty;
+    }
+    this.#depth++;
+    const content = this.#content(raw);
+    this.#depth--;
+    return content;
   }
 
-  #content(raw: object): WrittenValue {
+  #content(raw: object): readonly [kind: number, content: unknown] {
     const kind = kindOf(raw);
     switch (kind) {
       case "map":
@@ -251,14 +315,23 @@ class ChangeWriter implements ChangeListener {
       case "set":
         return [CONTAINER.set, membersOf(raw as Set<unknown>).map(primitive)];
       case "array":
-        return [CONTAINER.array, Array.from(raw as unknown[], (element) => this.value(element))];
+        return this.#array(raw as readonly unknown[]);
       case "record":
-        return [CONTAINER.record, this.#properties(raw as Record<string, unknown>)];
+        return [recordKindOf(raw), this.#properties(raw as Record<string, unknown>)];
       case "bytes":
-        return [CONTAINER.bytes, raw];
+        return [Buffer.isBuffer(raw) ? CONTAINER.buffer : CONTAINER.bytes, raw];
       case "other":
         throw notPlain(`an instance of ${raw.constructor.name}`);
     }
+  }
+
+  /** Leaves holes out: one assignment can make billions of them. */
+  #array(array: readonly unknown[]): readonly [kind: number, content: unknown] {
+    let dense = 0;
+    while (dense < array.length && dense in array) dense++;
+    if (dense === array.length) return [CONTAINER.array, Array.from(array, (element) => this.value(element))];
+    const indexes = Object.keys(array).map(Number).filter(Number.isInteger);
+    return [CONTAINER.sparse, [array.length, ...indexes.flatMap((index) => [index, this.value(array[index])])]];
   }
 
   /** Keys and values in turns. */
@@ -292,6 +365,21 @@ class ChangeWriter implements ChangeListener {
   }
 }
 
+/** Returns undefined for a value that cannot contain other containers. */
+function emptyFormOf(raw: object): WrittenValue {
+  const kind = kindOf(raw);
+  if (kind === "record") return [recordKindOf(raw), []];
+  return kind === "map" || kind === "array" ? [CONTAINER[kind], []] : undefined;
+}
+
+function recordKindOf(record: object): number {
+  return Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
+}
+
+function tooLarge(what: string, bytes: number, limit: number): RangeError {
+  return new RangeError(`${what} would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`);
+}
+
 /** What a map holds, with what the activation removed and inserted. */
 function entriesOf(raw: Map<unknown, unknown>): readonly (readonly [unknown, unknown])[] {
   const view = viewOf(raw);
@@ -312,7 +400,7 @@ function notPlain(what: string): TypeError {
   return new TypeError(`A durable field would hold ${what}. Durable state is plain data, with primitive keys.`);
 }
 
-/** What is refused here is text that is not well-formed, or nesting without end. */
+/** What is refused here is text that is not well-formed. */
 function encode(work: () => Uint8Array): Uint8Array {
   try {
     return work();

@@ -256,7 +256,7 @@ export class StateTracker implements WatchedState {
 
   private lendBytes(bytes: Uint8Array): Uint8Array {
     if (this.observer !== undefined) this.noteReadOf(bytes, "value", bytes);
-    if (!this.bytes.has(bytes)) this.bytes.set(bytes, bytes.slice());
+    if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // the slice of a Buffer is no copy
     return bytes;
   }
 

@@ -12,7 +12,7 @@ import { findArrivalProblem } from "./findArrivalProblem.ts";
 import { createCounters } from "./hostOptions.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Incoming } from "./message.ts";
-import { ProcessClock } from "./processClock.ts";
+import { ProcessClock, setLongInterval } from "./processClock.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
@@ -87,7 +87,7 @@ export class NodeRuntime {
         const fire = (): void => {
           if (host.channels?.isFull !== true && host.coordination?.isStopped !== true) host.fire(handler);
         };
-        this.#timers.push(setInterval(fire, milliseconds));
+        this.#timers.push(setLongInterval(fire, milliseconds));
       }
     }
     this.#channels.start();

@@ -81,7 +81,7 @@ export class OneShotTimers {
     };
     return Object.freeze({
       set: (milliseconds: number, key?: string) => {
-        if (!(milliseconds >= 0) || milliseconds > MAX_MILLISECONDS) {
+        if (!(milliseconds >= 0) || milliseconds === Infinity) {
           throw new RangeError(`${name} was set to ${String(milliseconds)} milliseconds.`);
         }
         change(key, milliseconds);
@@ -92,9 +92,6 @@ export class OneShotTimers {
     });
   }
 }
-
-/** What the clock of the process can count to: 24 days. */
-const MAX_MILLISECONDS = 2 ** 31 - 1;
 
 function fail(message: string): never {
   throw new Error(message);

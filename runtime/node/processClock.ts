@@ -29,6 +29,20 @@ interface Pending {
 
 /** An alarm may go off so much early, in milliseconds: it counts whole ones. */
 const EARLY = 1;
+/** Node turns a longer timeout into one of 1 ms. A longer wait is therefore made of several. */
+const LONGEST_TIMEOUT = 2 ** 31 - 1;
+
+/** Calls `fire` at an interval of any length. */
+export function setLongInterval(fire: () => void, milliseconds: number): NodeJS.Timeout {
+  const steps = Math.ceil(milliseconds / LONGEST_TIMEOUT);
+  let step = 0;
+  return setInterval(
+    () => {
+      if (++step % steps === 0) fire();
+    },
+    Math.min(milliseconds / steps, LONGEST_TIMEOUT),
+  );
+}
 
 /**
  * One-shot timers on the clock of the process. Protocols set one for everything that they begin, mostly to the same time, and clear
@@ -63,9 +77,12 @@ export class ProcessClock implements TimerClock {
   }
 
   #setAlarm(handler: string, lane: Lane, milliseconds: number): void {
-    lane.alarm = setTimeout(() => {
-      this.#ring(handler, lane);
-    }, milliseconds);
+    lane.alarm = setTimeout(
+      () => {
+        this.#ring(handler, lane);
+      },
+      Math.min(milliseconds, LONGEST_TIMEOUT),
+    );
   }
 
   #ring(handler: string, lane: Lane): void {

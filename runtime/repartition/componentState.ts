@@ -1,81 +1,76 @@
 /** The state of a component, on however many partitions it lies. */
-import { isDeepStrictEqual } from "node:util";
+import type { InstanceAddress } from "../routing/address.ts";
+import { listEntries } from "../routing/ownership.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";
-import type { JournalEntry } from "../node/journals.ts";
-import { Ownership } from "./ownership.ts";
-import type { PartitionState } from "./partitionState.ts";
+import type { LogExchange } from "../storage/exchange.ts";
+import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
 import { RepartitionRefusal } from "./refusal.ts";
-import { partOf, unite, visitEntries, type SpreadField } from "./spreadField.ts";
-
-/** All of it, in one piece. */
-export interface ComponentState {
-  readonly replicated: ReadonlyMap<string, unknown>;
-  readonly spread: ReadonlyMap<SpreadField, unknown>;
-  /** Those of the first partition, then those of the second, and so on: between partitions there is no order. */
-  readonly journals: readonly JournalEntry[];
-}
-
-/** How many entries there are on each partition. */
-export type EntryCounts = readonly number[];
+import { isSameValue, splitField, uniteField } from "./spreadField.ts";
 
 /**
- * Puts together what lies on the partitions.
+ * Puts together what lies on the partitions. Journals follow one another: between partitions there is no order.
  *
- * @param isPlaced whether it was written by the keys that the table names, so that every entry has to be where it belongs
- * @throws RepartitionRefusal when copies differ, or entries are where they should not be.
+ * @param replicates the fields of which every partition had a copy
+ * @throws RepartitionRefusal when partitions disagree.
  */
-export function uniteComponent(
-  route: ComponentRoute,
-  parts: readonly PartitionState[],
-  isPlaced: boolean,
-): ComponentState {
+export function uniteComponent(replicates: readonly string[], parts: readonly PartitionState[]): PartitionState {
   const names = new Set(parts.flatMap(({ fields }) => [...fields.keys()]));
-  const replicated = new Map<string, unknown>();
-  const spread = new Map<SpreadField, unknown>();
-  for (const name of names) {
+  const united = [...names].map((name) => {
     const values = parts.map(({ fields }) => fields.get(name));
-    if (route.replicates?.includes(name) === true) {
-      replicated.set(name, theSame(name, values));
-      continue;
+    return [name, replicates.includes(name) ? theSame(name, values) : uniteField(name, values)] as const;
+  });
+  return { fields: new Map(united), journals: parts.flatMap(({ journals }) => journals) };
+}
+
+/** @throws RepartitionRefusal when two partitions have the same entry, which uniting them would hide. */
+export function refuseDuplicates({ owners }: ComponentRoute, parts: readonly PartitionState[]): void {
+  for (const [name, owner] of Object.entries(owners ?? {})) {
+    const seen = new Set<string>();
+    for (const { keys } of parts.flatMap(({ fields }) => listEntries(owner, fields.get(name), 1))) {
+      const identity = JSON.stringify(keys.map((key) => [typeof key, String(key)]));
+      if (seen.has(identity)) {
+        throw new RepartitionRefusal(`${name} has the entry ${keys.map(String).join(", ")} on two partitions.`);
+      }
+      seen.add(identity);
     }
-    const field = { name, ownership: new Ownership(requireOwner(route, name)) };
-    if (isPlaced) checkPlaces(field, values);
-    spread.set(field, unite(field, values));
   }
-  return { replicated, spread, journals: parts.flatMap(({ journals }) => journals) };
 }
 
-/** What lies on each of so many partitions. */
-export function spreadComponent(state: ComponentState, partitions: number): readonly PartitionState[] {
-  return Array.from({ length: partitions }, (_, partition) => ({
-    fields: new Map([
-      ...state.replicated,
-      ...[...state.spread].map(([field, whole]) => [field.name, partOf(field, whole, partition, partitions)] as const),
-    ]),
-    journals: partition === 0 ? state.journals : [],
-  }));
-}
-
-/** @throws Error when what was spread is not what there was: nothing must be put in place then. */
-export function assertSame(before: ComponentState, after: ComponentState): void {
-  const plain = ({ replicated, spread, journals }: ComponentState): unknown => [
-    replicated,
-    new Map([...spread].map(([{ name }, whole]) => [name, whole])),
-    journals.map(({ journal, record }) => [journal, Buffer.from(record).toString("base64")]),
-  ];
-  if (!isDeepStrictEqual(plain(before), plain(after))) {
+/**
+ * Stages the logs of a component's partitions, and reads them back. The log of its coordinator says that it has started
+ * before, and nothing else.
+ *
+ * @returns how many entries of partitioned fields each partition has.
+ * @throws RepartitionRefusal when the state cannot be split.
+ */
+export function stageComponent(
+  exchange: LogExchange,
+  component: Omit<InstanceAddress, "partition">,
+  route: ComponentRoute,
+  state: PartitionState,
+): readonly number[] {
+  const entries = Array.from({ length: route.partitions }, () => 0);
+  const split = [...state.fields].map(([name, whole]) => {
+    if (route.partitions === 1 && route.owners?.[name] === undefined) return { name, parts: [whole] };
+    if (route.replicates?.includes(name) === true) return { name, parts: entries.map(() => whole) };
+    const { parts, owners } = splitField(name, requireOwner(route, name), whole, route.partitions);
+    for (const owner of owners) entries[owner] = (entries[owner] ?? 0) + 1;
+    return { name, parts };
+  });
+  const written = entries.map((_, partition) => {
+    const fields = new Map(split.map(({ name, parts }) => [name, parts[partition]]));
+    const records = encodePartitionState({ fields, journals: partition === 0 ? state.journals : [] });
+    return exchange.stage({ ...component, partition }, records);
+  });
+  if (route.coordinator !== undefined) {
+    const address = { ...component, component: route.coordinator, partition: 0 };
+    exchange.stage(address, encodePartitionState({ fields: new Map(), journals: [] }));
+  }
+  const read = written.flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])));
+  if (!exchange.isDryRun && !isSameValue(state, uniteComponent(route.replicates ?? [], read))) {
     throw new Error("What was written is not what was read. Nothing was changed; please report this.");
   }
-}
-
-export function countEntries(state: ComponentState, partitions: number): EntryCounts {
-  const counts = Array.from({ length: partitions }, () => 0);
-  for (const [field, whole] of state.spread) {
-    visitEntries(field, whole, partitions, (_, partition) => {
-      counts[partition] = (counts[partition] ?? 0) + 1;
-    });
-  }
-  return counts;
+  return entries;
 }
 
 function requireOwner({ owners }: ComponentRoute, field: string): NonNullable<ComponentRoute["owners"]>[string] {
@@ -87,22 +82,10 @@ function requireOwner({ owners }: ComponentRoute, field: string): NonNullable<Co
 }
 
 function theSame(name: string, values: readonly unknown[]): unknown {
-  const different = values.findIndex((value) => !isDeepStrictEqual(value, values[0]));
+  const different = values.findIndex((value) => !isSameValue(value, values[0]));
   if (different < 0) return values[0];
   throw new RepartitionRefusal(
     `Every partition has a copy of ${name}, and the one of partition ${String(different)} differs from that of the first. ` +
       "Start the system once with the number of partitions that it had, so that they become the same.",
   );
-}
-
-function checkPlaces(field: SpreadField, values: readonly unknown[]): void {
-  for (const [partition, value] of values.entries()) {
-    visitEntries(field, value, values.length, (keys, owner) => {
-      if (owner === partition) return;
-      throw new RepartitionRefusal(
-        `${field.name} has the entry ${keys.map(String).join(", ")} on partition ${String(partition)}, ` +
-          `and by the routing table it belongs to partition ${String(owner)}: it was written by another one.`,
-      );
-    });
-  }
 }

@@ -6,7 +6,7 @@ import type { PartitionState } from "./partitionState.ts";
 import { RepartitionRefusal } from "./refusal.ts";
 
 /** As coordinators and partitions call it; see runtime/coordination. */
-const ROUND = "#round";
+export const ROUND = "#round";
 /** What the runtime keeps beside the fields of a class begins with this; see OwnState. */
 const OWN = "#";
 
@@ -33,6 +33,6 @@ export function endCoordination(
   }));
 }
 
-function roundOf(state: PartitionState | undefined): unknown {
-  return state?.fields.get(ROUND) ?? 0;
+export function roundOf(state: Pick<PartitionState, "fields"> | undefined): number {
+  return Number(state?.fields.get(ROUND) ?? 0);
 }

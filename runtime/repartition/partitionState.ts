@@ -5,7 +5,6 @@ import { DurableState } from "../node/durableState.ts";
 import type { JournalEntry } from "../node/journals.ts";
 import { FieldSlot } from "../node/membraneFields.ts";
 import { readWholeLog } from "../storage/fileLog.ts";
-import { encodeWholeLog } from "../storage/wholeLog.ts";
 
 export interface PartitionState {
   readonly fields: ReadonlyMap<string, unknown>;
@@ -30,14 +29,17 @@ export function readPartitionState(directory: string): PartitionState | undefine
   };
 }
 
-/** The bytes of a log that says this: a snapshot, then the journals. */
-export function encodePartitionState({ fields, journals }: PartitionState): Uint8Array {
+/**
+ * The records of a log that says this: a snapshot, then the journals.
+ *
+ * @throws TypeError or RangeError when a field holds what cannot be stored.
+ */
+export function encodePartitionState({ fields, journals }: PartitionState): readonly Uint8Array[] {
   const state = new DurableState([...fields.keys()]);
   for (const [name, value] of fields) state.adopt(new FieldSlot(name, value));
-  return encodeWholeLog(
-    state.encodeSnapshot(),
+  return [
+    state.encodeCheckedSnapshot(),
     // Each in a record of its own: how they were grouped is not told by what is left of them.
-    journals.map((entry) => encodeRecord({ kind: "changes", changes: [], journals: [entry] })),
-    encodeRecord({ kind: "changes", changes: [], journals: [] }),
-  );
+    ...journals.map((entry) => encodeRecord({ kind: "changes", changes: [], journals: [entry] })),
+  ];
 }

@@ -1,158 +1,104 @@
 /** One field of a component whose entries lie on several partitions: put together, and taken apart again. */
-import type { Ownership } from "./ownership.ts";
+import { kindOf } from "../codec/plainData.ts";
+import { entriesOf, isContainer, listEntries, type OwnedEntry, type Owner } from "../routing/ownership.ts";
 import { RepartitionRefusal } from "./refusal.ts";
 
-export interface SpreadField {
-  readonly name: string;
-  readonly ownership: Ownership;
-}
-
-/** Takes every entry once: the keys that lead to it, and where it belongs. */
-export type OnEntry = (keys: readonly unknown[], partition: number) => void;
-
 /**
- * What the field holds on one partition, of so many.
+ * Splits a field among partitions. Each gets its own entries, and everything that surrounds entries, because handlers
+ * may rely on an outer container being there.
  *
- * @throws RepartitionRefusal when the field holds something whose entries have no keys.
+ * @throws RepartitionRefusal when the owner of an entry cannot be determined.
  */
-export function partOf(field: SpreadField, whole: unknown, partition: number, partitions: number): unknown {
-  return cut(whole, []);
-
-  function cut(value: unknown, keys: readonly unknown[]): unknown {
-    const part = emptyLike(field, value);
-    for (const [key, inner] of entriesOf(field, value)) {
-      const path = [...keys, key];
-      const owner = field.ownership.find(path, partitions);
-      if (owner === partition) put(part, key, inner);
-      if (owner !== undefined) continue;
-      const content = cut(requireContainer(field, inner), path);
-      // What has lost all of its entries has to be somewhere.
-      if (sizeOf(content) > 0 || (partition === 0 && sizeOf(inner) === 0)) put(part, key, content);
+export function splitField(
+  name: string,
+  owner: Owner,
+  whole: unknown,
+  partitions: number,
+): { readonly parts: readonly unknown[]; readonly owners: readonly number[] } {
+  const entries = listEntries(owner, whole, partitions);
+  const owners = entries.map((entry) => onlyOwner(name, entry));
+  const ownersByKey = new Map<object, Map<unknown, number | undefined>>();
+  for (const [index, { container, keys }] of entries.entries()) {
+    const known = ownersByKey.get(container) ?? new Map<unknown, number | undefined>();
+    ownersByKey.set(container, known.set(keys.at(-1), owners[index]));
+  }
+  const partOf = (value: unknown, partition: number): unknown => {
+    if (!isContainer(value)) return value;
+    const part = emptyLike(value);
+    const owned = ownersByKey.get(value);
+    for (const [key, inner] of entriesOf(value)) {
+      if (owned === undefined) put(part, key, partOf(inner, partition));
+      else if (owned.get(key) === partition) put(part, key, inner);
     }
     return part;
-  }
+  };
+  return { parts: Array.from({ length: partitions }, (_, partition) => partOf(whole, partition)), owners };
 }
 
-/** Tells of every entry of what the field holds. */
-export function visitEntries(field: SpreadField, held: unknown, partitions: number, onEntry: OnEntry): void {
-  visit(held, []);
-
-  function visit(value: unknown, keys: readonly unknown[]): void {
-    for (const [key, inner] of entriesOf(field, value)) {
-      const path = [...keys, key];
-      const owner = field.ownership.find(path, partitions);
-      if (owner === undefined) visit(requireContainer(field, inner), path);
-      else onEntry(path, owner);
-    }
-  }
-}
-
-/**
- * All entries of the field, from what it holds on each partition.
- *
- * @throws RepartitionRefusal when two partitions have the same entry, or the field holds something without keys.
- */
-export function unite(field: SpreadField, parts: readonly unknown[]): unknown {
-  const whole = emptyLike(field, parts[0]);
-  for (const part of parts) {
-    if (kindOf(part) !== kindOf(whole)) {
-      throw new RepartitionRefusal(
-        `${field.name} is ${described(whole)} on one partition, and ${described(part)} on another.`,
-      );
-    }
-    add(whole, part, []);
-  }
-  return whole;
-
-  function add(target: object, part: unknown, keys: readonly unknown[]): void {
-    for (const [key, inner] of entriesOf(field, part)) {
-      const path = [...keys, key];
-      const there = entryOf(target, key);
-      if (field.ownership.find(path, 1) !== undefined) {
-        if (there !== undefined) {
-          throw new RepartitionRefusal(`${field.name} has the entry ${path.map(String).join(", ")} on two partitions.`);
-        }
-        put(target, key, inner);
-        continue;
-      }
-      const nested = requireContainer(field, inner);
-      const known = there?.value ?? emptyLike(field, nested);
-      if (there === undefined) put(target, key, known);
-      add(requireContainer(field, known), nested, path);
-    }
-  }
-}
-
-type Kind = "map" | "set" | "record" | "other";
-
-function kindOf(value: unknown): Kind {
-  if (value instanceof Map) return "map";
-  if (value instanceof Set) return "set";
-  const isRecord =
-    typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
-  return isRecord ? "record" : "other";
-}
-
-function requireContainer(field: SpreadField, value: unknown): object {
-  if (typeof value === "object" && value !== null && kindOf(value) !== "other") return value;
+function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEntry): number {
+  if (first !== undefined && second === undefined) return first;
+  const entry = keys.map(String).join(", ");
   throw new RepartitionRefusal(
-    `${field.name} holds ${described(value)} where entries with keys were expected. ` +
-      "Only maps, sets and records can be spread; build the protocol again, and look at the plan.",
+    first === undefined
+      ? `The key function of ${name} throws for the stored entry ${entry}.`
+      : `${name} is a record or an array, which does not say whether the key ${entry} is a string or a number. ` +
+          "Keep it in a Map, and convert the stored state with riven migrate.",
   );
 }
 
-function emptyLike(field: SpreadField, value: unknown): object {
-  const container = requireContainer(field, value);
-  if (container instanceof Map) return new Map();
-  return container instanceof Set ? new Set() : {};
-}
-
-/** Entries with their keys. A member of a set is its own key. */
-function entriesOf(field: SpreadField, value: unknown): readonly (readonly [unknown, unknown])[] {
-  const container = requireContainer(field, value);
-  if (container instanceof Map) return [...container];
-  if (container instanceof Set) return [...container].map((member: unknown) => [member, member]);
-  const entries = Object.entries(container);
-  // A record does not say whether its names are keys, or whether they are text or numbers; and these are different keys.
-  if (entries.some(([name, inner]) => isNumber(name) || (typeof inner === "object" && inner !== null))) {
-    throw new RepartitionRefusal(
-      `${field.name} is a record, which does not say what its keys are. Keep what is spread and durable in a Map.`,
-    );
+/**
+ * Merges what a field holds on each partition. It needs no key function, for the one that placed the entries may be gone.
+ *
+ * @throws RepartitionRefusal when two partitions hold different values in one place.
+ */
+export function uniteField(name: string, values: readonly unknown[], keys: readonly unknown[] = []): unknown {
+  const [first] = values;
+  if (values.every((value, index) => index === 0 || isSameValue(first, value))) return first;
+  const containers = values.filter(isContainer);
+  if (!isContainer(first) || containers.filter((one) => kindOf(one) === kindOf(first)).length < values.length) {
+    const place = keys.length === 0 ? "" : ` for the entry ${keys.map(String).join(", ")}`;
+    throw new RepartitionRefusal(`${name} has different values${place} on two partitions.`);
   }
-  return entries;
+  const byKey = new Map<unknown, unknown[]>();
+  for (const container of containers) {
+    for (const [key, inner] of entriesOf(container)) byKey.set(key, [...(byKey.get(key) ?? []), inner]);
+  }
+  const whole = emptyLike(first);
+  if (Array.isArray(whole)) whole.length = Math.max(...containers.map((array) => (array as unknown[]).length));
+  for (const [key, inner] of byKey) put(whole, key, uniteField(name, inner, [...keys, key]));
+  return whole;
 }
 
-function isNumber(name: string): boolean {
-  return String(Number(name)) === name;
+/** Compares stored values, ignoring the order of entries. Unlike `isDeepStrictEqual`, it takes any depth. */
+export function isSameValue(left: unknown, right: unknown): boolean {
+  const compared = new Map<object, Set<object>>();
+  const pending = [[left, right]];
+  for (let pair = pending.pop(); pair !== undefined; pair = pending.pop()) {
+    const [a, b] = pair;
+    if (Object.is(a, b) || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0)) continue;
+    if (!isContainer(a) || !isContainer(b) || kindOf(a) !== kindOf(b)) return false;
+    const partners = compared.get(a) ?? new Set<object>();
+    if (partners.has(b)) continue;
+    compared.set(a, partners.add(b));
+    const others = new Map(entriesOf(b));
+    for (const [key, inner] of entriesOf(a)) {
+      pending.push([inner, others.get(key)]);
+      if (!others.delete(key)) return false;
+    }
+    if (others.size > 0 || (Array.isArray(a) && a.length !== (b as unknown[]).length)) return false;
+  }
+  return true;
 }
 
-function put(container: unknown, key: unknown, value: unknown): void {
+function emptyLike(container: object): object {
+  if (container instanceof Map) return new Map();
+  if (container instanceof Set) return new Set();
+  if (Array.isArray(container)) return new Array<unknown>(container.length);
+  return Object.getPrototypeOf(container) === null ? (Object.create(null) as object) : {};
+}
+
+function put(container: object, key: unknown, value: unknown): void {
   if (container instanceof Map) container.set(key, value);
   else if (container instanceof Set) container.add(key);
   else Object.defineProperty(container, String(key), { value, enumerable: true, configurable: true, writable: true });
-}
-
-function entryOf(container: object, key: unknown): { readonly value: unknown } | undefined {
-  if (container instanceof Map) return container.has(key) ? { value: container.get(key) } : undefined;
-  if (container instanceof Set) return container.has(key) ? { value: key } : undefined;
-  const property = Object.getOwnPropertyDescriptor(container, String(key));
-  return property === undefined ? undefined : { value: property.value };
-}
-
-function sizeOf(container: unknown): number {
-  if (container instanceof Map || container instanceof Set) return container.size;
-  return Object.keys(container as object).length;
-}
-
-function described(value: unknown): string {
-  switch (kindOf(value)) {
-    case "map":
-      return "a Map";
-    case "set":
-      return "a Set";
-    case "record":
-      return "a record";
-    case "other":
-      return Array.isArray(value) ? "an array" : `the value ${String(value)}`;
-  }
 }

@@ -18,7 +18,7 @@ export interface Mismatch {
 /**
  * How closely a value must follow its schema.
  *
- * - `data`: plain data, which may have undeclared properties.
+ * - `data`: plain data, which may have undeclared properties, any depth, and cycles.
  * - `message`: plain data without undeclared properties, which a handler could spread into its state or mistake for
  *   another member of a union. An opaque type has no such values.
  * - `argument`: whatever TypeScript allows, including class instances and cycles.
@@ -54,12 +54,37 @@ export function createValidator(schema: Schema, definitions: Definitions, strict
   const validate = compile(schema, context);
   return (value) => {
     try {
-      return validate(value);
+      return strictness === "data" ? atAnyDepth(() => validate(value), context) : validate(value);
     } finally {
       context.visited = undefined;
       context.depth = 0;
     }
   };
+}
+
+/** Interrupts a check that has used up its share of the stack. */
+class TooDeep extends Error {
+  /** @param checkRest checks the value at which the check stopped, and remembers the result */
+  constructor(readonly checkRest: () => void) {
+    super();
+  }
+}
+
+/** Durable state has any depth. The deepest part is checked first, and the interrupted check then finds its result. */
+function atAnyDepth(check: () => Mismatch | undefined, context: Context): Mismatch | undefined {
+  const pending: (() => void)[] = [];
+  for (;;) {
+    context.depth = 0;
+    try {
+      const innermost = pending.at(-1);
+      if (innermost === undefined) return check();
+      innermost();
+      pending.pop();
+    } catch (error) {
+      if (!(error instanceof TooDeep)) throw error;
+      pending.push(error.checkRest);
+    }
+  }
 }
 
 interface Context {
@@ -250,9 +275,17 @@ function compileReference(schema: Schema, name: string, context: Context): Valid
     const results = context.visited.get(name) ?? new Map<object, Mismatch | undefined>();
     context.visited.set(name, results);
     if (results.has(value)) return results.get(value);
+    if (context.depth > MAX_DEPTH && context.strictness === "data") {
+      results.set(value, undefined); // ends a cycle
+      throw new TooDeep(() => {
+        const mismatch = validateDefinition(value);
+        // Whole paths would take memory that is quadratic in the depth.
+        results.set(value, mismatch && { ...mismatch, path: ["…", ...mismatch.path.slice(-1)] });
+      });
+    }
     if (context.depth > MAX_DEPTH)
       return context.strictness === "argument" ? undefined : { path: [], expected: schema, found: value };
-    // A cycle matches if the rest of the value does. Only arguments can have one.
+    // A cycle matches if the rest of the value does.
     if (context.strictness === "argument") results.set(value, undefined);
     context.depth++;
     const mismatch = validateDefinition(value);

@@ -1,15 +1,28 @@
 /** The directory in which a deployment keeps what has to survive: a log for each instance that stores anything. */
-import { mkdirSync } from "node:fs";
-import { resolve } from "node:path";
+import type { Server } from "node:net";
+import { join, resolve } from "node:path";
 import type { Deployment } from "../deployment.ts";
 import { lockDirectory } from "./directoryLock.ts";
-import { diskFiles } from "./fileOperations.ts";
-import { compareLayouts, layoutOf, readLayout, writeLayout, type Misfit } from "./layout.ts";
 import { finishExchange } from "./exchange.ts";
+import { diskFiles } from "./fileOperations.ts";
+import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
+import { addressOfLog, findLogs, logPath } from "./instanceDirectory.ts";
+import { layoutOf, readLayout, writeLayout } from "./layout.ts";
+import { hasManifest } from "./logManifest.ts";
+import type { InstanceAddress } from "../routing/address.ts";
 import { temporaryDirectory } from "./temporaryDirectory.ts";
 
 export interface DataDirectory {
   readonly path: string;
+  /** What other processes that write here must hold. A temporary directory has no lock. */
+  readonly lock: Server | undefined;
+  /**
+   * Records which logs exist, so that a later start notices when one is gone. Must be called after the instances have opened
+   * their logs, and before they handle anything.
+   */
+  recordLogs(): void;
+  /** @throws Error when one of these instances had a log, and would now start with an empty one. */
+  requireLogs(instances: readonly InstanceAddress[]): void;
   /** Lets the next run have the directory; a temporary one is removed. */
   release(): void;
 }
@@ -17,50 +30,42 @@ export interface DataDirectory {
 /**
  * Takes a directory for a run. Without a path it is a temporary one.
  *
- * A directory that says nothing of its layout, because it is older, is taken when every component has its state in one
- * partition, where no key matters; else it has to be re-partitioned, which also writes down by what.
- *
- * @throws Error when another run uses it, or when it holds data of another layout. Nothing is changed then.
+ * @throws Error when another run uses it, a log is missing or damaged, or the data does not fit. Nothing is changed then.
  */
-export function takeDataDirectory(deployment: Deployment, path: string | undefined): DataDirectory {
-  if (path === undefined) return temporaryDirectory("riven-data-");
+export async function takeDataDirectory(deployment: Deployment, path: string | undefined): Promise<DataDirectory> {
+  if (path === undefined) {
+    const nothing = (): void => undefined;
+    return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
+  }
   const directory = resolve(path);
-  mkdirSync(directory, { recursive: true });
-  const release = lockDirectory(directory);
+  diskFiles.makeDirectory(directory);
+  const lock = await lockDirectory(directory);
   try {
     finishExchange(diskFiles, directory);
-    claimLayout(deployment, directory);
+    return { path: directory, lock: lock.server, ...claimLayout(deployment, directory), release: () => lock.release() };
   } catch (error) {
-    release();
+    lock.release();
     throw error;
   }
-  return { path: directory, release };
 }
 
-function claimLayout(deployment: Deployment, directory: string): void {
-  const wanted = layoutOf(deployment);
+function claimLayout(deployment: Deployment, directory: string): Pick<DataDirectory, "recordLogs" | "requireLogs"> {
   const stored = readLayout(directory);
-  const misfit = stored === undefined ? undefined : compareLayouts(stored, wanted);
-  if (misfit !== undefined) throw new Error(describeMisfit(misfit, deployment, directory));
-  if (JSON.stringify(stored) !== JSON.stringify(wanted)) writeLayout(diskFiles, directory, wanted);
-}
-
-function describeMisfit({ problem, isSpread }: Misfit, deployment: Deployment, directory: string): string {
-  const advice = isSpread
-    ? `Run with what it was written by, or move the state: ${repartitionCommand(deployment, directory)}`
-    : "Run with what it was written by, or give another data directory.";
-  return `The data in ${directory} does not fit this run: ${problem}. Nothing was changed. ${advice}`;
-}
-
-/** What moves the state to where a deployment looks for it. */
-function repartitionCommand({ table }: Deployment, directory: string): string {
-  const counts = new Set(
-    Object.values(table.roles).flatMap(({ components }) =>
-      Object.values(components).flatMap(({ partitioned, partitions }) => (partitioned ? [partitions] : [])),
-    ),
-  );
-  // Where they differ, they are those of the routing table, which the command takes unless told otherwise.
-  const [only, ...others] = counts;
-  const option = only === undefined || others.length > 0 ? "" : ` --partitions ${String(only)}`;
-  return `riven repartition <folder of the protocol> --data ${directory}${option}`;
+  const refusal = stored && describeProblems(inspectData(deployment, directory, stored), deployment, directory);
+  if (refusal !== undefined) throw new Error(refusal);
+  let layout = layoutOf(deployment, stored);
+  if (stored === undefined) writeLayout(diskFiles, directory, layout);
+  return {
+    recordLogs: () => {
+      layout = { ...layout, logs: [...new Set([...layout.logs, ...findLogs(directory)])].sort() };
+      writeLayout(diskFiles, directory, layout);
+    },
+    requireLogs: (instances) => {
+      const lost = instances
+        .map(logPath)
+        .filter((log) => layout.logs.includes(log) && !hasManifest(join(directory, log)))
+        .map((log) => ({ instance: addressOfLog(log), text: `${join(directory, log)} is missing or incomplete.` }));
+      if (lost.length > 0) throw new Error(describeLostLogs(lost, directory));
+    },
+  };
 }

@@ -1,41 +1,114 @@
-/** One run, or one command, has a data directory at a time. */
-import { closeSync, existsSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
-import { join } from "node:path";
+/**
+ * The lock of a data directory: a listening Unix socket in its subdirectory `lock`. The kernel stops the listening when
+ * the holder dies, so the lock depends on no process id and works across PID namespaces.
+ *
+ * A contender listens in a directory of its own and renames that to `lock`, which succeeds only while `lock` is absent or
+ * empty. Every socket has a unique name, so removing a dead one can never remove the socket of a faster contender.
+ */
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
+import { connect, createServer, type Server } from "node:net";
+import { join, resolve } from "node:path";
 
-const LOCK_FILE = "lock";
+const LOCK = "lock";
+/** The longest socket address on every platform is 103 bytes. Node truncates longer ones silently. */
+const LONGEST_DIRECTORY_BYTES = 60;
+
+export interface DirectoryLock {
+  /** A child process that receives this server holds the lock until it exits, even if this process is killed. */
+  readonly server: Server;
+  release(): void;
+}
 
 /**
- * Takes the directory. A process that was killed leaves its lock behind; it counts only while the process lives.
+ * Locks an existing directory.
  *
- * @returns what lets go of it
- * @throws Error when another process, or something else in this one, has it.
+ * @throws Error when a live process, this one included, holds the lock.
  */
-export function lockDirectory(directory: string): () => void {
-  const lock = join(directory, LOCK_FILE);
-  if (existsSync(lock)) {
-    const owner = Number(readFileSync(lock, "utf8"));
-    if (owner !== process.pid && isAlive(owner)) {
-      throw new Error(
-        `Another run, of process ${String(owner)}, uses the data in ${directory}. ` +
-          `Stop it first, or remove ${lock} if that process is something else.`,
-      );
-    }
-    if (owner === process.pid) throw new Error(`Another run in this process uses the data in ${directory}.`);
-    rmSync(lock);
+export async function lockDirectory(directory: string): Promise<DirectoryLock> {
+  const name = randomBytes(8).toString("hex");
+  const [lock, draft] = [join(directory, LOCK), `${LOCK}.${name}`];
+  const server = createServer();
+  holdLock(server);
+  mkdirSync(join(directory, draft));
+  try {
+    await withShortPath(directory, async (short) => {
+      // Exclusive: a worker of node:cluster would otherwise have its primary listen.
+      await once(server.listen({ path: join(short, draft, name), exclusive: true, writableAll: true }), "listening");
+      while (!succeeds(() => renameSync(join(directory, draft), lock), "ENOTEMPTY", "EEXIST", "ENOTDIR")) {
+        if (await removeStaleLock(join(short, LOCK))) continue;
+        throw new Error(`Another run uses the data in ${directory}. Stop it first, or give another data directory.`);
+      }
+    });
+  } catch (error) {
+    server.close();
+    rmSync(join(directory, draft), { recursive: true, force: true });
+    throw error;
   }
-  const file = openSync(lock, "wx");
-  writeSync(file, String(process.pid));
-  closeSync(file);
-  return () => {
-    rmSync(lock, { force: true });
+  return {
+    server,
+    release: () => {
+      rmSync(join(lock, name), { force: true });
+      succeeds(() => rmdirSync(lock), "ENOENT", "ENOTEMPTY", "EEXIST");
+      server.close();
+    },
   };
 }
 
-function isAlive(process_: number): boolean {
+/** Answers the probes of contenders, without keeping the process alive. */
+export function holdLock(server: Server): void {
+  server.on("connection", (socket) => socket.destroy()).unref();
+}
+
+/** Removes what a dead holder left. @returns false when the holder is alive. */
+async function removeStaleLock(lock: string): Promise<boolean> {
+  // A plain file is no lock. Unlinking fails on the directory that a faster contender has put in its place.
+  succeeds(() => unlinkSync(lock), "ENOENT", "EISDIR", "EPERM");
+  const names: string[] = [];
+  succeeds(() => names.push(...readdirSync(lock)), "ENOENT");
+  for (const name of names) {
+    if (await isListening(join(lock, name))) return false;
+    rmSync(join(lock, name), { recursive: true, force: true });
+  }
+  return true;
+}
+
+/** Treats every doubt as a live holder: a stopped process whose backlog is full answers EAGAIN. */
+async function isListening(path: string): Promise<boolean> {
+  const socket = connect(path);
   try {
-    process.kill(process_, 0);
+    await once(socket, "connect");
     return true;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "EPERM";
+    return !hasCode(error, ["ECONNREFUSED", "ENOENT", "ENOTSOCK"]);
+  } finally {
+    socket.destroy();
   }
+}
+
+/** Calls `work` with a path to the directory that is short enough for socket addresses. */
+async function withShortPath(directory: string, work: (path: string) => Promise<void>): Promise<void> {
+  if (Buffer.byteLength(directory) <= LONGEST_DIRECTORY_BYTES) return work(directory);
+  const links = mkdtempSync("/tmp/riven-lock-"); // TMPDIR may be too long as well
+  try {
+    symlinkSync(resolve(directory), join(links, "data"));
+    await work(join(links, "data"));
+  } finally {
+    rmSync(links, { recursive: true });
+  }
+}
+
+function succeeds(operation: () => unknown, ...expectedCodes: readonly string[]): boolean {
+  try {
+    operation();
+    return true;
+  } catch (error) {
+    if (hasCode(error, expectedCodes)) return false;
+    throw error;
+  }
+}
+
+function hasCode(error: unknown, codes: readonly string[]): boolean {
+  return codes.includes((error as NodeJS.ErrnoException).code ?? "");
 }

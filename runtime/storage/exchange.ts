@@ -5,54 +5,124 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { replaceFile, type FileOperations } from "./fileOperations.ts";
-import { LAYOUT_FILE, writeLayout, type Layout } from "./layout.ts";
+import type { InstanceAddress } from "../routing/address.ts";
+import { lockDirectory } from "./directoryLock.ts";
+import { diskFiles, replaceFile, type FileOperations } from "./fileOperations.ts";
+import { logPath } from "./instanceDirectory.ts";
+import { LAYOUT_FILE, readLayout, writeLayout, type Layout } from "./layout.ts";
+import { writeWholeLog } from "./wholeLog.ts";
 
-const EXCHANGE_FILE = "repartition.json";
+const EXCHANGE_FILE = "exchange.json";
 /** Where new logs are prepared, as they will lie in the directory. */
-const ARRIVALS = "repartition.new";
+const ARRIVALS = "exchange.new";
 
-export interface Exchange {
+interface Exchange {
   /** The name of the directory, in the data directory, that keeps what is replaced. */
   readonly backup: string;
   /** Directories of logs that are replaced, relative to the data directory. */
   readonly leaving: readonly string[];
   /** Directories of logs that are put in place. */
   readonly arriving: readonly string[];
-  /** What the data directory was written under; undefined when it did not say. */
-  readonly before: Layout | undefined;
+  readonly before: Layout;
   readonly after: Layout;
 }
 
 /** Whether an exchange was begun, and not finished. */
-export function isExchanging(directory: string): boolean {
+function isExchanging(directory: string): boolean {
   return existsSync(join(directory, EXCHANGE_FILE));
 }
 
-/** An empty directory to prepare new logs in. */
-export function prepareArrivals(files: FileOperations, directory: string): string {
-  const arrivals = join(directory, ARRIVALS);
-  files.remove(arrivals);
-  files.makeDirectory(arrivals);
-  return arrivals;
+/** The options of a command that rewrites logs while nothing runs. */
+export interface ExchangeOptions {
+  /** The data directory. Absolute. */
+  readonly data: string;
+  /** Reads and checks everything, and changes nothing. */
+  readonly dryRun?: boolean | undefined;
+  readonly files?: FileOperations | undefined;
 }
 
-/** Removes what was prepared, and never put in place. */
-export function dropArrivals(files: FileOperations, directory: string): void {
-  files.remove(join(directory, ARRIVALS));
+export interface ExchangeResult {
+  /** The directory with what was replaced; undefined when nothing was. */
+  readonly backup: string | undefined;
+  /** The backup of an earlier command that had been interrupted, and was finished first. */
+  readonly finished: string | undefined;
+}
+
+/** Collects the changes of one exchange. None takes effect before all do. */
+export interface LogExchange {
+  readonly stored: Layout;
+  readonly isDryRun: boolean;
+  /** Moves an instance's log, if it has one, to the backup. */
+  remove(instance: InstanceAddress): void;
+  /** Replaces an instance's log. @returns where the new log can be read meanwhile; undefined in a dry run. */
+  stage(instance: InstanceAddress, records: readonly Uint8Array[]): string | undefined;
+}
+
+/**
+ * Locks a data directory, lets `work` stage changes, and applies them atomically.
+ *
+ * @param work returns the layout after the changes, whose `logs` are updated here, or none to change nothing
+ * @throws Error when there is no data or a run uses it; whatever `work` throws. Nothing has changed then.
+ */
+export async function exchangeLogs<Result>(
+  { data: directory, files = diskFiles, dryRun = false }: ExchangeOptions,
+  work: (exchange: LogExchange) => Staged<Result> | Promise<Staged<Result>>,
+): Promise<Result & ExchangeResult> {
+  if (!existsSync(directory)) throw new Error(`There is no data directory ${directory}.`);
+  const lock = await lockDirectory(directory);
+  try {
+    if (dryRun && isExchanging(directory)) {
+      throw new Error("An earlier command was interrupted. Run this one without --dry-run, which finishes it.");
+    }
+    const earlier = finishExchange(files, directory);
+    const finished = earlier && join(directory, earlier.backup);
+    const before = readLayout(directory);
+    if (before === undefined) throw new Error(`There is no durable state in ${directory}.`);
+    const [arrivals, removed, arriving] = [join(directory, ARRIVALS), new Set<string>(), new Set<string>()];
+    if (!dryRun) files.remove(arrivals);
+    const exchange: LogExchange = {
+      stored: before,
+      isDryRun: dryRun,
+      remove: (instance) => removed.add(logPath(instance)),
+      stage: (instance, records) => {
+        if (dryRun) return undefined;
+        const path = logPath(instance);
+        removed.add(path);
+        arriving.add(path);
+        writeWholeLog(files, join(arrivals, path), records);
+        return join(arrivals, path);
+      },
+    };
+    const { layout, result } = await Promise.resolve(exchange)
+      .then(work)
+      .catch((error: unknown) => {
+        if (!dryRun) files.remove(arrivals);
+        throw error;
+      });
+    if (dryRun || layout === undefined) return { ...result, backup: undefined, finished };
+    const logs = [...before.logs.filter((path) => !removed.has(path)), ...arriving].sort();
+    const leaving = [...removed].filter((path) => existsSync(join(directory, path)));
+    const backup = freeBackupName(directory);
+    const decided: Exchange = { backup, leaving, arriving: [...arriving], before, after: { ...layout, logs } };
+    replaceFile(files, directory, EXCHANGE_FILE, `${JSON.stringify(decided, null, 2)}\n`);
+    finishExchange(files, directory);
+    return { ...result, backup: join(directory, backup), finished };
+  } finally {
+    lock.release();
+  }
+}
+
+interface Staged<Result> {
+  readonly layout: Layout | undefined;
+  readonly result: Result;
 }
 
 /** A name for a backup that no other has. */
-export function freeBackupName(directory: string): string {
+function freeBackupName(directory: string): string {
   for (let number = 1; ; number++) {
     const name = `backup-${String(number)}`;
     if (!existsSync(join(directory, name))) return name;
   }
-}
-
-/** Exchanges the logs for those that were prepared, which are on stable storage. */
-export function beginExchange(files: FileOperations, directory: string, exchange: Exchange): void {
-  replaceFile(files, directory, EXCHANGE_FILE, `${JSON.stringify(exchange, null, 2)}\n`);
 }
 
 /**
@@ -80,7 +150,7 @@ export function finishExchange(files: FileOperations, directory: string): Exchan
     if (existsSync(from)) move(from, join(directory, path));
   }
   for (const changed of touched) files.syncDirectory(changed);
-  if (before !== undefined && !existsSync(join(directory, backup, LAYOUT_FILE))) {
+  if (!existsSync(join(directory, backup, LAYOUT_FILE))) {
     files.makeDirectory(join(directory, backup));
     writeLayout(files, join(directory, backup), before);
   }

@@ -5,7 +5,6 @@ import {
   fdatasync,
   fsyncSync,
   ftruncateSync,
-  mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -14,8 +13,17 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { diskFiles } from "./fileOperations.ts";
+import { hasManifest, readManifest, segmentName, writeManifest, type ListedSegment } from "./logManifest.ts";
 import { encodeLogRecords } from "./logRecord.ts";
-import { beginsWithSnapshot, readLog, SEGMENT_HEAD, type Segment } from "./readLog.ts";
+import {
+  beginsWithSnapshot,
+  checkDurableBytes,
+  DamagedLogError,
+  readLog,
+  SEGMENT_HEAD,
+  type Segment,
+} from "./readLog.ts";
 import type { SnapshotOptions, Storage } from "./storage.ts";
 
 export interface FileLogOptions {
@@ -46,6 +54,7 @@ interface Waiter {
 /** A segment that is being written. */
 interface OpenSegment {
   readonly file: number;
+  readonly first: number;
   bytes: number;
 }
 
@@ -65,6 +74,8 @@ export class FileLog implements Storage {
   #entries: Entry[] = [];
   #waiters: Waiter[] = [];
   #segment: OpenSegment | undefined;
+  /** The segments before the open one that the log still needs. */
+  #closed: ListedSegment[] = [];
   /** The last record that was taken, and the last that is durable. */
   #taken = 0;
   #durable = 0;
@@ -76,7 +87,8 @@ export class FileLog implements Storage {
   constructor(directory: string, options: FileLogOptions) {
     this.#directory = directory;
     this.#options = options;
-    mkdirSync(directory, { recursive: true });
+    diskFiles.makeDirectory(directory);
+    if (!hasManifest(directory) && listSegments(directory).length === 0) writeManifest(diskFiles, directory, []);
   }
 
   /**
@@ -85,11 +97,12 @@ export class FileLog implements Storage {
    * @throws DamagedLogError when durable records are missing or altered.
    */
   recover(): readonly Uint8Array[] {
-    const { needed, segments } = this.#readSegments();
+    const { needed, segments } = readSegments(this.#directory, "needed");
     const { records, end } = readLog(needed);
     const last = end?.segment.first ?? 0;
-    for (const { name, first } of segments) if (first > last) rmSync(join(this.#directory, name));
-    if (end !== undefined) this.#reopen(end.segment.name, end.offset);
+    this.#removeSegments((first) => first > last);
+    this.#closed = segments.filter(({ first }) => first < last);
+    if (end !== undefined) this.#reopen(end.segment, end.offset);
     this.#taken = records.at(-1)?.sequence ?? (end === undefined ? 0 : end.segment.first - 1);
     this.#durable = this.#taken;
     return records.map(({ payload }) => payload);
@@ -109,14 +122,29 @@ export class FileLog implements Storage {
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
-  /** Makes everything durable that was taken, and closes the files. */
+  /** Makes everything durable that was taken, seals the log, and closes the files. */
   async close(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      if (this.#failed) resolve();
-      else this.sync(resolve);
-    });
-    if (this.#segment !== undefined) closeSync(this.#segment.file);
+    this.sync(() => undefined);
+    await this.#writing;
+    const segment = this.#segment;
+    if (segment === undefined) return;
     this.#segment = undefined;
+    closeSync(segment.file);
+    try {
+      if (!this.#failed) this.#writeManifest(segment);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: unknown): void {
+    this.#failed = true;
+    this.#options.onFailure(new Error(`The log in ${this.#directory} cannot be written: ${String(error)}`));
+  }
+
+  /** Must be called only while all that was written is on stable storage. */
+  #writeManifest({ first, bytes }: OpenSegment): void {
+    writeManifest(diskFiles, this.#directory, [...this.#closed, { first, bytes }]);
   }
 
   #take(entry: Entry): void {
@@ -131,8 +159,7 @@ export class FileLog implements Storage {
         if (batch.length > 0) await this.#writeBatch(batch);
       } catch (error) {
         // After a failed sync nobody knows what is on the disk, and trying again would not tell: the instance has to end.
-        this.#failed = true;
-        this.#options.onFailure(new Error(`The log in ${this.#directory} cannot be written: ${String(error)}`));
+        this.#fail(error);
         return; // and nothing is written any more
       }
       const waiting = this.#waiters.findIndex(({ sequence }) => sequence > this.#durable);
@@ -142,9 +169,13 @@ export class FileLog implements Storage {
     this.#writing = undefined;
   }
 
-  /** A snapshot begins a segment, so what comes before it is written before it. */
+  /** Ends a batch before a snapshot, which begins a segment, and at a size that keeps the segment readable in one piece. */
   #nextBatch(): readonly Entry[] {
-    const next = this.#entries.findIndex(({ snapshot }, index) => index > 0 && snapshot !== undefined);
+    let bytes = 0;
+    const next = this.#entries.findIndex(({ payload, snapshot }, index) => {
+      bytes += payload.length;
+      return index > 0 && (snapshot !== undefined || bytes > SEGMENT_BYTES);
+    });
     return this.#entries.splice(0, next < 0 ? this.#entries.length : next);
   }
 
@@ -165,49 +196,46 @@ export class FileLog implements Storage {
     writeAll(segment.file, bytes); // to the page cache, which is quick; the sync is what takes time
     segment.bytes += bytes.length;
     await sync(segment.file);
-    if (segment !== open) syncDirectory(this.#directory);
+    if (snapshot?.keepEarlier === false) this.#closed = [];
+    if (segment !== open) {
+      diskFiles.syncDirectory(this.#directory);
+      this.#writeManifest(segment);
+    }
     this.#durable += batch.length;
     this.counters.records += batch.length;
     this.counters.bytes += bytes.length;
     this.counters.syncs++;
-    if (snapshot?.keepEarlier === false) this.#removeBefore(durable + 1);
+    if (snapshot?.keepEarlier === false) this.#removeSegments((first) => first < segment.first);
   }
 
   /** Begins the segment of which `first` is the first record. */
   #begin(first: number): OpenSegment {
-    if (this.#segment !== undefined) closeSync(this.#segment.file);
-    const file = openSync(join(this.#directory, `${String(first).padStart(15, "0")}.log`), "wx");
+    const previous = this.#segment;
+    this.#segment = undefined;
+    if (previous !== undefined) {
+      closeSync(previous.file);
+      this.#closed.push({ first: previous.first, bytes: previous.bytes });
+    }
+    const file = openSync(join(this.#directory, segmentName(first)), "wx");
     writeAll(file, SEGMENT_HEAD);
-    this.#segment = { file, bytes: SEGMENT_HEAD.length };
+    this.#segment = { file, first, bytes: SEGMENT_HEAD.length };
     return this.#segment;
   }
 
   /** Goes on with a segment, without what follows `end`. */
-  #reopen(path: string, end: number): void {
+  #reopen({ name: path, first }: Segment, end: number): void {
     const file = openSync(path, "r+");
     ftruncateSync(file, end);
     fsyncSync(file);
     closeSync(file);
-    syncDirectory(this.#directory);
-    this.#segment = { file: openSync(path, "a"), bytes: end };
+    diskFiles.syncDirectory(this.#directory);
+    this.#segment = { file: openSync(path, "a"), first, bytes: end };
   }
 
-  #removeBefore(sequence: number): void {
-    for (const { name, first } of listSegments(this.#directory)) {
-      if (first < sequence) rmSync(join(this.#directory, name));
+  #removeSegments(isRemoved: (first: number) => boolean): void {
+    for (const first of listSegments(this.#directory).filter(isRemoved)) {
+      rmSync(join(this.#directory, segmentName(first)));
     }
-  }
-
-  /** The segments from the last one on that begins with a snapshot, and the names of all. */
-  #readSegments(): { readonly needed: readonly Segment[]; readonly segments: readonly SegmentName[] } {
-    const segments = listSegments(this.#directory);
-    const needed: Segment[] = [];
-    for (const name of [...segments].reverse()) {
-      const segment = readSegment(this.#directory, name);
-      needed.unshift(segment);
-      if (beginsWithSnapshot(segment)) break;
-    }
-    return { needed, segments };
   }
 }
 
@@ -218,40 +246,57 @@ export class FileLog implements Storage {
  * @throws DamagedLogError when durable records are missing or altered.
  */
 export function readWholeLog(directory: string): readonly Uint8Array[] {
-  const segments = existsSync(directory) ? listSegments(directory) : [];
-  return readLog(segments.map((name) => readSegment(directory, name))).records.map(({ payload }) => payload);
+  if (!existsSync(directory)) return [];
+  return readLog(readSegments(directory, "all").needed).records.map(({ payload }) => payload);
 }
 
-function readSegment(directory: string, { name, first }: SegmentName): Segment {
-  const path = join(directory, name);
-  return { name: path, first, bytes: readFileSync(path) };
+/**
+ * Checks every segment of a log without changing it, and returns the records that recovery would.
+ *
+ * @throws DamagedLogError when the log is missing, or durable records are missing or altered.
+ */
+export function inspectLog(directory: string): readonly Uint8Array[] {
+  return readLog(readSegments(directory, "checkAll").needed).records.map(({ payload }) => payload);
 }
 
-interface SegmentName {
-  readonly name: string;
-  readonly first: number;
+/**
+ * Reads segments, and checks them against the manifest.
+ *
+ * @param mode `needed`: from the last snapshot on. `checkAll`: the same, but checks the earlier ones too, one at a time.
+ */
+function readSegments(
+  directory: string,
+  mode: "needed" | "checkAll" | "all",
+): { readonly needed: readonly Segment[]; readonly segments: readonly ListedSegment[] } {
+  const listed = readManifest(directory);
+  const present = new Set(listSegments(directory));
+  const missing = listed.find(({ first }) => !present.has(first));
+  if (missing !== undefined) throw new DamagedLogError(`${join(directory, segmentName(missing.first))} is missing.`);
+  // A crash can leave segments that the manifest no longer lists, and one that it does not list yet.
+  const later = [...present].filter((first) => first > (listed.at(-1)?.first ?? 0));
+  const segments = [...listed, ...later.map((first) => ({ first, bytes: 0 }))];
+  const needed: Segment[] = [];
+  let isComplete = false;
+  for (const [index, { first, bytes }] of [...segments.entries()].reverse()) {
+    if (isComplete && mode === "needed") break;
+    const name = join(directory, segmentName(first));
+    const segment = { name, first, bytes: readFileSync(name) };
+    checkDurableBytes(segment, bytes);
+    segments[index] = { first, bytes: segment.bytes.length };
+    if (!isComplete) needed.unshift(segment);
+    isComplete ||= mode !== "all" && beginsWithSnapshot(segment);
+  }
+  return { needed, segments };
 }
 
-/** In order. */
-function listSegments(directory: string): readonly SegmentName[] {
+/** Lists the first sequence number of each segment, in order. */
+function listSegments(directory: string): readonly number[] {
   return readdirSync(directory)
-    .flatMap((name) => {
-      const first = SEGMENT_NAME.exec(name)?.[1];
-      return first === undefined ? [] : [{ name, first: Number(first) }];
-    })
-    .sort((a, b) => a.first - b.first);
+    .flatMap((name) => SEGMENT_NAME.exec(name)?.[1] ?? [])
+    .map(Number)
+    .sort((a, b) => a - b);
 }
 
 function writeAll(file: number, bytes: Uint8Array): void {
   for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
-}
-
-/** Files that were created, or removed, stay so. */
-function syncDirectory(directory: string): void {
-  const handle = openSync(directory, "r");
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
-  }
 }

@@ -55,3 +55,12 @@ export function replaceFile(files: FileOperations, directory: string, name: stri
   files.rename(draft, join(directory, name));
   files.syncDirectory(directory);
 }
+
+/** Returns undefined for text that is not JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,12 +1,44 @@
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { InstanceAddress } from "../routing/address.ts";
+import { MANIFEST_FILE } from "./logManifest.ts";
 
 /** The directory of an instance's log. */
-export function instanceDirectory(data: string, { role, id, component, partition }: InstanceAddress): string {
-  return join(data, ...[role, id, `${component}.${String(partition)}`].map(fileName));
+export function instanceDirectory(data: string, address: InstanceAddress): string {
+  return join(data, logPath(address));
+}
+
+/** Returns `Role/id/component.partition`, the directory of an instance's log relative to the data directory. */
+export function logPath({ role, id, component, partition }: InstanceAddress): string {
+  return [role, id, `${component}.${String(partition)}`].map(fileName).join("/");
+}
+
+/** Inverts {@link logPath}. */
+export function addressOfLog(path: string): InstanceAddress {
+  const [role = "", id = "", instance = ""] = path.split("/").map(decodeURIComponent);
+  const dot = instance.lastIndexOf(".");
+  return { role, id, component: instance.slice(0, dot), partition: Number(instance.slice(dot + 1)) };
+}
+
+/** Lists the logs that a data directory holds, as {@link logPath} names them. Backups lie one level deeper. */
+export function findLogs(data: string): readonly string[] {
+  const below = (path: string): readonly string[] => namesIn(join(data, path)).map((name) => `${path}/${name}`);
+  return namesIn(data)
+    .flatMap(below)
+    .flatMap(below)
+    .filter((path) => namesIn(join(data, path)).some((name) => name === MANIFEST_FILE || name.endsWith(".log")));
+}
+
+/** Returns nothing for a file, and for a directory that is not Riven's to read, such as `lost+found`. */
+function namesIn(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory);
+  } catch {
+    return [];
+  }
 }
 
 /** Ids are any text, and a name such as `..` must not lead elsewhere. */
-export function fileName(text: string): string {
+function fileName(text: string): string {
   return encodeURIComponent(text).replaceAll(/^\.+$/g, (dots) => "%2E".repeat(dots.length));
 }

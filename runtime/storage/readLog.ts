@@ -64,13 +64,28 @@ export function readLog(segments: readonly Segment[]): LogReading {
     const lost = (records.at(-1)?.sequence ?? segment.first - 1) + 1;
     const rest = [{ ...segment, bytes: segment.bytes.subarray(offset) }, ...segments.slice(index + 1)];
     if (rest.some(({ bytes }) => bearsWitnessOf(bytes, lost))) {
-      throw new DamagedLogError(
-        `${segment.name} is damaged at byte ${String(offset)}: record ${String(lost)} was on stable storage, and cannot be read.`,
-      );
+      throw damagedAt(segment, offset, lost);
     }
     return offset === 0 ? { records, end } : { records, end: { segment, offset } };
   }
   return { records, end };
+}
+
+/**
+ * Checks the part of a segment that is known to have reached stable storage, which no crash can have torn.
+ *
+ * @throws DamagedLogError when that part is altered or truncated.
+ */
+export function checkDurableBytes(segment: Segment, durableBytes: number): void {
+  const records: LogRecord[] = [];
+  const offset = readSegment(segment, records);
+  if (offset < durableBytes) throw damagedAt(segment, offset, segment.first + records.length);
+}
+
+function damagedAt({ name }: Segment, offset: number, record: number): DamagedLogError {
+  return new DamagedLogError(
+    `${name} is damaged at byte ${String(offset)}: record ${String(record)} was on stable storage, and cannot be read.`,
+  );
 }
 
 /** Adds the records of a segment. @returns where they end; 0 when not even its head is there. */

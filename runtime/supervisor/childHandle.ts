@@ -1,17 +1,24 @@
 import { fork, type ChildProcess } from "node:child_process";
+import type { Server } from "node:net";
 import type { Readable } from "node:stream";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Log } from "../transport/transport.ts";
 import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
 
 const LAST_LINES = 12;
-/** How long a child may take to stop when it is told to; and before, to end what it has begun. */
-const STOP_MILLISECONDS = 2_000;
+/** How long a child may take to end what it has begun. */
+const SETTLE_MILLISECONDS = 2_000;
+/** How long it may take to stop. A child that is killed has not sealed its log, and a slow disk needs seconds. */
+const STOP_MILLISECONDS = 10_000;
 
 export interface ChildOptions {
   /** The file that it executes; see writeProgram. */
   readonly file: string;
   readonly log: Log;
+  /** The lock of the data directory. The child holds it too, because it may outlive a supervisor that is killed. */
+  readonly lock?: Server | undefined;
+  /** The child has received a signal that asks for a clean stop. */
+  readonly onSignal?: (signal: NodeJS.Signals) => void;
   /** The child ended although it was not told to, or says that it cannot go on. Called at most once. */
   readonly onFailure: (error: Error) => void;
   /** The child cannot go on because it cannot reach another one. Called instead, at most once. */
@@ -38,6 +45,7 @@ export class ChildHandle {
       env: process.env, // fork would pass on that of the real process, which is another one under Jest
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
+    if (options.lock !== undefined) this.#child.send({ kind: "lock" } satisfies ToChild, options.lock);
     this.#child.on("message", (message) => {
       this.#hear(message as FromChild);
     });
@@ -79,7 +87,7 @@ export class ChildHandle {
   /** Has the child end what it has begun together with others, if it can. Nothing stops before all have. */
   async settle(): Promise<void> {
     const patience = new AbortController();
-    const deadline = elapse(STOP_MILLISECONDS, undefined, patience).catch(() => undefined);
+    const deadline = elapse(SETTLE_MILLISECONDS, undefined, patience).catch(() => undefined);
     const settled = this.hear("settled");
     this.tell({ kind: "settle" });
     await Promise.race([settled, this.#ended, deadline]);
@@ -109,6 +117,9 @@ export class ChildHandle {
     switch (message.kind) {
       case "log":
         if (!this.#stopping) this.#options.log(`[${this.plan.name}] ${message.line}`);
+        return;
+      case "signalled":
+        this.#options.onSignal?.(message.signal);
         return;
       case "failed":
         this.#fail(message.message, [], message.isOfAnother === true);

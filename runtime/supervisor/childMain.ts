@@ -1,4 +1,7 @@
 /** What the program of a child process does. It lives as long as its channel to the supervisor. */
+import type { Server } from "node:net";
+import { SIGNALS } from "../heldSignals.ts";
+import { holdLock } from "../storage/directoryLock.ts";
 import { UnreachableError } from "../transport/unreachableError.ts";
 import { ChildProgram, type ImportModule } from "./childProgram.ts";
 import type { FromChild, ToChild } from "./ipc.ts";
@@ -12,14 +15,15 @@ export function runChild(importModule: ImportModule): void {
   const program = new ChildProgram(tell, importModule);
   let doneSoFar = Promise.resolve();
   process.on("disconnect", () => process.exit());
-  // An interrupt from the terminal goes to all processes at once; the supervisor ends the run in an orderly way.
-  process.on("SIGINT", () => undefined);
-  process.on("message", (message: ToChild) => {
-    doneSoFar = doneSoFar.then(() => obey(program, message));
+  // A signal may go to one process or to all at once. Either way the supervisor stops the run cleanly.
+  for (const signal of SIGNALS) process.on(signal, () => tell({ kind: "signalled", signal }));
+  process.on("message", (message: ToChild, handle) => {
+    if (message.kind === "lock") holdLock(handle as Server);
+    else doneSoFar = doneSoFar.then(() => obey(program, message));
   });
 }
 
-async function obey(program: ChildProgram, message: ToChild): Promise<void> {
+async function obey(program: ChildProgram, message: Exclude<ToChild, { kind: "lock" }>): Promise<void> {
   try {
     if (!(await program.obey(message))) process.disconnect();
   } catch (error) {

@@ -24,7 +24,7 @@ export class ChildProgram {
   }
 
   /** Does what the supervisor says. @returns whether to go on. */
-  async obey(message: ToChild): Promise<boolean> {
+  async obey(message: Exclude<ToChild, { kind: "lock" }>): Promise<boolean> {
     switch (message.kind) {
       case "become": {
         const part = await createPart(message.run, message.process, this.#tell, this.#import);

@@ -1,10 +1,10 @@
 import { setTimeout as elapse } from "node:timers/promises";
+import { HeldSignals } from "../heldSignals.ts";
 import type { ChildHandle } from "./childHandle.ts";
 import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
 
 /** How long the end of a process may take to be known after others have noticed that they cannot reach it. */
 const CAUSE_MILLISECONDS = 1_000;
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
  * The processes of one run. They live and die together: the first failure of any is the failure of all. One that is
@@ -15,7 +15,9 @@ export class Crew {
   readonly #members = new Map<string, ChildHandle>();
   readonly #failure: Promise<never>;
   #reportFailure: (error: Error) => void = () => undefined;
-  #interruptedBy: NodeJS.Signals | undefined;
+  readonly #signals = new HeldSignals((signal) => {
+    this.interrupt(signal);
+  });
   /** Whether something is missing, so that the others can end nothing together. */
   #broken = false;
 
@@ -24,7 +26,6 @@ export class Crew {
       this.#reportFailure = reject;
     });
     this.#failure.catch(() => undefined); // whoever waits is told; nobody may be waiting just now
-    for (const signal of SIGNALS) process.on(signal, this.#interrupt);
     process.on("exit", this.#killAll);
   }
 
@@ -88,19 +89,26 @@ export class Crew {
     return Promise.race([work, this.#failure]);
   }
 
-  /** Stops every process, when all have ended what they had begun together; then a signal that interrupted the run takes effect. */
-  async stop(): Promise<void> {
-    if (!this.#broken) await Promise.all(this.members.map((member) => member.settle()));
-    await Promise.all(this.members.map((member) => member.stop()));
-    for (const signal of SIGNALS) process.off(signal, this.#interrupt);
-    process.off("exit", this.#killAll);
-    if (this.#interruptedBy !== undefined) process.kill(process.pid, this.#interruptedBy);
+  /**
+   * Stops every process, when all have ended what they had begun together; then a signal that interrupted the run takes effect.
+   *
+   * @param cleanUp runs before that signal ends this process
+   */
+  async stop(cleanUp?: () => void): Promise<void> {
+    try {
+      if (!this.#broken) await Promise.all(this.members.map((member) => member.settle()));
+      await Promise.all(this.members.map((member) => member.stop()));
+    } finally {
+      cleanUp?.();
+      process.off("exit", this.#killAll);
+      this.#signals.release();
+    }
   }
 
-  readonly #interrupt = (signal: NodeJS.Signals): void => {
-    this.#interruptedBy = signal;
+  /** Ends the run cleanly, because this process or a member has received a signal. */
+  interrupt(signal: NodeJS.Signals): void {
     this.#reportFailure(new Error(`The run was interrupted by ${signal}; its processes are stopped.`));
-  };
+  }
 
   readonly #killAll = (): void => {
     for (const member of this.members) void member.kill();

@@ -38,6 +38,8 @@ export interface RunPlan {
 }
 
 export type ToChild =
+  /** Comes with the server that locks the data directory. */
+  | { readonly kind: "lock" }
   | { readonly kind: "become"; readonly run: RunPlan; readonly process: ProcessPlan }
   | { readonly kind: "join"; readonly processes: readonly ProcessAddress[] }
   | { readonly kind: "start" }
@@ -62,6 +64,7 @@ export type FromChild =
   | { readonly kind: "measured"; readonly process: ProcessMeasurement; readonly load?: LoadMeasurement }
   | { readonly kind: "profiled"; readonly entries: readonly ProfileEntry[] }
   | { readonly kind: "settled" }
+  | { readonly kind: "signalled"; readonly signal: NodeJS.Signals }
   | { readonly kind: "log"; readonly line: string }
   | {
       readonly kind: "failed";

@@ -36,19 +36,19 @@ export class RunningSystem {
   /** Disturbances happen one after another. */
   #last: Promise<unknown> = Promise.resolve();
 
-  private constructor(system: SystemDefinition, options: LaunchOptions) {
+  private constructor(
+    deployment: Deployment,
+    plans: readonly ProcessPlan[],
+    directory: DataDirectory,
+    options: LaunchOptions,
+  ) {
     const { modulePath, rewrittenPath, partitions, giveUpSeconds } = options;
     this.#options = options;
     const { clients = RUN_DEFAULTS.clients, inflight = RUN_DEFAULTS.inflight } = options;
-    const described = {
-      ...system,
-      schema: system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema ?? readBuiltSchema(modulePath),
-    };
-    this.#deployment = deploy(described, { ...options, clients });
-    this.#load = { clients: issuingInstances(this.#deployment).length, inflight };
-    const plans = planProcesses(this.#deployment, options.clientProcesses ?? 1, options.basePort, options.relayPort);
+    this.#deployment = deployment;
+    this.#load = { clients: issuingInstances(deployment).length, inflight };
     this.#plans = new Map(plans.map((plan) => [plan.name, plan]));
-    this.#directory = takeDataDirectory(this.#deployment, options.data);
+    this.#directory = directory;
     this.data = this.#directory.path;
     const { schema } = this.#deployment;
     this.#run = { modulePath, rewrittenPath, schema, partitions, giveUpSeconds, data: this.data, clients, inflight };
@@ -65,7 +65,11 @@ export class RunningSystem {
     if ((options.rewritten === undefined) !== (options.rewrittenPath === undefined)) {
       throw new Error("A rewritten system is launched with both its value and the path of its module.");
     }
-    const running = new RunningSystem(system, options);
+    const schema =
+      system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema ?? readBuiltSchema(options.modulePath);
+    const deployment = deploy({ ...system, schema }, { ...options, clients: options.clients ?? RUN_DEFAULTS.clients });
+    const plans = planProcesses(deployment, options.clientProcesses ?? 1, options.basePort, options.relayPort);
+    const running = new RunningSystem(deployment, plans, await takeDataDirectory(deployment, options.data), options);
     try {
       const { modulePath, rewrittenPath } = options;
       const modules = rewrittenPath === undefined ? [modulePath] : [modulePath, rewrittenPath];
@@ -175,17 +179,17 @@ export class RunningSystem {
   }
 
   /** Stops every process, for certain. */
-  async stop(): Promise<void> {
-    try {
-      await this.#crew.stop();
-    } finally {
+  stop(): Promise<void> {
+    return this.#crew.stop(() => {
       this.#directory.release();
       this.#program?.release();
-    }
+    });
   }
 
   /** Starts processes, and connects everybody with them. */
   async #begin(plans: readonly ProcessPlan[]): Promise<void> {
+    const numbers = new Set(plans.flatMap(({ instances }) => instances));
+    this.#directory.requireLogs(this.#deployment.instances.filter(({ number }) => numbers.has(number)));
     const options = this.#childOptions();
     const started = plans.map((plan) => new ChildHandle(plan, options));
     for (const [index, child] of started.entries()) {
@@ -203,6 +207,7 @@ export class RunningSystem {
       this.#ports.set(name, port);
       if (hasVolatileState) this.#volatile.add(name);
     }
+    this.#directory.recordLogs();
     const processes = this.#addresses();
     await this.#crew.exchange("joined", () => ({ kind: "join", processes }));
     const begun = await this.#crew.exchange("started", () => ({ kind: "start" }), started);
@@ -249,6 +254,10 @@ export class RunningSystem {
     return {
       file: this.#program.file,
       log: this.#options.log ?? logToStandardError,
+      lock: this.#directory.lock,
+      onSignal: (signal) => {
+        this.#crew.interrupt(signal);
+      },
       onFailure: (error) => {
         this.#crew.fail(error);
       },

@@ -1,14 +1,13 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { deploy } from "../../../runtime/deployment.ts";
-import { RepartitionRefusal } from "../../../runtime/repartition/refusal.ts";
 import { repartition } from "../../../runtime/repartition/repartition.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadRewritten, loadSystem } from "../loadModules.ts";
-import { theUsersErrors } from "../mistake.ts";
 import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
+import { maintainData } from "../repartition/maintainData.ts";
 import { renderRepartition } from "../repartition/renderRepartition.ts";
 
 interface RepartitionCommandOptions {
@@ -22,7 +21,7 @@ export function declareRepartition(program: Command, run: Run): void {
   withSharedOptions(program.command("repartition"))
     .summary("move durable state to another number of partitions")
     .description(
-      "Rewrites the logs of a data directory for another number of partitions, or for other keys, while nothing runs on " +
+      "Rewrites the logs of a data directory for another number of partitions, or for changed key functions, while nothing runs on " +
         "it. Every entry goes to the partition that owns it by the routing table in rewritten/. What was there is kept in " +
         "a backup directory. If it is interrupted, nothing has happened, or the next run or re-partitioning finishes it.",
     )
@@ -46,31 +45,17 @@ export function declareRepartition(program: Command, run: Run): void {
     );
 }
 
-async function repartitionData(
-  folder: string,
-  options: RepartitionCommandOptions,
-  { io, colours, progress }: Context,
-): Promise<Outcome> {
+async function repartitionData(folder: string, options: RepartitionCommandOptions, context: Context): Promise<Outcome> {
+  const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
   const system = await loadSystem(path, io);
   const rewritten = await loadRewritten(path, io);
   const { partitions, component, dryRun } = options;
   const data = resolve(io.cwd, options.data);
-  try {
-    const result = await theUsersErrors(() =>
-      repartition({ deployment: deploy(system, { rewritten, partitions }), data, component, dryRun, progress }),
-    );
-    const text = renderRepartition(result, dryRun === true, colours);
-    return { findings: [], root: io.cwd, text, result: { dryRun: dryRun === true, refused: null, ...result } };
-  } catch (error) {
-    if (!(error instanceof RepartitionRefusal)) throw error;
-    const text = `${colours.red("refused")} ${error.message}\nNothing was changed.`;
-    return {
-      findings: [],
-      root: io.cwd,
-      text,
-      result: { dryRun: dryRun === true, refused: error.message },
-      failed: true,
-    };
-  }
+  return maintainData(
+    context,
+    dryRun === true,
+    () => repartition({ deployment: deploy(system, { rewritten, partitions }), data, component, dryRun, progress }),
+    (result) => renderRepartition(result, dryRun === true, colours),
+  );
 }

@@ -3,11 +3,7 @@ import { renderTable } from "../../diagnostics/renderTable.ts";
 import { count, type Colours } from "../../diagnostics/renderText.ts";
 import type { RepartitionResult } from "../../../runtime/repartition/repartition.ts";
 
-export function renderRepartition(
-  { moves, backup, finished }: RepartitionResult,
-  dryRun: boolean,
-  colours: Colours,
-): string {
+export function renderRepartition({ moves, backup }: RepartitionResult, dryRun: boolean, colours: Colours): string {
   const rows = moves.map(({ component, from, to, entries, journalRecords }) => [
     component,
     String(from),
@@ -16,9 +12,6 @@ export function renderRepartition(
     String(journalRecords),
   ]);
   return [
-    ...(finished === undefined
-      ? []
-      : [`An earlier re-partitioning was interrupted, and is finished now. What was there is in ${finished}.`]),
     ...(rows.length === 0 ? [] : [renderTable([COLUMNS, ...rows])]),
     conclusion(moves.length, backup, dryRun, colours),
   ].join("\n");

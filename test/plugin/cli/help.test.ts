@@ -3,16 +3,26 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { repository, riven } from "./riven.ts";
 
-test.each(["init", "check", "explain", "build", "verify", "run", "bench", "relay", "repartition", "linearizable"])(
-  "riven %s --help shows examples",
-  async (command) => {
-    const { exitCode, out } = await riven([command, "--help"]);
-    expect(exitCode).toBe(0);
-    expect(out).toContain(`Usage: riven ${command} [options]`);
-    expect(out).toContain(`\nExamples:\n  riven ${command} `);
-    expect(out).toContain("--json");
-  },
-);
+test.each([
+  "init",
+  "check",
+  "explain",
+  "build",
+  "verify",
+  "run",
+  "bench",
+  "relay",
+  "repartition",
+  "migrate",
+  "cluster replace",
+  "linearizable",
+])("riven %s --help shows examples", async (command) => {
+  const { exitCode, out } = await riven([...command.split(" "), "--help"]);
+  expect(exitCode).toBe(0);
+  expect(out).toContain(`Usage: riven ${command} [options]`);
+  expect(out).toContain(`\nExamples:\n  riven ${command} `);
+  expect(out).toContain("--json");
+});
 
 test("riven --version", async () => {
   expect(await riven(["--version"])).toEqual({ exitCode: 0, out: "1.2.3\n", err: "" });
@@ -49,9 +59,11 @@ test("the reference names every command and option", async () => {
     "bench",
     "relay",
     "repartition",
+    "migrate",
+    "cluster replace",
     "linearizable",
   ]) {
-    const { out } = await riven([command, "--help"]);
+    const { out } = await riven([...command.split(" "), "--help"]);
     const options = [...out.matchAll(/^ +(?:-\w, )?(--[\w-]+)/gm)].map(([, option = ""]) => option);
     expect(options.length).toBeGreaterThan(3);
     const missing = options.filter((option) => option !== "--help" && !reference.includes(option));

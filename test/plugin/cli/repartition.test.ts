@@ -29,7 +29,7 @@ test("a dry run says what would happen", async () => {
 });
 
 test("what cannot be moved is refused with exit code 1, and what makes no sense with 2", async () => {
-  store(join(folder, "odd"), { ...EXAMPLE, lent: JSON.parse('{"1":2}') as (typeof EXAMPLE)["lent"] });
+  store(join(folder, "odd"), { ...EXAMPLE, lent: JSON.parse('{"1":2,"2":3,"3":4}') as (typeof EXAMPLE)["lent"] });
   const odd = await repartition("--data", "odd", "--json");
   expect(odd.exitCode).toBe(1);
   expect(JSON.parse(odd.out)).toMatchObject({

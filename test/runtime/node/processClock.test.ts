@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { ProcessClock } from "../../../runtime/node/processClock.ts";
+import { ProcessClock, setLongInterval } from "../../../runtime/node/processClock.ts";
 
 describe("timers of an instance that stands still", () => {
   beforeEach(() => {
@@ -17,6 +17,19 @@ describe("timers of an instance that stands still", () => {
     });
     return { clock, tried };
   }
+
+  it("wait longer than Node's timers can", () => {
+    const month = 30 * 24 * 3_600_000;
+    const { clock, tried } = clockOf();
+    clock.set("once", undefined, 2 * month);
+    setLongInterval(() => tried.push("every"), month + 2);
+    jest.advanceTimersByTime(month);
+    expect(tried).toEqual([]);
+    jest.advanceTimersByTime(month - 5);
+    expect(tried).toEqual(["every"]);
+    jest.advanceTimersByTime(10);
+    expect(tried).toEqual(["every", "once undefined", "every"]);
+  });
 
   it("are kept, cost nothing meanwhile, and then fire in order", () => {
     const instance = { stopped: true };

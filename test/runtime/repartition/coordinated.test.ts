@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Durable, OnRecover, OnStart, Role } from "../../../decorators/index.ts";
 import { deploy } from "../../../runtime/deployment.ts";
+import { replaceLogs } from "../../../runtime/maintenance/replaceLogs.ts";
 import { readPartitionState } from "../../../runtime/repartition/partitionState.ts";
 import { repartition } from "../../../runtime/repartition/repartition.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
@@ -64,7 +65,7 @@ it("does not start for the first time once more", async () => {
   };
   await live(2);
   await live(2);
-  repartition({ deployment: deploy(archive, { rewritten: both, partitions: 3 }), data });
+  await repartition({ deployment: deploy(archive, { rewritten: both, partitions: 3 }), data });
   await live(3);
   for (const partition of [0, 1, 2]) {
     const address = { role: "Archive", id: "archive", component: "main", partition };
@@ -98,7 +99,7 @@ it("goes on with all that it had", async () => {
   await run(2);
   const before = new Map(entries(2).flatMap((part) => [...part]));
   expect(before.size).toBeGreaterThan(0);
-  repartition({ deployment: deploy(register, { rewritten, partitions: 3 }), data });
+  await repartition({ deployment: deploy(register, { rewritten, partitions: 3 }), data });
   const after = entries(3);
   expect(new Map(after.flatMap((part) => [...part]))).toEqual(before);
   for (const [partition, part] of after.entries()) {
@@ -107,3 +108,28 @@ it("goes on with all that it had", async () => {
   await run(3);
   rmSync(data, { recursive: true });
 });
+
+it.each([["main.1"], ["coordinator.0"], ["main.0", "coordinator.0"], ["main.0", "main.1"]])(
+  "goes on in step after %s has been replaced",
+  async (...lost) => {
+    const data = mkdtempSync(join(tmpdir(), "riven-replaced-"));
+    const options = { rewritten, data, seconds: 0, warmUpSeconds: 0.1, clients: 1 };
+    const fieldOf = (name: string): readonly unknown[] =>
+      [0, 1].map((partition) =>
+        readPartitionState(instanceDirectory(data, { role: "Register", id, component: "main", partition }))?.fields.get(
+          name,
+        ),
+      );
+    // A run ends after a time, and a slow machine may not get as far as a round in it.
+    const runBeyond = async (round: number): Promise<void> => {
+      do await runInMemory(register, options);
+      while (Number(fieldOf("#round")[0]) <= round);
+    };
+    await runBeyond(0);
+    for (const name of lost) rmSync(join(data, "Register", id, name), { recursive: true });
+    await replaceLogs({ data, processes: lost.map((name) => `Register/${id}#${name}`), acceptDataLoss: true });
+    await runBeyond(Number(fieldOf("#round")[0] ?? 0));
+    for (const [first, second] of [fieldOf("#round"), fieldOf("epoch")]) expect(first).toBe(second);
+    rmSync(data, { recursive: true });
+  },
+);

@@ -1,14 +1,17 @@
 /** A component whose state is spread in every way that there is, with a table by hand. */
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { On, peer, Role } from "../../../decorators/index.ts";
 import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/deployment.ts";
-import { encodePartitionState, readPartitionState } from "../../../runtime/repartition/partitionState.ts";
+import {
+  encodePartitionState,
+  readPartitionState,
+  type PartitionState,
+} from "../../../runtime/repartition/partitionState.ts";
 import type { FileOperations } from "../../../runtime/storage/fileOperations.ts";
 import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
 import { layoutOf, writeLayout } from "../../../runtime/storage/layout.ts";
-import { FIRST_SEGMENT } from "../../../runtime/storage/wholeLog.ts";
+import { writeWholeLog } from "../../../runtime/storage/wholeLog.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system.ts";
 
 @Role({ external: true })
@@ -120,18 +123,20 @@ export function deployLibrary(partitions: number): Deployment {
   return deploy(library, { rewritten: rewrittenLibrary, partitions });
 }
 
+/** Replaces the log in a directory. */
+export function overwrite(path: string, state: PartitionState): void {
+  quickFiles.remove(path);
+  writeWholeLog(quickFiles, path, encodePartitionState(state));
+}
+
 /** Writes the content of both libraries down, in one partition. */
 export function store(data: string, content: Content): void {
   mkdirSync(data, { recursive: true });
   const { journal, ...fields } = content;
   for (const id of ["east", "west"]) {
     const path = instanceDirectory(data, { role: "Library", id, component: "desk", partition: 0 });
-    mkdirSync(path, { recursive: true });
     const journals = journal.map((record) => ({ journal: "ledger", record: encodePayload(record) }));
-    writeFileSync(
-      join(path, FIRST_SEGMENT),
-      encodePartitionState({ fields: new Map(Object.entries(fields)), journals }),
-    );
+    overwrite(path, { fields: new Map(Object.entries(fields)), journals });
   }
   writeLayout(quickFiles, data, layoutOf(deployLibrary(1)));
 }

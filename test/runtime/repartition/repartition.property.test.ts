@@ -35,25 +35,25 @@ const content: fc.Arbitrary<Content> = fc.record({
   journal: fc.array(fc.integer(), { maxLength: 5 }),
 });
 
-function move(data: string, partitions: number): void {
-  repartition({ deployment: deployLibrary(partitions), data, files: quickFiles });
+async function move(data: string, partitions: number): Promise<void> {
+  await repartition({ deployment: deployLibrary(partitions), data, files: quickFiles });
 }
 
 describe("re-partitioning", () => {
-  it("loses nothing, makes nothing up, and can be taken back", () => {
+  it("loses nothing, makes nothing up, and can be taken back", async () => {
     const folder = mkdtempSync(join(tmpdir(), "riven-repartition-"));
     let runs = 0;
     const partitions = fc.integer({ min: 1, max: 9 });
-    fc.assert(
-      fc.property(content, partitions, partitions, (before, first, second) => {
+    await fc.assert(
+      fc.asyncProperty(content, partitions, partitions, async (before, first, second) => {
         const data = join(folder, String(++runs));
         store(data, before);
-        move(data, first);
+        await move(data, first);
         const once = read(data, "east", first);
-        move(data, second);
-        move(data, first);
+        await move(data, second);
+        await move(data, first);
         expect(read(data, "east", first)).toEqual(once);
-        move(data, 1);
+        await move(data, 1);
         const { journal, ...fields } = before;
         expect(read(data, "west", 1)).toEqual([new Map(Object.entries(fields))]);
         const address = { role: "Library", id: "west", component: "desk", partition: 0 };

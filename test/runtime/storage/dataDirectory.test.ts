@@ -1,13 +1,25 @@
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deploy } from "../../../runtime/deployment.ts";
 import { takeDataDirectory } from "../../../runtime/storage/dataDirectory.ts";
 import { diskFiles } from "../../../runtime/storage/fileOperations.ts";
-import { layoutOf, readLayout, writeLayout } from "../../../runtime/storage/layout.ts";
+import { readLayout, writeLayout } from "../../../runtime/storage/layout.ts";
 import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
+import { replaceLogs } from "../../../runtime/maintenance/replaceLogs.ts";
+import { readJournal } from "../../../runtime/node/readJournal.ts";
+import { runInMemory } from "../../../runtime/runInMemory.ts";
 import { partitionedSaving, saving } from "../node/vault.ts";
+import { contentsOf, start } from "./dataFiles.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-directory-"));
 afterAll(() => {
@@ -16,95 +28,42 @@ afterAll(() => {
 const deployment = deploy(saving);
 
 describe("a data directory", () => {
-  it("is temporary without a path, and gone when it is released", () => {
-    const data = takeDataDirectory(deployment, undefined);
+  it("is temporary without a path, and gone when it is released", async () => {
+    const data = await takeDataDirectory(deployment, undefined);
     expect(existsSync(data.path)).toBe(true);
     data.release();
     expect(existsSync(data.path)).toBe(false);
   });
 
-  it("is for one run at a time", () => {
+  it("is for one run at a time", async () => {
     const path = join(folder, "one");
-    const data = takeDataDirectory(deployment, path);
-    expect(() => takeDataDirectory(deployment, path)).toThrow(/Another run in this process uses the data in/);
+    const data = await takeDataDirectory(deployment, path);
+    await expect(start(deployment, path)).rejects.toThrow(/Another run uses the data in/);
     data.release();
-    takeDataDirectory(deployment, path).release();
+    await start(deployment, path);
     expect(readdirSync(path)).toEqual(["layout.json"]);
   });
 
-  it("is refused while another process holds it, and taken over from one that has gone", () => {
-    const path = join(folder, "locked");
-    takeDataDirectory(deployment, path).release();
-    writeFileSync(join(path, "lock"), String(process.ppid));
-    expect(() => takeDataDirectory(deployment, path)).toThrow(
-      new RegExp(`Another run, of process ${String(process.ppid)}, uses the data`),
-    );
-    const { pid } = spawnSync(process.execPath, ["-e", ""]);
-    writeFileSync(join(path, "lock"), String(pid));
-    takeDataDirectory(deployment, path).release();
-  });
-
-  it("keeps to its layout, and is free again after a refusal", () => {
+  it("keeps to its layout, and is free again after a refusal", async () => {
     const path = join(folder, "layout");
-    takeDataDirectory(deployment, path).release();
+    await start(deployment, path);
     const partitioned = deploy(saving, { rewritten: partitionedSaving });
     for (let i = 0; i < 2; i++) {
-      expect(() => takeDataDirectory(partitioned, path)).toThrow(
+      await expect(start(partitioned, path)).rejects.toThrow(
         /Vault\/vault#main left its state in one partition, and now has 2 partitions\. Nothing was changed\..*riven repartition <folder of the protocol> --data \S+ --partitions 2$/,
       );
     }
-    takeDataDirectory(deployment, path).release();
+    await start(deployment, path);
   });
 
-  describe("that does not say by which keys it was written", () => {
-    const partitioned = deploy(saving, { rewritten: partitionedSaving });
-    const older = (name: string, partitions: number): string => {
-      const path = join(folder, name);
-      mkdirSync(path);
-      const layout = { riven: 1, system: "saving", partitions: { "Vault/vault#main": partitions } };
-      writeFileSync(join(path, "layout.json"), JSON.stringify(layout));
-      return path;
-    };
-
-    it("is taken over when all is in one partition", () => {
-      const path = older("one partition", 1);
-      takeDataDirectory(deployment, path).release();
-      expect(readLayout(path)).toEqual(layoutOf(deployment));
-    });
-
-    it("is refused when keys matter, and left as it is", () => {
-      const path = older("two partitions", 2);
-      const before = readFileSync(join(path, "layout.json"), "utf8");
-      expect(() => takeDataDirectory(partitioned, path)).toThrow(
-        /Vault\/vault#main left its state in 2 partitions, and did not write down by which keys.*riven repartition/,
-      );
-      expect(readFileSync(join(path, "layout.json"), "utf8")).toBe(before);
-    });
-
-    it("says how many partitions there are by its logs, when it has no layout at all", () => {
-      const path = join(folder, "logs only");
-      const log = (partition: number): string =>
-        instanceDirectory(path, { role: "Vault", id: "vault", component: "main", partition });
-      for (const partition of [0, 1]) {
-        mkdirSync(log(partition), { recursive: true });
-        writeFileSync(join(log(partition), "000000000000001.log"), "");
-      }
-      expect(() => takeDataDirectory(deployment, path)).toThrow(
-        /left its state in 2 partitions, and now has one partition/,
-      );
-      rmSync(log(1), { recursive: true });
-      takeDataDirectory(deployment, path).release();
-    });
-  });
-
-  it("is refused when the state is spread by something else", () => {
+  it("is refused when the state is spread by something else", async () => {
     const path = join(folder, "other keys");
-    takeDataDirectory(deploy(saving, { rewritten: partitionedSaving }), path).release();
+    await start(deploy(saving, { rewritten: partitionedSaving }), path);
     const layout = readLayout(path);
     const [[name, component] = []] = Object.entries(layout?.components ?? {});
     if (layout === undefined || name === undefined || component === undefined) throw new Error("There is no layout.");
     writeLayout(diskFiles, path, { ...layout, components: { [name]: { ...component, keys: ["m.shoe"] } } });
-    expect(() => takeDataDirectory(deploy(saving, { rewritten: partitionedSaving }), path)).toThrow(
+    await expect(start(deploy(saving, { rewritten: partitionedSaving }), path)).rejects.toThrow(
       /spread its state by m\.shoe, and now does by /,
     );
   });
@@ -119,5 +78,81 @@ describe("a data directory", () => {
       "/data/Vault/%C3%A9/main.2",
       "/data/Vault/a%20b/main.2",
     ]);
+  });
+});
+
+describe("a data directory after two clean runs", () => {
+  const template = join(folder, "template");
+  const vault = { role: "Vault", id: "vault", component: "main", partition: 0 };
+  const run = (data: string): Promise<unknown> =>
+    runInMemory(saving, { data, seconds: 0, warmUpSeconds: 0.02, clients: 1, inflight: 1 });
+  beforeAll(async () => {
+    await run(template);
+    await run(template);
+  });
+
+  let copies = 0;
+  function copy(): { readonly data: string; readonly log: string; readonly segments: readonly string[] } {
+    const data = join(folder, `copy-${String(++copies)}`);
+    cpSync(template, data, { recursive: true });
+    const log = instanceDirectory(data, vault);
+    const segments = readdirSync(log).filter((name) => name.endsWith(".log"));
+    return { data, log, segments: segments.map((name) => join(log, name)) };
+  }
+  const remove = (...paths: readonly string[]): void => {
+    for (const path of paths) rmSync(path, { recursive: true });
+  };
+  const flipLastBit = (file = ""): void => {
+    const bytes = readFileSync(file);
+    bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
+    writeFileSync(file, bytes);
+  };
+
+  it.each<[string, (files: ReturnType<typeof copy>) => void, RegExp]>([
+    ["the role's directory is gone", ({ data }) => remove(join(data, "Vault")), /main\.0 is missing/],
+    [
+      "the log's directory is empty",
+      ({ log, segments }) => remove(join(log, "manifest.json"), ...segments),
+      /is missing/,
+    ],
+    ["all segments are gone", ({ segments }) => remove(...segments), /1\.log is missing/],
+    ["the last segment is gone", ({ segments }) => remove(...segments.slice(-1)), /\.log is missing/],
+    ["the manifest is damaged", ({ log }) => truncateSync(join(log, "manifest.json"), 5), /manifest\.json is damaged/],
+    ["the last record is damaged", ({ segments }) => flipLastBit(segments.at(-1)), /\.log is damaged at byte \d+/],
+    ["an old journal record is damaged", ({ segments }) => flipLastBit(segments[0]), /01\.log is damaged at byte \d+/],
+    ["the last segment is empty", ({ segments }) => truncateSync(segments.at(-1) ?? "", 0), /damaged at byte 0/],
+  ])("is refused, and left as it is, when %s", async (_, harm, reason) => {
+    const files = copy();
+    harm(files);
+    const before = contentsOf(files.data);
+    const refusal = String(await run(files.data).catch((error: unknown) => error));
+    expect(refusal).toMatch(reason);
+    expect(refusal).toContain(`riven cluster replace Vault/vault#main.0 --data ${files.data} --accept-data-loss`);
+    expect(contentsOf(files.data)).toEqual(before);
+    cpSync(template, files.data, { recursive: true });
+    await start(deployment, files.data);
+  });
+
+  it("is refused without its layout, and with an altered one", async () => {
+    const { data } = copy();
+    const file = join(data, "layout.json");
+    writeFileSync(file, readFileSync(file, "utf8").replace("Vault/vault/main.0", "Vault/vault/main.1"));
+    await expect(start(deployment, data)).rejects.toThrow(/layout\.json is damaged/);
+    remove(file);
+    await expect(start(deployment, data)).rejects.toThrow(/layout\.json is missing/);
+  });
+
+  it("starts again once the loss of a log is accepted, and only then", async () => {
+    const { data, segments } = copy();
+    const options = { data, processes: ["Vault/vault#main.0"], acceptDataLoss: true };
+    await expect(replaceLogs(options)).rejects.toThrow(/is intact/);
+    await expect(replaceLogs({ ...options, processes: ["vault"] })).rejects.toThrow(/These do: Vault\/vault#main\.0/);
+    remove(...segments.slice(-1));
+    await expect(replaceLogs({ ...options, acceptDataLoss: false })).rejects.toThrow(/add --accept-data-loss/);
+    const { backup = "" } = await replaceLogs(options);
+    expect(readdirSync(instanceDirectory(backup, vault))).toContain("000000000000001.log");
+    expect(readJournal(data, vault, "ledger")).toEqual([]);
+    await run(data);
+    expect(readJournal(data, vault, "ledger")[0]).toEqual({ id: "saver-1:0", amount: 1 });
   });
 });

@@ -24,6 +24,19 @@ function open(directory: string, options: Partial<FileLogOptions> = {}): FileLog
   });
 }
 
+function segmentsIn(directory: string): string[] {
+  return readdirSync(directory).filter((name) => name.endsWith(".log"));
+}
+
+/** Returns a function that puts the manifest back as it is now, as if the log had crashed before it wrote the next one. */
+function manifestNow(directory: string): () => void {
+  const file = join(directory, "manifest.json");
+  const manifest = readFileSync(file);
+  return () => {
+    writeFileSync(file, manifest);
+  };
+}
+
 function synced(log: FileLog): Promise<void> {
   return new Promise((resolve) => {
     log.sync(resolve);
@@ -74,7 +87,7 @@ describe("a log", () => {
       await synced(log);
     }
     await log.close();
-    expect(readdirSync(directory).length).toBeGreaterThan(3);
+    expect(segmentsIn(directory).length).toBeGreaterThan(3);
     expect(await recovered(directory)).toEqual(Array.from({ length: 20 }, (_, i) => `record ${String(i)}`));
   });
 
@@ -89,7 +102,7 @@ describe("a log", () => {
     log.snapshot(bytes("B"), { keepEarlier: false });
     log.append(bytes("c"));
     await log.close();
-    expect(readdirSync(directory)).toHaveLength(1);
+    expect(segmentsIn(directory)).toHaveLength(1);
     expect(await recovered(directory)).toEqual(["B", "c"]);
   });
 
@@ -100,7 +113,7 @@ describe("a log", () => {
     log.append(bytes("a"));
     log.snapshot(bytes("A"), { keepEarlier: true });
     await log.close();
-    expect(readdirSync(directory)).toHaveLength(2);
+    expect(segmentsIn(directory)).toHaveLength(2);
     expect(await recovered(directory)).toEqual(["A"]);
   });
 
@@ -150,8 +163,11 @@ describe("a log", () => {
 
   it("begins anew when a crash left nothing of a file but its name", async () => {
     const directory = folder();
+    open(directory);
+    const crash = manifestNow(directory);
     await write(directory, "a");
-    truncateSync(join(directory, readdirSync(directory)[0] ?? ""), 0);
+    crash();
+    truncateSync(join(directory, segmentsIn(directory)[0] ?? ""), 0);
     await write(directory, "b");
     expect(await recovered(directory)).toEqual(["b"]);
   });
@@ -165,11 +181,26 @@ describe("a log", () => {
       await synced(log);
     }
     await log.close();
-    const [first = "", second = ""] = readdirSync(directory);
+    const [first = "", second = ""] = segmentsIn(directory);
     rmSync(join(directory, second));
-    expect(() => open(directory).recover()).toThrow(/goes from record 1 to .*3\.log: a file is missing/);
+    expect(() => open(directory).recover()).toThrow(/02\.log is missing/);
     rmSync(join(directory, first));
-    expect(() => open(directory).recover()).toThrow(/does not begin with a snapshot: files are missing/);
+    expect(() => open(directory).recover()).toThrow(/01\.log is missing/);
+  });
+
+  it("misses its last file after a crash too", async () => {
+    const directory = folder();
+    const log = open(directory, { segmentBytes: 1 });
+    log.recover();
+    for (const record of ["a", "b"]) {
+      log.append(bytes(record));
+      await synced(log);
+    }
+    const crash = manifestNow(directory);
+    await log.close();
+    crash();
+    rmSync(join(directory, segmentsIn(directory).at(-1) ?? ""));
+    expect(() => open(directory).recover()).toThrow(/02\.log is missing/);
   });
 });
 
@@ -204,6 +235,8 @@ async function play({ batches, segmentBytes, keepEarlier }: History): Promise<{
   readonly last: number;
   /** The state of the files before the last batch was written. */
   readonly before: ReadonlyMap<string, number>;
+  /** Takes the seal back, as if the log had crashed during the last batch. */
+  readonly crash: () => void;
 }> {
   const directory = folder();
   const log = open(directory, { segmentBytes });
@@ -211,7 +244,9 @@ async function play({ batches, segmentBytes, keepEarlier }: History): Promise<{
   let all: Uint8Array[] = [];
   let last = 0;
   let before = new Map<string, number>();
+  let crash = manifestNow(directory);
   for (const batch of batches) {
+    crash = manifestNow(directory);
     before = sizes(directory);
     last = batch.length;
     for (const { snapshot, payload } of batch) {
@@ -226,11 +261,11 @@ async function play({ batches, segmentBytes, keepEarlier }: History): Promise<{
     await synced(log);
   }
   await log.close();
-  return { directory, all, last, before };
+  return { directory, all, last, before, crash };
 }
 
 function sizes(directory: string): Map<string, number> {
-  return new Map(readdirSync(directory).map((name) => [name, readFileSync(join(directory, name)).length]));
+  return new Map(segmentsIn(directory).map((name) => [name, readFileSync(join(directory, name)).length]));
 }
 
 function isPrefix(part: readonly Uint8Array[], whole: readonly Uint8Array[]): boolean {
@@ -250,7 +285,8 @@ describe("after a crash at any byte", () => {
         fc.nat(),
         fc.constantFrom<number | undefined>(undefined, 0, 0xa5),
         async (one, cut, garbage) => {
-          const { directory, all, last, before } = await play(one);
+          const { directory, all, last, before, crash } = await play(one);
+          crash();
           // The last batch was not synced: of what it added to the files any length is there, or garbage of that length.
           const name = [...sizes(directory)].sort().at(-1)?.[0] ?? "";
           const path = join(directory, name);
@@ -279,9 +315,11 @@ describe("after a crash at any byte", () => {
         const { directory, all } = await play(one);
         const log = open(directory);
         log.recover();
+        const crash = manifestNow(directory);
         log.snapshot(bytes("a snapshot"), { keepEarlier: true });
         await log.close();
-        const path = join(directory, readdirSync(directory).sort().at(-1) ?? "");
+        crash();
+        const path = join(directory, segmentsIn(directory).sort().at(-1) ?? "");
         truncateSync(path, cut % readFileSync(path).length);
         expect(await recovered(directory)).toEqual(texts(all));
       }),
@@ -299,7 +337,8 @@ describe("whatever byte decays", () => {
         fc.nat(),
         fc.integer({ min: 1, max: 255 }),
         async (one, file, position, flip) => {
-          const { directory, all, last } = await play(one);
+          const { directory, all, last, crash } = await play(one);
+          if (!one.keepEarlier && !one.batches.at(-1)?.some(({ snapshot }) => snapshot)) crash();
           const files = [...sizes(directory).keys()].sort();
           const path = join(directory, files[file % files.length] ?? "");
           const content = readFileSync(path);
@@ -322,4 +361,18 @@ describe("whatever byte decays", () => {
       { numRuns: 150 },
     );
   });
+});
+
+it("refuses a sealed log in which any byte is altered, or that is truncated anywhere", async () => {
+  const directory = folder();
+  await write(directory, "a", "b", "c");
+  const path = join(directory, segmentsIn(directory)[0] ?? "");
+  const whole = readFileSync(path);
+  for (let at = 0; at < whole.length; at++) {
+    for (const harmed of [whole.subarray(0, at), whole.map((byte, index) => (index === at ? byte ^ 1 : byte))]) {
+      writeFileSync(path, harmed);
+      expect(() => open(directory).recover()).toThrow(`${path} is damaged at byte `);
+      expect(Buffer.compare(readFileSync(path), harmed)).toBe(0);
+    }
+  }
 });

@@ -125,4 +125,50 @@ export const durabilityCodes = {
       },
     }),
   },
+  RVN165: {
+    name: "timer-lost-on-restart",
+    severity: "warning",
+    group: "language",
+    title: "A one-shot timer changes durable state, and is not set again after a restart.",
+    explanation:
+      "A restart keeps durable state and loses pending timers. An entry that a timer was to remove, or a lease that it was to end, " +
+      "then stays forever.",
+    remedy: "Set the timer again in a method marked with `@OnRecover()`, for each stored entry that needs it.",
+    example: exampleOf({
+      wrong: {
+        members: ts`
+          @Durable() private readonly sessions = new Set<string>();
+          private readonly timers = timers<"expiry">();
+
+          @On() open(m: { id: string }): void {
+            this.sessions.add(m.id);
+            this.timers.expiry.set(60_000, m.id);
+          }
+
+          @After("expiry") expire(id: string): void {
+            this.sessions.delete(id);
+          }
+        `,
+      },
+      right: {
+        members: ts`
+          @Durable() private readonly sessions = new Set<string>();
+          private readonly timers = timers<"expiry">();
+
+          @On() open(m: { id: string }): void {
+            this.sessions.add(m.id);
+            this.timers.expiry.set(60_000, m.id);
+          }
+
+          @After("expiry") expire(id: string): void {
+            this.sessions.delete(id);
+          }
+
+          @OnRecover() resume(): void {
+            for (const id of this.sessions) this.timers.expiry.set(60_000, id);
+          }
+        `,
+      },
+    }),
+  },
 } as const satisfies { readonly [code: `RVN1${number}`]: DiagnosticEntry };

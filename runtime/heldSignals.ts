@@ -1,10 +1,13 @@
 /** Lets somebody who interrupts this process wait until it has put away what it was at. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export class HeldSignals {
   #held: NodeJS.Signals | undefined;
 
-  constructor() {
+  readonly #onSignal: (signal: NodeJS.Signals) => void;
+
+  constructor(onSignal: (signal: NodeJS.Signals) => void = () => undefined) {
+    this.#onSignal = onSignal;
     for (const signal of SIGNALS) process.on(signal, this.#hold);
   }
 
@@ -21,5 +24,6 @@ export class HeldSignals {
 
   readonly #hold = (signal: NodeJS.Signals): void => {
     this.#held = signal;
+    this.#onSignal(signal);
   };
 }

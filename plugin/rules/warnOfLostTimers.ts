@@ -1,0 +1,19 @@
+import { findLostTimers } from "../analysis/lostTimers.ts";
+import { createFinding } from "../diagnostics/createFinding.ts";
+import type { Finding } from "../diagnostics/finding.ts";
+import type { Protocol } from "../model/protocol.ts";
+
+/** Reports RVN165: a restart loses a pending timer, and keeps the durable state that the timer was to change. */
+export function warnOfLostTimers({ roles }: Protocol): readonly Finding[] {
+  return roles
+    .flatMap(findLostTimers)
+    .map(({ timer, handler, write }) =>
+      createFinding(
+        "RVN165",
+        `The timer ${timer} changes the durable field ${write.cell.field}, and no @OnRecover() handler sets it again. ` +
+          "A restart loses pending timers, so that change may never happen.",
+        handler.nameSpan,
+        { related: [{ message: `${write.cell.field} is changed here.`, span: write.span }] },
+      ),
+    );
+}

@@ -1,0 +1,33 @@
+import { warnOfLostTimers } from "../../../plugin/rules/warnOfLostTimers.ts";
+import { readSource } from "../../support/readSource.ts";
+
+const role = (name: string, members: string): string => `
+  @Role()
+  export class ${name} {
+    @Durable() private readonly leases = new Set<string>();
+    private readonly seen = new Set<string>();
+    private readonly timers = timers<"expiry" | "grace">();
+    private drop(id: string): void { this.leases.delete(id); }
+    @After("grace") grace(id: string): void { this.seen.delete(id); this.timers.expiry.set(5, id); }
+    @After("expiry") expire(id: string): void { this.drop(id); }
+    ${members}
+  }`;
+
+it("warns of the timers that change durable state and that no recovery handler sets, however indirectly", () => {
+  const resume = (statement: string): string =>
+    `@OnRecover() resume(): void { for (const id of this.leases) ${statement}; }`;
+  const { protocol } = readSource(
+    [
+      'import { After, Durable, OnRecover, OnStart, Role, timers } from "riven";',
+      role("NoRecovery", '@OnStart() begin(): void { this.timers.expiry.set(5, "a"); }'),
+      role("OnlyClears", resume("this.timers.expiry.clear(id)")),
+      role("Sets", resume("this.timers.expiry.set(5, id)")),
+      role("SetsThroughAnother", resume("this.timers.grace.set(5, id)")),
+    ].join("\n"),
+  );
+  const warned = protocol.roles.map((one) =>
+    warnOfLostTimers({ ...protocol, roles: [one] }).map(({ message }) => message),
+  );
+  const warning: unknown = expect.stringMatching(/^The timer expiry changes the durable field leases/);
+  expect(warned).toEqual([[warning], [warning], [], []]);
+});

@@ -1,0 +1,55 @@
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { lockDirectory } from "../../../runtime/storage/directoryLock.ts";
+import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "riven-lock-test-"));
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+function directory(name: string): string {
+  mkdirSync(join(folder, name));
+  return join(folder, name);
+}
+
+const UNSHARE = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child"];
+const hasNamespaces = spawnSync("unshare", [...UNSHARE, "true"]).status === 0;
+
+/** Starts a process that locks the directory; as pid 1 of a namespace of its own, where the system allows that. */
+async function holder(path: string): Promise<ChildProcess> {
+  const args = ["--import", typescriptLoaderUrl(), join(__dirname, "lockHolder.ts"), path];
+  const child = hasNamespaces
+    ? spawn("unshare", [...UNSHARE, process.execPath, ...args])
+    : spawn(process.execPath, args);
+  await once(child.stdout, "data");
+  return child;
+}
+
+async function kill(child: ChildProcess): Promise<void> {
+  child.kill("SIGKILL");
+  await once(child, "close");
+}
+
+it("counts while its holder lives, and goes to exactly one of many contenders after a kill", async () => {
+  const path = directory("a path that is longer than a socket address ".repeat(4));
+  await kill(await holder(path));
+  const second = await holder(path);
+  await expect(lockDirectory(path)).rejects.toThrow(`Another run uses the data in ${path}.`);
+  await kill(second);
+  const contenders = await Promise.allSettled(Array.from({ length: 8 }, () => lockDirectory(path)));
+  const winners = contenders.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+  expect(winners).toHaveLength(1);
+  winners[0]?.release();
+  expect(readdirSync(path)).toEqual([]);
+});
+
+it("is not held by a file with the id of a live process", async () => {
+  const path = directory("file");
+  writeFileSync(join(path, "lock"), String(process.pid));
+  (await lockDirectory(path)).release();
+  expect(readdirSync(path)).toEqual([]);
+});

@@ -161,8 +161,8 @@ function compile(schema: Schema, context: Context): Validator {
   }
 }
 
-function below(step: string | number, mismatch: Mismatch): Mismatch {
-  return { ...mismatch, path: [step, ...mismatch.path] };
+function below(step: string | number, { path, expected, found }: Mismatch): Mismatch {
+  return { path: [step, ...path], expected, found };
 }
 
 function inElements(values: Iterable<unknown>, validatorAt: (index: number) => Validator): Mismatch | undefined {

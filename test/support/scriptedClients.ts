@@ -15,7 +15,7 @@ type Receiver = { readonly id: string } & Readonly<Record<string, (payload: unkn
 export function withScript(system: SystemDefinition, script: readonly ScriptedMessage[]): SystemDefinition {
   const [external] = externalClientsOf(system);
   if (external === undefined) throw new Error("The system has no clients.");
-  class Scripted extends (external.driver as new () => object) {
+  class Scripted extends external.driver {
     readonly #id = currentBinding("script").selfId;
     readonly #members = new Map(
       system.roles.map(({ role }) => [

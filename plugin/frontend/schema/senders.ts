@@ -98,7 +98,9 @@ function memberAccess(node: Node): { readonly object: Node; readonly names: () =
   if (!Node.isElementAccessExpression(node)) return undefined;
   const names = (): readonly string[] => {
     const key = node.getArgumentExpressionOrThrow().getType();
-    return (key.isUnion() ? key.getUnionTypes() : [key]).map((one) => String(one.getLiteralValue()));
+    return (key.isUnion() ? key.getUnionTypes() : [key])
+      .map((one) => one.getLiteralValue())
+      .filter((name) => typeof name === "string");
   };
   return { object: node.getExpression(), names };
 }

@@ -104,11 +104,7 @@ describe("system()", () => {
     ],
     ["a reserved handler name", withRoles(instances(Reserved, 1)), /Reserved has a handler called id/],
     ["an unmarked driver", { ...good, clients: { driver: Unmarked } }, /Unmarked is not a role/],
-    [
-      "a driver that is no client",
-      { ...good, clients: { driver: Auditor as never } },
-      /has to extend an external role/,
-    ],
+    ["a driver that is no client", { ...good, clients: { driver: Auditor } }, /has to extend an external role/],
     [
       "a driver without operations",
       { ...good, clients: { driver: Silent as unknown as new () => ClientDriver } },

@@ -15,7 +15,8 @@ type Receiver = { readonly id: string } & Readonly<Record<string, (payload: unkn
 export function withScript(system: SystemDefinition, script: readonly ScriptedMessage[]): SystemDefinition {
   const [external] = externalClientsOf(system);
   if (external === undefined) throw new Error("The system has no clients.");
-  class Scripted extends external.driver {
+  const Driver: new () => object = external.driver;
+  class Scripted extends Driver {
     readonly #id = currentBinding("script").selfId;
     readonly #members = new Map(
       system.roles.map(({ role }) => [

@@ -30,10 +30,11 @@ module.exports = {
     },
     {
       name: "decorators-import-nothing",
-      comment: "What protocol authors import stays inert and tiny.",
+      comment:
+        "What protocol authors import stays inert and tiny. Its only dependency stores legacy decorator metadata.",
       severity: "error",
       from: { path: "^decorators/" },
-      to: { pathNot: "^decorators/" },
+      to: { pathNot: ["^decorators/", "^node_modules/reflect-metadata/"] },
     },
     {
       name: "runtime-without-compiler",

@@ -1,5 +1,6 @@
 /** `@Invariant()`: what must hold of all nodes at every moment, declared beside the protocol. */
 import type { RoleClass } from "./binding.ts";
+import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** What decides whether an invariant holds: false, or an error, says that it does not. */
@@ -18,8 +19,6 @@ export interface InvariantDescription {
   readonly holds: Holds;
 }
 
-const INVARIANT = Symbol.for("riven.invariant");
-
 /**
  * Marks a static method that says what must hold of all nodes at every moment of every run. A method of a role may read the
  * private fields of its nodes; it is no handler, the compiler leaves it out of components, and processes never run it.
@@ -32,18 +31,15 @@ const INVARIANT = Symbol.for("riven.invariant");
  * none: an attempt throws.
  */
 export function Invariant(): InvariantMarker {
-  return (
-    first: object,
-    second: string | symbol | ClassMethodDecoratorContext,
-    descriptor?: PropertyDescriptor,
-  ): void => {
-    const isStandard = typeof second === "object";
-    const method: unknown = isStandard ? first : descriptor?.value;
-    const isStatic = isStandard ? second.static : typeof first === "function";
-    if (typeof method !== "function" || !isStatic) {
+  return (target: object, context: MemberContext, descriptor?: PropertyDescriptor): void => {
+    const isStaticMethod =
+      typeof context === "object"
+        ? context.kind === "method" && context.static
+        : descriptor !== undefined && typeof target === "function";
+    if (!isStaticMethod) {
       throw new TypeError("@Invariant belongs on a static method, which takes a snapshot of all nodes.");
     }
-    Object.defineProperty(method, INVARIANT, { value: true, configurable: true });
+    marksToExtend("@Invariant", target, context).invariants.add(memberName("@Invariant", context));
   };
 }
 
@@ -52,28 +48,13 @@ export function Invariant(): InvariantMarker {
  * class that they are asked of: a base class can say of each role that extends it what must hold of that role.
  */
 export function describeInvariants(target: RoleClass): readonly InvariantDescription[] {
-  const found = new Map<string, InvariantDescription>();
-  for (const owner of classesOf(target)) {
-    for (const [method, { value }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
-      const held: unknown = value;
-      found.delete(method);
-      if (typeof held !== "function" || !Object.hasOwn(held, INVARIANT)) continue;
-      const holds = held as Holds;
-      found.set(method, { name: `${target.name}.${method}`, holds: (nodes) => holds.call(target, nodes) });
-    }
-  }
-  return [...found.values()];
-}
-
-/** A class and those that it extends, the last base class first. */
-function classesOf(target: RoleClass): readonly RoleClass[] {
-  const classes: RoleClass[] = [];
-  for (
-    let current: unknown = target;
-    typeof current === "function" && current !== Function.prototype;
-    current = Object.getPrototypeOf(current)
-  ) {
-    classes.unshift(current as RoleClass);
-  }
-  return classes;
+  const ancestors = ancestorsOf(target);
+  const names = new Set(ancestors.toReversed().flatMap(({ marks }) => [...marks.invariants]));
+  return [...names].flatMap((name) => {
+    const isMarked = ({ invariants }: Marks): boolean => invariants.has(name);
+    const marks = declaringMarks(target, isMarked, ({ owner }) => Object.hasOwn(owner, name));
+    const method: unknown = Reflect.get(target, name);
+    if (marks === undefined || !isMarked(marks) || typeof method !== "function") return [];
+    return [{ name: `${target.name}.${name}`, holds: (nodes: Snapshot) => (method as Holds).call(target, nodes) }];
+  });
 }

@@ -1,11 +1,11 @@
 /**
  * The decorators of the language. They are inert: they record what the runtime needs to wire an unrewritten class and
  * change nothing else, and the compiler reads them from the source, not from here. Each is valid both as a standard
- * (TC39) and as a legacy (`experimentalDecorators`) decorator. What is recorded about a method sits on the method
- * itself; what is recorded about a field sits in the metadata of its class (standard) or on its prototype (legacy).
+ * (TC39) and as a legacy (`experimentalDecorators`) decorator. Marks are stored by class and member name
+ * (`metadata.ts`), so they survive decorators that wrap a member or the class.
  */
 import type { RoleClass } from "./binding.ts";
-import { metadataOf, metadataSymbol } from "./metadata.ts";
+import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
 
 /** What starts an activation of a decorated method. */
 export type Trigger =
@@ -45,13 +45,6 @@ export interface FieldMarker {
   (prototype: object, name: string | symbol): void;
 }
 
-const ROLE = Symbol.for("riven.role");
-const TRIGGER = Symbol.for("riven.trigger");
-const FIFO = Symbol.for("riven.fifo");
-const DURABLE = Symbol.for("riven.durable");
-const FORGET = Symbol.for("riven.forget");
-const DETERMINES = Symbol.for("riven.determines");
-
 /** When an entry of a field is forgotten: an arrow function whose parameter, the value of the entry, has its type written out. */
 export type ForgetCondition = (entry: never) => boolean;
 
@@ -63,15 +56,16 @@ export interface Dependency {
 
 /** Marks a class as a kind of node. The role is named after the class. */
 export function Role(options: RoleOptions = {}): ClassMarker {
-  return (target) => {
-    const description: RoleDescription = { name: target.name, external: options.external === true };
-    Object.defineProperty(target, ROLE, { value: description, configurable: true });
+  return (target, context) => {
+    const name = context?.name ?? declaredName(target);
+    const description = { name, external: options.external === true };
+    marksToExtend("@Role", target, context).role = { description, prototype: target.prototype };
   };
 }
 
 /** Marks a public method as a message handler: one payload, optionally the sender. */
 export function On(): MethodMarker {
-  return markMethod(TRIGGER, { kind: "message", fifo: false });
+  return markTrigger("@On", { kind: "message", fifo: false });
 }
 
 /**
@@ -83,7 +77,7 @@ export function Every(milliseconds: number): MethodMarker {
   if (!(milliseconds > 0) || !Number.isFinite(milliseconds)) {
     throw new RangeError(`@Every needs a positive number of milliseconds, not ${String(milliseconds)}.`);
   }
-  return markMethod(TRIGGER, { kind: "every", milliseconds });
+  return markTrigger("@Every", { kind: "every", milliseconds });
 }
 
 /**
@@ -98,12 +92,12 @@ export function Every(milliseconds: number): MethodMarker {
  */
 export function After(timer: string): MethodMarker {
   if (timer === "") throw new TypeError('@After needs the name of a timer: @After("timeout").');
-  return markMethod(TRIGGER, { kind: "after", timer });
+  return markTrigger("@After", { kind: "after", timer });
 }
 
 /** Marks a public method without parameters that runs once, when the node starts for the first time. */
 export function OnStart(): MethodMarker {
-  return markMethod(TRIGGER, { kind: "start" });
+  return markTrigger("@OnStart", { kind: "start" });
 }
 
 /**
@@ -111,7 +105,7 @@ export function OnStart(): MethodMarker {
  * `@OnStart`. Pending timers are gone by then: this is the place to set them again.
  */
 export function OnRecover(): MethodMarker {
-  return markMethod(TRIGGER, { kind: "recover" });
+  return markTrigger("@OnRecover", { kind: "recover" });
 }
 
 /**
@@ -119,9 +113,7 @@ export function OnRecover(): MethodMarker {
  * such fields, and what it read from them, is on stable storage.
  */
 export function Durable(): FieldMarker {
-  return markField("@Durable", (place, name) => {
-    remember(place, DURABLE, [...fieldsAt(place), name]);
-  });
+  return markField("@Durable", ({ durable }, name) => durable.add(name));
 }
 
 /**
@@ -137,9 +129,7 @@ export function Durable(): FieldMarker {
  * pure functions, and changes nothing. When it throws, so does the handler.
  */
 export function Forget(condition: ForgetCondition): FieldMarker {
-  return markField("@Forget", (place, name) => {
-    remember(place, FORGET, [...forgetsAt(place), [name, condition]]);
-  });
+  return markField("@Forget", ({ forget }, name) => forget.set(name, condition));
 }
 
 /**
@@ -155,14 +145,9 @@ export function Determines(from: string, to: string): MethodMarker {
   if (from === "" || to === "" || from === to) {
     throw new TypeError('@Determines needs two different columns: @Determines("slot", "command").');
   }
-  return (
-    first: object,
-    second: string | symbol | ClassMethodDecoratorContext,
-    descriptor?: PropertyDescriptor,
-  ): void => {
-    const method = decoratedMethod(first, second, descriptor);
-    remember(method, DETERMINES, [{ from, to }, ...dependenciesOf(method)]);
-  };
+  return markMethod("@Determines", ({ dependencies }, name) =>
+    dependencies.set(name, [{ from, to }, ...(dependencies.get(name) ?? [])]),
+  );
 }
 
 /**
@@ -170,35 +155,26 @@ export function Determines(from: string, to: string): MethodMarker {
  * of a class in the order in which they were sent. Handlers without it may see messages in any order.
  */
 export function Fifo(): MethodMarker {
-  return markMethod(FIFO, true);
+  return markMethod("@Fifo", ({ fifo }, name) => fifo.add(name));
 }
 
 /**
  * What `@Role` recorded about this class or the nearest decorated class that it extends; undefined when there is none.
  */
 export function describeRole(target: RoleClass): RoleDescription | undefined {
-  for (let current: unknown = target; typeof current === "function"; current = Object.getPrototypeOf(current)) {
-    const own = Object.getOwnPropertyDescriptor(current, ROLE);
-    if (own !== undefined) return own.value as RoleDescription;
-  }
-  return undefined;
+  return ancestorsOf(target).find(({ marks }) => marks.role !== undefined)?.marks.role?.description;
 }
 
-/** The decorated methods of a class, inherited ones included, by name. */
+/**
+ * Lists the decorated methods of a class by name, inherited ones included. An override of a handler is a handler: the nearest
+ * declaration with a trigger decides, also about `@Fifo`.
+ */
 export function describeHandlers(target: RoleClass): ReadonlyMap<string, Trigger> {
   const found = new Map<string, Trigger>();
-  for (
-    let proto: unknown = target.prototype;
-    proto !== null && proto !== Object.prototype;
-    proto = Object.getPrototypeOf(proto)
-  ) {
-    for (const [name, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(proto))) {
-      const method: unknown = descriptor.value;
-      if (typeof method !== "function" || found.has(name)) continue;
-      const trigger = (method as { [TRIGGER]?: Trigger })[TRIGGER];
-      if (trigger === undefined) continue;
-      const fifo = (method as { [FIFO]?: true })[FIFO] === true;
-      found.set(name, trigger.kind === "message" ? { kind: "message", fifo } : trigger);
+  for (const { marks } of ancestorsOf(target)) {
+    for (const [name, trigger] of marks.triggers) {
+      if (found.has(name)) continue;
+      found.set(name, trigger.kind === "message" ? { kind: "message", fifo: marks.fifo.has(name) } : trigger);
     }
   }
   return found;
@@ -206,79 +182,60 @@ export function describeHandlers(target: RoleClass): ReadonlyMap<string, Trigger
 
 /** The durable fields of a class, inherited ones included, those of base classes first. */
 export function describeDurable(target: RoleClass): readonly string[] {
-  const found: string[] = [];
-  for (let current: unknown = target; typeof current === "function"; current = Object.getPrototypeOf(current)) {
-    const places: readonly unknown[] = [current.prototype, Reflect.get(current, metadataSymbol)];
-    found.unshift(...places.flatMap((place) => fieldsAt(place)));
-  }
-  return [...new Set(found)];
+  const fields = ancestorsOf(target)
+    .toReversed()
+    .flatMap(({ marks }) => [...marks.durable]);
+  return [...new Set(fields)];
 }
 
 /** The fields of a class whose entries are forgotten, and when; inherited ones included. */
 export function describeForget(target: RoleClass): ReadonlyMap<string, ForgetCondition> {
   const found = new Map<string, ForgetCondition>();
-  for (let current: unknown = target; typeof current === "function"; current = Object.getPrototypeOf(current)) {
-    for (const place of [current.prototype, Reflect.get(current, metadataSymbol)] as readonly unknown[]) {
-      for (const [name, condition] of forgetsAt(place)) if (!found.has(name)) found.set(name, condition);
-    }
+  for (const { marks } of ancestorsOf(target)) {
+    for (const [name, condition] of marks.forget) if (!found.has(name)) found.set(name, condition);
   }
   return found;
 }
 
-/** What `@Determines` promises about the messages to a handler. */
+/** Lists what `@Determines` states about the messages to a handler. An override does not inherit it. */
 export function describeDependencies(target: RoleClass, handler: string): readonly Dependency[] {
-  const method: unknown = Reflect.get(target.prototype as object, handler);
-  return typeof method === "function" ? dependenciesOf(method) : [];
+  const marks = declaringMarks(
+    target,
+    ({ triggers, dependencies }) => triggers.has(handler) || dependencies.has(handler),
+    ({ prototype }) => Object.hasOwn(prototype, handler),
+  );
+  return marks?.dependencies.get(handler) ?? [];
 }
 
-function fieldsAt(place: unknown): readonly string[] {
-  return (remembered(place, DURABLE) as readonly string[] | undefined) ?? [];
+/** Skips the anonymous subclasses that legacy class decorators below `@Role` have returned. */
+function declaredName(target: RoleClass): string {
+  const names = ancestorsOf(target).map(({ prototype }) => prototype.constructor.name);
+  return names.find((name) => name !== "") ?? "";
 }
 
-function forgetsAt(place: unknown): readonly (readonly [name: string, condition: ForgetCondition])[] {
-  return (remembered(place, FORGET) as readonly (readonly [string, ForgetCondition])[] | undefined) ?? [];
-}
+type Mark = (marks: Marks, name: string) => void;
 
-function dependenciesOf(method: object): readonly Dependency[] {
-  return (remembered(method, DETERMINES) as readonly Dependency[] | undefined) ?? [];
-}
-
-function remembered(place: unknown, key: symbol): unknown {
-  const isPlace = (typeof place === "object" && place !== null) || typeof place === "function";
-  return isPlace ? Object.getOwnPropertyDescriptor(place, key)?.value : undefined;
-}
-
-function remember(place: object, key: symbol, value: unknown): void {
-  Object.defineProperty(place, key, { value, configurable: true });
-}
-
-/** @param mark takes what stands for the class: its metadata (standard) or its prototype (legacy). */
-function markField(decorator: string, mark: (place: object, name: string) => void): FieldMarker {
-  return (target: object | undefined, second: string | symbol | ClassFieldDecoratorContext): void => {
-    const name = typeof second === "object" ? second.name : second;
-    if (typeof name !== "string") throw new TypeError(`A field with ${decorator} has a name, not a symbol.`);
-    if (typeof second === "object") mark(metadataOf(second, decorator), name);
-    else if (typeof target === "object") mark(target, name);
-    else throw new TypeError(`${decorator} belongs on a field of an instance, not on a static one.`);
+function markField(decorator: string, mark: Mark): FieldMarker {
+  return (target: object | undefined, context: MemberContext): void => {
+    if (typeof target === "function") {
+      throw new TypeError(`${decorator} belongs on a field of an instance, not on a static one.`);
+    }
+    mark(marksToExtend(decorator, target, context), memberName(decorator, context));
   };
 }
 
-function markMethod(key: symbol, value: unknown): MethodMarker {
-  return (
-    first: object,
-    second: string | symbol | ClassMethodDecoratorContext,
-    descriptor?: PropertyDescriptor,
-  ): void => {
-    remember(decoratedMethod(first, second, descriptor), key, value);
-  };
+function markTrigger(decorator: string, trigger: Trigger): MethodMarker {
+  return markMethod(decorator, ({ triggers }, name) => triggers.set(name, trigger));
 }
 
-function decoratedMethod(
-  first: object,
-  second: string | symbol | ClassMethodDecoratorContext,
-  descriptor: PropertyDescriptor | undefined,
-): object {
-  const method: unknown = typeof second === "object" ? first : descriptor?.value;
-  if (typeof method !== "function") throw new TypeError("This decorator belongs on a method.");
-  return method;
+function markMethod(decorator: string, mark: Mark): MethodMarker {
+  return (target: object, context: MemberContext, descriptor?: PropertyDescriptor): void => {
+    const isStandard = typeof context === "object";
+    // A legacy decorator below this one may have turned the method into an accessor, as those that bind `this` do.
+    const isMethod = isStandard ? context.kind === "method" : descriptor !== undefined;
+    if (!isMethod) throw new TypeError(`${decorator} belongs on a method.`);
+    // The compiler reports a marker on a static or `#private` method; such a method is never a handler.
+    if (isStandard ? context.static || context.private : typeof target === "function") return;
+    mark(marksToExtend(decorator, target, context), memberName(decorator, context));
+  };
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runInThisContext } from "node:vm";
@@ -12,12 +12,11 @@ import { describeDurable, describeHandlers, describeRole } from "../../decorator
 
 const root = join(__dirname, "../..");
 const fixture = join(root, "test/fixtures/decorators");
-const program = join(fixture, "marked.ts");
 const modes = ["standard", "legacy"] as const;
 type Mode = (typeof modes)[number];
 
 const message = { kind: "message", fifo: false };
-const expected = {
+const MARKED = {
   described: [
     {
       role: { name: "Client", external: true },
@@ -75,11 +74,31 @@ const expected = {
   count: 7,
 };
 
+/** The value of a handler says whether it is `@Fifo`. */
+const WRAPPED = {
+  described: [
+    {
+      role: "Above",
+      handlers: { own: true, inherited: true, overridden: true, remarked: false },
+      determined: ["inherited", "own"],
+      durable: ["count"],
+      invariants: [true],
+    },
+    { role: "Below", handlers: { own: true }, determined: ["own"], durable: ["count"], invariants: [true] },
+  ],
+  calls: ["holds", "holds"],
+};
+
 function tsconfig(mode: Mode): string {
   return join(fixture, `tsconfig.${mode}.json`);
 }
 
-describe("markers record the same, and change nothing", () => {
+describe.each([
+  ["markers record the same, and change nothing", "marked", MARKED],
+  ["marks survive decorators that wrap a member or the class", "wrapped", WRAPPED],
+])("%s", (_title, name, expected) => {
+  const program = join(fixture, `${name}.ts`);
+
   it.each(modes)("compiled by swc, %s decorators", (mode) => {
     const { code } = transformSync(readFileSync(program, "utf8"), {
       filename: program,
@@ -97,7 +116,7 @@ describe("markers record the same, and change nothing", () => {
     };
     const printed: string[] = [];
     const run = runInThisContext(`(function (require, exports, console) {${code}\n})`) as (...names: unknown[]) => void;
-    run((name: string) => modules[name], {}, { log: (line: string) => printed.push(line) });
+    run((path: string) => modules[path], {}, { log: (line: string) => printed.push(line) });
     expect(JSON.parse(printed[0] ?? "")).toEqual(expected);
   });
 
@@ -113,12 +132,13 @@ describe("markers record the same, and change nothing", () => {
   it.each(modes)("checked and compiled by tsc, %s decorators", (mode) => {
     const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
     try {
+      symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
       const compiler = join(root, "node_modules/typescript/bin/tsc");
       execFileSync(process.execPath, [compiler, "-p", tsconfig(mode), "--outDir", folder], {
         cwd: root,
         encoding: "utf8",
       });
-      const compiled = join(folder, "test/fixtures/decorators/marked.js");
+      const compiled = join(folder, `test/fixtures/decorators/${name}.js`);
       const output = execFileSync(process.execPath, ["--experimental-default-type=module", compiled], {
         encoding: "utf8",
       });

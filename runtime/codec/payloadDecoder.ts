@@ -9,6 +9,8 @@ import { TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
 import { notANumber, PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { MAX_NESTING } from "./plainData.ts";
+import { typedArrayClass } from "./typedArrays.ts";
+import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 
 /** Up to this length a loop over the bytes beats a call into the engine's decoder. */
 const SHORT_TEXT = 64;
@@ -182,13 +184,31 @@ function readProperties(record: Record<string, unknown>, length: number, depth: 
   from.weight += HEAVY;
   for (let i = 0; i < length; i++) {
     const first = readByte();
-    if (first >> 5 !== 3) throw malformed("a property name is not text");
-    const name = readName(readLength(first));
+    const name = first >> 5 === 3 ? readName(readLength(first)) : readTaggedName(first);
     const value = read(depth + 1, undefined);
     if (name === "__proto__") defineOwn(record, name, value);
     else record[name] = value;
   }
   return Object.freeze(record);
+}
+
+function readTaggedName(first: number): string {
+  if (first >> 5 !== 6 || readArgument(first) !== TAG_WTF8) throw malformed("a property name is not text");
+  return readWtf8();
+}
+
+function readWtf8(): string {
+  const text = decodeWtf8(take(readHeadOf(2)));
+  if (text === undefined) throw malformed("tagged text is not WTF-8 with a lone surrogate");
+  return text;
+}
+
+function readTypedArray(tag: number): ArrayBufferView {
+  const TypedArray = typedArrayClass(tag);
+  if (TypedArray === undefined) throw malformed(`unknown tag ${String(tag)}`);
+  const bytes = new Uint8Array(take(readHeadOf(2)));
+  if (bytes.length % TypedArray.BYTES_PER_ELEMENT !== 0) throw malformed("a typed array ends inside an element");
+  return new TypedArray(bytes.buffer);
 }
 
 /** Assignment would change the prototype instead. */
@@ -206,8 +226,10 @@ function readTagged(tag: number, depth: number, place: ReadingPlace | undefined)
       return frozenSet(readMembers(readHeadOf(4), depth));
     case TAG_MAP:
       return frozenMap(readEntries(readHeadOf(5), depth, place));
+    case TAG_WTF8:
+      return readWtf8();
     default:
-      throw malformed(`unknown tag ${String(tag)}`);
+      return readTypedArray(tag);
   }
 }
 

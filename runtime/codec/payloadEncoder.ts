@@ -4,9 +4,11 @@
  * | value | encoding |
  * |---|---|
  * | integers that a double holds exactly, except -0 | major types 0 and 1, shortest form |
- * | other numbers | 64-bit float |
+ * | other numbers | 64-bit float; every NaN is `7ff8000000000000` |
  * | bigint | tags 2 and 3, always, so that `1n` and `1` stay apart |
  * | string, Uint8Array | text, byte string |
+ * | string with a lone surrogate | tag 273 over its WTF-8 bytes |
+ * | other typed arrays | the little-endian tags of RFC 8746 |
  * | array, plain object | array; map with text keys, undefined properties left out |
  * | Map, Set | tag 259 over a map, tag 258 over an array |
  *
@@ -17,7 +19,9 @@
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
-import { isWellFormed, kindOf, MAX_NESTING } from "./plainData.ts";
+import { kindOf, MAX_NESTING } from "./plainData.ts";
+import { typedArrayTag } from "./typedArrays.ts";
+import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 
 export const TAG_SET = 258;
 export const TAG_MAP = 259;
@@ -46,6 +50,8 @@ const out = new (class {
 
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
+/** Little-endian. Arithmetic yields NaNs with other bits, and equal payloads must have equal bytes. */
+const CANONICAL_NAN = [0, 0, 0, 0, 0, 0, 0xf8, 0x7f];
 const utf8 = new TextEncoder();
 
 /**
@@ -137,8 +143,16 @@ function writeObject(value: object, depth: number, place: WritingPlace | undefin
     case "set":
       return writeSet(value as ReadonlySet<unknown>);
     case "other":
-      throw REFUSED;
+      return writeTypedArray(value);
   }
+}
+
+function writeTypedArray(value: object): void {
+  const tag = typedArrayTag(value);
+  if (tag === undefined) throw REFUSED;
+  const { buffer, byteOffset, byteLength } = value as ArrayBufferView;
+  writeHead(0xc0, tag);
+  writeBytes(new Uint8Array(buffer, byteOffset, byteLength));
 }
 
 function writeReceived(index: number): void {
@@ -200,7 +214,8 @@ function writeNumber(value: number): void {
   }
   reserve(9);
   const { slab } = out;
-  float[0] = value;
+  if (Number.isNaN(value)) floatBytes.set(CANONICAL_NAN);
+  else float[0] = value;
   slab[out.position++] = 0xfb;
   for (let i = 7; i >= 0; i--) slab[out.position++] = floatBytes[i] ?? 0; // little-endian machine, big-endian format
 }
@@ -251,7 +266,11 @@ function writeText(value: string): void {
 }
 
 function writeLongText(value: string): void {
-  if (!isWellFormed(value)) throw REFUSED;
+  if (!isWellFormed(value)) {
+    writeHead(0xc0, TAG_WTF8);
+    writeBytes(encodeWtf8(value));
+    return;
+  }
   const bytes = Buffer.byteLength(value, "utf8");
   writeHead(0x60, bytes);
   reserve(bytes);

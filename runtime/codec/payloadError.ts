@@ -1,7 +1,8 @@
 /** Why a value cannot travel, with the path to the offending part. Runs only after the encoder has refused. */
 import { isBound } from "../../decorators/binding.ts";
 import { isLattice } from "../../decorators/lattice.ts";
-import { isWellFormed, kindOf, MAX_NESTING } from "./plainData.ts";
+import { kindOf, MAX_NESTING } from "./plainData.ts";
+import { typedArrayTag } from "./typedArrays.ts";
 
 /** A payload that is not plain data, or bytes that are not a payload. */
 export class PayloadError extends Error {
@@ -35,9 +36,8 @@ function findFault(value: unknown, path: string, ancestors: readonly object[]): 
     case "boolean":
     case "number":
     case "bigint":
-      return undefined;
     case "string":
-      return isWellFormed(value) ? undefined : `${path} is not well-formed Unicode text. Send bytes as a Uint8Array.`;
+      return undefined;
     case "function":
       return `${path} is a function, and messages carry plain data only.`;
     case "symbol":
@@ -69,7 +69,7 @@ function findFaultInObject(value: object, path: string, ancestors: readonly obje
     case "record":
       return firstFault(Reflect.ownKeys(value), (key) => findFaultInProperty(value, key, path, within));
     case "other":
-      return describeInstance(value, path);
+      return typedArrayTag(value) === undefined ? describeInstance(value, path) : undefined;
   }
 }
 
@@ -84,7 +84,6 @@ function findFaultInProperty(
   if (property?.get !== undefined || property?.set !== undefined) {
     return `${joinPath(path, key)} is an accessor; messages carry values. Write the value into the message instead.`;
   }
-  if (!isWellFormed(key)) return `a property name of ${path} is not well-formed Unicode text.`;
   return findFault((value as { readonly [name: string]: unknown })[key], joinPath(path, key), ancestors);
 }
 

@@ -9,8 +9,6 @@ export const MAX_NESTING = 200;
 /** Under this name, views through which handlers reach their state have the container that they show: plain data as well. */
 export const VIEWED = Symbol("riven.viewed");
 
-const LONE_SURROGATE = /\p{Surrogate}/u;
-
 /** What kind of plain data an object is; `other` when it is none. */
 export function kindOf(value: object): ObjectKind {
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -22,11 +20,6 @@ export function kindOf(value: object): ObjectKind {
   if (value instanceof Set)
     return prototype === Set.prototype || isFrozenCollection(value) || VIEWED in value ? "set" : "other";
   return rootDistance(prototype) === 0 ? "record" : "other";
-}
-
-/** Whether text survives an encoding as UTF-8. */
-export function isWellFormed(text: string): boolean {
-  return !LONE_SURROGATE.test(text);
 }
 
 /** Steps from a prototype to the end of its chain: literals of another realm (a `vm` context) are as plain as ours. */

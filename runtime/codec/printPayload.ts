@@ -3,23 +3,34 @@
  * properties that are undefined make no difference, the order of a Map or Set does), and readable.
  */
 export function printPayload(value: unknown): string {
+  return print(value, (properties) => properties.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Prints plain data as an external role observes it: the order of properties makes a difference too. */
+export function printInOrder(value: unknown): string {
+  return print(value, (properties) => properties);
+}
+
+type Properties = readonly (readonly [string, unknown])[];
+
+function print(value: unknown, arrange: (properties: Properties) => Properties): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "bigint") return `${String(value)}n`;
   if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
   if (value instanceof Uint8Array) return `bytes(${Buffer.from(value).toString("hex")})`;
+  const inner = (part: unknown): string => print(part, arrange);
   if (value instanceof Map)
-    return `Map { ${printList([...value], ([key, entry]) => `${printPayload(key)} => ${printPayload(entry)}`)} }`;
-  if (value instanceof Set) return `Set { ${printList([...value], printPayload)} }`;
-  if (Array.isArray(value)) return `[${printList(value, printPayload)}]`;
-  const properties = Object.entries(value).filter(([, property]) => property !== undefined);
-  properties.sort(([a], [b]) => (a < b ? -1 : 1));
+    return `Map { ${printList([...value], ([key, entry]) => `${inner(key)} => ${inner(entry)}`)} }`;
+  if (value instanceof Set) return `Set { ${printList([...value], inner)} }`;
+  if (Array.isArray(value)) return `[${printList(value, inner)}]`;
+  const properties = arrange(Object.entries(value).filter(([, property]) => property !== undefined));
   return properties.length === 0
     ? "{}"
-    : `{ ${printList(properties, ([name, property]) => `${printName(name)}: ${printPayload(property)}`)} }`;
+    : `{ ${printList(properties, ([name, property]) => `${printName(name)}: ${inner(property)}`)} }`;
 }
 
-function printList<T>(values: readonly T[], print: (value: T) => string): string {
-  return values.map(print).join(", ");
+function printList<T>(values: readonly T[], printOne: (value: T) => string): string {
+  return values.map(printOne).join(", ");
 }
 
 function printName(name: string): string {

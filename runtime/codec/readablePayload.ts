@@ -28,10 +28,11 @@ export function fromWire(bytes: Uint8Array): Uint8Array {
   }
 }
 
-/** What {@link toWire} does when JSON is wanted. NaN has no word in it, and stays CBOR: no handler takes it anyway. */
+/** What {@link toWire} does when JSON is wanted. A payload with NaN or a typed array, which JSON cannot express, stays CBOR. */
 export function toJson(payload: Uint8Array): Uint8Array {
   const text = JSON.stringify(toTaggedJson(decodePayload(payload)));
   if (text.includes('{"$number":"NaN"}')) return payload;
+  if (Buffer.compare(encodePayload(fromTaggedJson(JSON.parse(text))), payload) !== 0) return payload;
   const json = Buffer.from(text);
   const marked = Buffer.alloc(HEAD_BYTES + json.length);
   marked.set(MARK);

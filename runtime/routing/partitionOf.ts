@@ -63,6 +63,8 @@ function addTuple(hash: number, parts: readonly KeyValue[]): number {
 
 /** IEEE 754, big-endian; -0 is 0, and there is one NaN. */
 function addNumber(hash: number, value: number): number {
+  // A `Map` has one NaN key, but arithmetic yields NaNs of both signs.
+  if (Number.isNaN(value)) return addUint32(addUint32(hash, 0x7ff8_0000), 0);
   float[0] = value === 0 ? 0 : value;
   let current = hash;
   for (let i = 7; i >= 0; i--) current = addByte(current, floatBytes[i] ?? 0);

@@ -5,7 +5,10 @@ import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../runtime/codec/payloadError.ts";
 import { fromWire, toJson, toWire } from "../../../runtime/codec/readablePayload.ts";
 
-const text = fc.string({ unit: "binary" }).filter((value) => !/\p{Surrogate}/u.test(value));
+const text = fc.oneof(
+  fc.string({ unit: "binary" }),
+  fc.string({ unit: fc.constantFrom("a", "é", "\ud7ff", "\ud800", "\udbff", "\udc00", "\udfff", "\ufeff", "\ufffd") }),
+);
 const scalar = fc.oneof(
   text,
   fc.double(),
@@ -99,6 +102,32 @@ describe("payloads", () => {
     expect(canonical(decodePayload(expected))).toStrictEqual(canonical(value));
   });
 
+  it.each(
+    [
+      ...[
+        Int8Array,
+        Uint8ClampedArray,
+        Int16Array,
+        Uint16Array,
+        Int32Array,
+        Uint32Array,
+        Float32Array,
+        Float64Array,
+      ].map((TypedArray) => new TypedArray([7, -1, 0.1, 300]).subarray(1)),
+      ...[BigInt64Array, BigUint64Array].map((TypedArray) => new TypedArray([7n, -1n, 2n ** 62n]).subarray(1)),
+    ].map((array) => [array.constructor.name, array] as const),
+  )("may hold a view of a %s", (_, array) => {
+    const bytes = encodePayload(["unaligned", array]);
+    expect(decodePayload(bytes)).toStrictEqual(["unaligned", array.slice()]);
+    expect([...(decodeCbor(bytes) as [string, Iterable<unknown>])[1]]).toEqual([...array]);
+    expect(fromWire(toJson(bytes))).toEqual(bytes);
+  });
+
+  it("have one encoding of NaN", () => {
+    const negative = new DataView(Uint8Array.of(0xff, 0xf8, 0, 0, 0, 0, 0, 1).buffer).getFloat64(0);
+    expect(Buffer.from(encodePayload(negative)).toString("hex")).toBe("fb7ff8000000000000");
+  });
+
   it("are CBOR that others read", () => {
     const message = {
       id: "ballot-1",
@@ -175,7 +204,12 @@ describe("what is not plain data", () => {
     ["an Error", { error: new TypeError("x") }, /payload\.error is an Error/],
     ["a subclass of Map", new NamedMap(), /payload is an instance of NamedMap/],
     ["a subclass of Array", [new NamedList()], /payload\[0\] is an instance of NamedList/],
-    ["another typed array", { "odd name": new Uint16Array(2) }, /payload\["odd name"\] is an instance of Uint16Array/],
+    [
+      "a DataView",
+      { "odd name": new DataView(new ArrayBuffer(2)) },
+      /payload\["odd name"\] is an instance of DataView/,
+    ],
+    ["a subclass of a typed array", [new (class Samples extends Float32Array {})(1)], /is an instance of Samples/],
     [
       "an accessor",
       {
@@ -188,8 +222,6 @@ describe("what is not plain data", () => {
     ["an object as a key", { m: new Map([[{ a: 1 }, 1]]) }, /a key of payload\.m is an object/],
     ["an object as a member", new Set([[1]]), /a member of payload is an object/],
     ["a fault inside a Map", new Map([["k", { f: Math.abs }]]), /payload\.get\("k"\)\.f is a function/],
-    ["text that is no Unicode", { id: "\ud800" }, /payload\.id is not well-formed/],
-    ["long text that is no Unicode", { id: `${"a".repeat(500)}\udc00` }, /payload\.id is not well-formed/],
     ["a cycle", cyclic(), /payload\.items\[0\]\.order leads back/],
     ["endless nesting", nested(300), /nested more than 200 deep/],
     ["a reference to a node", { to: bound() }, /payload\.to is a reference.*Send its id: payload\.to: ref\.id/],
@@ -234,6 +266,9 @@ describe("bytes that are no payload", () => {
     ["a property name that is no text", [0xa1, 0x01, 0x01]],
     ["an object as a key", [0xd9, 0x01, 0x03, 0xa1, 0x80, 0x01]],
     ["text that is no UTF-8", [0x61, 0xff]],
+    ["well-formed text tagged as WTF-8", [0xd9, 0x01, 0x11, 0x41, 0x61]],
+    ["a surrogate pair written as two lone surrogates", [0xd9, 0x01, 0x11, 0x46, 0xed, 0xa0, 0x80, 0xed, 0xb0, 0x80]],
+    ["a typed array that ends inside an element", [0xd8, 0x55, 0x43, 0, 0, 0]],
     ["an integer beyond 2^53", [0x1b, 0xff, 0, 0, 0, 0, 0, 0, 0]],
     ["a set of no list", [0xd9, 0x01, 0x02, 0x01]],
     ["deep nesting", new Array<number>(300).fill(0x81)],

@@ -140,7 +140,6 @@ describe("durable state", () => {
     ["a function", () => 0, /would hold a function/],
     ["an instance", new Date(0), /would hold an instance of Date/],
     ["an object as a key", new Map([[{}, 1]]), /an object as a key/],
-    ["half a character", "\uD800", /cannot be stored.*lone surrogate|cannot be stored/],
   ])("refuses %s, and is as it was", (_name, value, reason) => {
     const { state, object, membrane } = ledger();
     state.encodeSnapshot();

@@ -65,6 +65,11 @@ describe("the routing hash", () => {
     expect(hashKey(-0)).toBe(hashKey(0));
   });
 
+  it("hashes every NaN alike, because a Map has one NaN key", () => {
+    const negative = new DataView(Uint8Array.of(0xff, 0xf8, 0, 0, 0, 0, 0, 1).buffer).getFloat64(0);
+    expect([hashKey(negative), hashKey([negative])]).toEqual([hashKey(Number.NaN), hashKey([Number.NaN])]);
+  });
+
   it("gives a partition that exists, always the same one", () => {
     fc.assert(
       fc.property(key, fc.integer({ min: 1, max: 64 }), (value, partitions) => {

@@ -1,0 +1,40 @@
+/**
+ * Typed arrays other than `Uint8Array`, as RFC 8746 encodes them: a tag over a byte string, little-endian like the machine.
+ * The language allows none in a message or in state, but a forward carries whatever local values its statements use.
+ */
+
+interface TypedArrayClass {
+  new (buffer: ArrayBuffer): ArrayBufferView;
+  readonly BYTES_PER_ELEMENT: number;
+}
+
+const TAGS: ReadonlyMap<string, number> = new Map([
+  ["Uint8ClampedArray", 68],
+  ["Uint16Array", 69],
+  ["Uint32Array", 70],
+  ["BigUint64Array", 71],
+  ["Int8Array", 72],
+  ["Int16Array", 77],
+  ["Int32Array", 78],
+  ["BigInt64Array", 79],
+  ["Float16Array", 84],
+  ["Float32Array", 85],
+  ["Float64Array", 86],
+]);
+
+/** Node 20 has no `Float16Array`. */
+const CLASSES = new Map(
+  [...TAGS].map(([name, tag]) => [tag, Reflect.get(globalThis, name) as TypedArrayClass | undefined]),
+);
+
+/** Returns the tag of a typed array; undefined for any other object, and for an instance of a subclass. */
+export function typedArrayTag(value: object): number | undefined {
+  if (!ArrayBuffer.isView(value)) return undefined;
+  const { name } = value.constructor;
+  return Reflect.get(value, Symbol.toStringTag) === name ? TAGS.get(name) : undefined;
+}
+
+/** Returns the class that a tag stands for; undefined for any other tag. */
+export function typedArrayClass(tag: number): TypedArrayClass | undefined {
+  return CLASSES.get(tag);
+}

@@ -24,11 +24,13 @@ export class Counter<S extends LatticeKey = string> extends Lattice<Map<unknown,
     return (this[CONTENT].get(source) as number | undefined) ?? 0;
   }
 
-  /** The contributions of all sources together. */
+  /**
+   * The contributions of all sources together. They are added in ascending order, because floating-point addition is not
+   * associative: this sum does not depend on the order of arrival, and it never falls when a contribution rises.
+   */
   get value(): number {
-    let total = 0;
-    for (const amount of this[CONTENT].values()) total += amount as number;
-    return total;
+    const amounts = [...this[CONTENT].values()] as number[];
+    return amounts.sort((a, b) => a - b).reduce((total, amount) => total + amount, 0);
   }
 
   /** Of what both know about a source, the larger amount counts. */

@@ -155,7 +155,9 @@ function operandObstacle(
   // Where a loop has no turn, looking at the state once for nothing does no harm; throwing or acting for nothing would.
   const isEarly = evaluated === "per turn" && (operand.throws !== undefined || operand.effects !== undefined);
   if (evaluated === "sometimes" || isEarly || operand.conditional) return { kind: "conditional", operand, region };
-  return mayTravel(operand.type) ? undefined : { kind: "no-data", what: operand, region };
+  return operand.isUnencodable !== true && mayTravel(operand.type)
+    ? undefined
+    : { kind: "no-data", what: operand, region };
 }
 
 function namesDeclaredIn(region: Region): ReadonlySet<string> {

@@ -1,11 +1,30 @@
-/** Entries that a class starts with, which every partition would have. */
-import type { Field, Protocol } from "../model/protocol.ts";
+/** The entries and values that a class starts with. They count as writes that precede every activation. */
+import { findStateField, type Field, type Role } from "../model/protocol.ts";
+import type { Term } from "../model/term.ts";
 
-/** Written without white space. */
-const EMPTY = /=(new\w+(<[^()]*>)?\(\)|\{\}|\[\])(as[^;]*)?;?$/;
+/** Tests whether a field provably starts as an empty collection. */
+export function startsEmpty({ initial }: Field): boolean {
+  return initial.kind === "record" && Object.keys(initial.fields).length === 0;
+}
 
-/** Whether a field is declared with an empty collection. */
-export function startsEmpty({ modules }: Protocol, { span }: Field): boolean {
-  const text = modules.find(({ file }) => file === span.file)?.text.slice(span.start, span.end);
-  return text !== undefined && EMPTY.test(text.replace(/\s/g, ""));
+/**
+ * Lists the values that a location may start with; `unknown` stands for any number of any values.
+ *
+ * @param location A field, then `*` for each entry and `.name` for a property.
+ */
+export function initialValuesAt(role: Role, [field = "", ...path]: readonly string[]): readonly Term[] {
+  const initial = findStateField(role, field)?.initial;
+  return path.reduce<readonly Term[]>(
+    (values, step) => values.flatMap((value) => partsOf(value, step)),
+    initial === undefined ? [] : [initial],
+  );
+}
+
+function partsOf(value: Term, step: string): readonly Term[] {
+  if (value.kind === "literal") return [];
+  if (value.kind !== "record") return [value];
+  if (step === "*") return Object.values(value.fields);
+  return [
+    Object.entries(value.fields).find(([name]) => `.${name}` === step)?.[1] ?? { kind: "literal", value: undefined },
+  ];
 }

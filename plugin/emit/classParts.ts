@@ -14,7 +14,7 @@ export interface ClassParts {
   readonly head: Range;
   /** What says which class this one extends, up to the next word: components have what they need of it themselves. */
   readonly heritage: readonly Range[];
-  /** The decorators of the class. */
+  /** Riven's decorators on the class. */
   readonly decorators: readonly Range[];
   /** In the order of the source, without white space at their ends, and disjoint. */
   readonly members: readonly ClassMember[];
@@ -34,7 +34,7 @@ export function readClassParts(role: Role, module: ModuleSource, source: SourceT
   return {
     head: { start: startWithComments(source, first.start), end: open.end },
     heritage: findHeritage(code, role.nameSpan.end, open),
-    decorators: findDecorators(code, first.start, role.nameSpan.start),
+    decorators: role.decorators,
     members: orderMembers(role, source.text, close.start),
     close,
   };
@@ -58,30 +58,6 @@ function findHeritage(code: readonly Token[], start: number, open: Token): reado
   const next = between.slice(word).find((token) => token === open || token.text === "implements");
   const begin = between[word]?.start;
   return begin === undefined || next === undefined ? [] : [{ start: begin, end: next.start }];
-}
-
-/** What begins with an at sign between two offsets: a dotted name and, behind it, arguments. */
-function findDecorators(code: readonly Token[], start: number, end: number): readonly Range[] {
-  const found: Range[] = [];
-  for (const [i, at] of code.entries()) {
-    if (at.text !== "@" || at.start < start || at.end > end) continue;
-    let last = i + 1;
-    while (code[last + 1]?.text === ".") last += 2;
-    if (code[last + 1]?.text === "(") last = closerOf(code, last + 1);
-    found.push({ start: at.start, end: code[last]?.end ?? at.end });
-  }
-  return found;
-}
-
-/** The index of the parenthesis that closes the one at `open`. */
-function closerOf(code: readonly Token[], open: number): number {
-  let depth = 0;
-  for (let i = open; i < code.length; i += 1) {
-    if (code[i]?.text === "(") depth += 1;
-    if (code[i]?.text === ")") depth -= 1;
-    if (depth === 0) return i;
-  }
-  return open;
 }
 
 function orderMembers(role: Role, text: string, end: number): readonly ClassMember[] {

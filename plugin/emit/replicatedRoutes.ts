@@ -44,15 +44,16 @@ export function printReplicated(
   return [sends.length === 0 ? "replicated: {}" : `replicated: ${printObject([`sends: ${printObject(sends)}`])}`];
 }
 
-function printColumn(role: Role, message: string, { path, order }: SealedColumn, names: RoutingNames): string {
+function printColumn(role: Role, message: string, { path, order, isKeyed }: SealedColumn, names: RoutingNames): string {
   const steps = path.map((step) => JSON.stringify(step)).join(", ");
   if (order === undefined) return `{ path: [${steps}] }`;
+  const comparison = names.expression(order, role);
+  if (isKeyed === true) return printObject([`path: [${steps}]`, `order: ${comparison}`]);
   const [receiver = "", handler = ""] = message.split(".");
   const list = path.reduce(
     (type, step) => `NonNullable<${type}[${JSON.stringify(step)}]>`,
     names.messageType(receiver, handler),
   );
-  const comparison = names.expression(order, role);
   const entry = `${list}[number]`;
   return printObject([`path: [${steps}]`, `order: (${comparison}) satisfies (...entries: ${entry}[]) => number`]);
 }

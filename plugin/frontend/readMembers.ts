@@ -3,8 +3,8 @@ import type { Span } from "../model/span.ts";
 import type { Member } from "../model/protocol.ts";
 import type { AskNames } from "./syntax/ask.ts";
 import { bodiesIn } from "./syntax/bodies.ts";
+import { rivenDecorators } from "./syntax/decoratorOf.ts";
 import { membersOf } from "./syntax/lineage.ts";
-import { rivenName } from "./syntax/rivenName.ts";
 import { spanBetween, spanOf } from "./syntax/spanOf.ts";
 import { visitTree } from "./syntax/walk.ts";
 
@@ -186,11 +186,8 @@ function isOverload(member: Node): boolean {
 
 /** What the runtime does about `@Forget` it does wherever the field is; for everything else there is the routing table. */
 function markersOf(member: ClassMemberTypes): readonly Decorator[] {
-  const decorators = Node.isDecoratable(member) ? member.getDecorators() : [];
-  return decorators.filter((decorator) => {
-    const call = decorator.getCallExpression();
-    return rivenName(call?.getExpression() ?? decorator.getExpression()) !== "Forget";
-  });
+  const decorators = Node.isDecoratable(member) ? rivenDecorators(member) : [];
+  return decorators.filter(({ name }) => name !== "Forget").map(({ node }) => node);
 }
 
 /** The word `override`: components extend nothing. */

@@ -8,6 +8,7 @@ import type { FieldFacts } from "./lower/fieldFacts.ts";
 import type { ForgetConditions } from "./lower/forgetting.ts";
 import { lowerHandler, lowerWrites, type HandlerSource, type HandlerWrites } from "./lower/lowerHandler.ts";
 import { typeText } from "./lower/typeText.ts";
+import { foreignDecorators } from "./foreignDecorators.ts";
 import { constructorObstacles, inheritanceObstacles } from "./inheritance.ts";
 import { sharedInitialValues } from "./initialValues.ts";
 import { visible } from "./incremental/visibleFacts.ts";
@@ -20,6 +21,7 @@ import {
   readForgetConditions,
   type FieldDeclaration,
 } from "./readFields.ts";
+import { readInitialValue } from "./readInitialValue.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { askAnew, askNamesAnew, type Ask, type AskNames } from "./syntax/ask.ts";
@@ -62,6 +64,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
       .filter(isDurable)
       .map((field) => field.getName()),
   );
+  const foreign = foreignDecorators(owner).map(span);
   return {
     name: declaration.name,
     external: declaration.external,
@@ -75,6 +78,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
         name: field.getName(),
         is: known === undefined ? { kind: "configuration" } : fieldRole(known),
         durable: durable.has(field.getName()),
+        initial: readInitialValue(field, span(field)),
         type: visible(open.kept?.typeTexts, field, () => typeText(field.getType(), field)),
         span: span(field),
         nameSpan: span(field.getNameNode()),
@@ -82,7 +86,10 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     }),
     handlers: methods.map((handler) => readHandler(declaration, handler, { facts, members, forgets }, open)),
     members,
+    decorators: rivenDecorators(owner).map(({ node }) => span(node)),
+    foreignDecorators: foreign,
     notUnderstood: [
+      ...(declaration.external ? [] : foreign.map((at) => ({ why: "a decorator that is not Riven's", span: at }))),
       ...inheritanceObstacles(owner, span),
       ...constructorObstacles(owner, span),
       ...(declaration.external ? [] : sharedInitialValues(owner, facts, span, askOf(open))),

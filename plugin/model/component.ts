@@ -126,6 +126,8 @@ export interface SealedColumn {
   readonly path: readonly string[];
   /** A comparison that the sender has sorted a list by, as text of an expression that is valid in the role's module. */
   readonly order?: string;
+  /** The sorted list was turned into a map, set or record, and `order` declares the types of its parameters. Left out: it was not. */
+  readonly isKeyed?: true;
 }
 
 /** Part of a role that runs as a process (or several) of its own. */

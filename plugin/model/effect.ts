@@ -175,6 +175,8 @@ export interface Operand {
   readonly type: string;
   /** It is not evaluated each time that its statement is (right of `&&`, a branch of `?:`, inside a callback). */
   readonly conditional: boolean;
+  /** The codec would refuse or change its value. Left out: it would not. */
+  readonly isUnencodable?: true;
   /** The effects that evaluating it has: `this.next++`. Left out: none. */
   readonly effects?: readonly number[];
   /** The largest such expressions inside it, for when not all of it can be computed before. Left out: none, or not needed. */

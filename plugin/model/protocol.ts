@@ -1,7 +1,7 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
 import type { HandlerBody } from "./effect.ts";
 import type { Span } from "./span.ts";
-import type { Primitive } from "./term.ts";
+import type { Primitive, Term } from "./term.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
@@ -50,6 +50,8 @@ export interface Field {
   readonly is: FieldRole;
   /** Its value survives a crash. */
   readonly durable: boolean;
+  /** The value that it starts with: a `literal`, a `record` of properties or of a collection's values, or `unknown`. */
+  readonly initial: Term;
   readonly type: string;
   readonly span: Span;
   readonly nameSpan: Span;
@@ -115,7 +117,7 @@ export interface Member {
   readonly kind: "field" | "handler" | "helper" | "constructor";
   /** From its first leading comment or decorator to the end of its line. */
   readonly span: Span;
-  /** Those that components do not keep: all but `@Forget`; and the word `override`. */
+  /** Those that components do not keep: Riven's decorators except `@Forget`; and the word `override`. */
   readonly decorators: readonly Span[];
   /** Other members it uses directly. */
   readonly uses: readonly string[];
@@ -133,6 +135,10 @@ export interface Role {
   readonly fields: readonly Field[];
   readonly handlers: readonly Handler[];
   readonly members: readonly Member[];
+  /** Riven's decorators on the class itself, which components do not keep. */
+  readonly decorators: readonly Span[];
+  /** The decorators that are not Riven's, anywhere on the class or its base classes. `notUnderstood` lists them too. */
+  readonly foreignDecorators: readonly Span[];
   /** Set when the class itself is outside the language (a base class not found, for instance): it runs, unrewritten. */
   readonly notUnderstood: readonly { readonly why: string; readonly span: Span }[];
 }
@@ -181,7 +187,8 @@ export function findStateField(role: Role, cellField: string): Field | undefined
   const timer = findTimer(role, cellField);
   if (timer === undefined) return role.fields.find(({ name }) => name === cellField);
   const shape: Shape = { kind: "map", value: { kind: "scalar" } };
-  return { ...timer.field, name: cellField, is: { kind: "state", shape }, type: "Map<string, boolean>" };
+  const initial: Term = { kind: "record", spreads: [], fields: {} };
+  return { ...timer.field, name: cellField, initial, is: { kind: "state", shape }, type: "Map<string, boolean>" };
 }
 
 /** The handler of that name, or undefined. */

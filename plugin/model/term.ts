@@ -25,7 +25,11 @@ export type Term =
   | { readonly kind: "self" }
   /** Something that is fixed for a run: membership, or a field that no handler writes. `path` is for people. */
   | { readonly kind: "configuration"; readonly field: string; readonly path: string }
-  /** The variable of a loop, or the parameter of a callback that runs per element. One `loop` number per loop. */
+  /**
+   * The variable of a loop, or the parameter of a callback that runs per element. One `loop` number per loop. These numbers and
+   * the `turns` of effects come from one counter, and an iteration has a larger number than its own variable and a smaller one
+   * than the variables of the loops in its body.
+   */
   | { readonly kind: "element"; readonly loop: number; readonly of: Term }
   /** A value observed in the node's mutable state. `gives`: what it is if it is there. */
   | { readonly kind: "read"; readonly cell: Cell; readonly gives?: Primitive }

@@ -9,6 +9,7 @@ import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { movingDraft, nameForwards, stayingDraft, type Draft } from "./draft.ts";
+import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
 import { refuseSequenceChains } from "./sequenceChains.ts";
 import { refuseSequenceSpread } from "./sequenceSpread.ts";
@@ -62,7 +63,9 @@ function applyPlan(
     ...resolved.findings,
     ...nothingStays(role, resolved.components),
   ];
-  if (hasError(findings)) return { role: unrewritten(role), findings };
+  const isMalformed = hasError(findings);
+  findings.push(...refuseForeignDecorators(protocol, role, plan));
+  if (isMalformed || (hasError(findings) && !force)) return { role: unrewritten(role), findings };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);
   let drafts: readonly Draft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];

@@ -21,7 +21,8 @@
  * - Channel order: nothing that goes back is sent to a `@Fifo` handler; handlers that are `@Fifo` enter in one component.
  * Every edge goes from an earlier τ to a later one, so there is no cycle. Quiescence: forwards are sent again until they are
  * acknowledged, and consumed without condition; then what waits leaves. A forward of which it is known that it does nothing,
- * because it has to exceed a maximum that only grows and has been seen to be as large, need not be sent: it has been applied.
+ * because it has to exceed a maximum that only grows and has been seen to be as large, need not be sent: it has been applied
+ * (`pushDown.ts` has the conditions).
  *
  * Durability: a forward leaves C2 when what its activation wrote or read there is stable, and it is acknowledged when what it wrote
  * in C1 is stable. A crash of either end takes the volatile state of both, as one node.

@@ -1,13 +1,15 @@
 /** What is known of an activation before all of it has happened: what it sends, and what others send that come after it. */
 import type { Causes } from "../analysis/inferStaleReads.ts";
 import { inferFootprint } from "../analysis/inferFootprints.ts";
+import { isFifo } from "../analysis/inferMessageFlow.ts";
 import { projectComponent, type PlacedCut } from "../analysis/projectComponent.ts";
 import { findHandler, type Role } from "../model/protocol.ts";
 import type { Decoupling, Part } from "./rule.ts";
 
 /**
  * All that handlers of the component send but what leaves with these cuts, wherever it is sent from. Only of handlers that
- * are cut, or that come after one that is: because they touch a cell that it touches, or one that such a handler touches. (Those
+ * are cut, or that come after one that is: because they touch a cell that it touches, or one that such a handler touches, or
+ * because both are `@Fifo`: the reply to a later ordered message reveals that the earlier one was handled. (Those
  * that come after it because of a message are at the end of a path.) And all that components send that forward to this one:
  * what is told late here may come before what they have done since.
  */
@@ -39,7 +41,7 @@ function upstreamOf({ others }: Decoupling, component: Part): readonly Part[] {
   return found;
 }
 
-/** The handlers of a component that are connected with some by fields that they use. */
+/** Closes a set of handlers under conflict order (a common field) and channel order (both are `@Fifo`). */
 function followersOf(seen: Role, found: ReadonlySet<string>): readonly string[] {
   const uses = (name: string): ReadonlySet<string> => {
     const handler = findHandler(seen, name);
@@ -48,9 +50,11 @@ function followersOf(seen: Role, found: ReadonlySet<string>): readonly string[] 
     return new Set(footprint.everything.length > 0 ? seen.fields.map((field) => field.name) : stateOf(footprint));
   };
   const known = new Set([...found].flatMap((name) => [...uses(name)]));
+  const ordered = seen.handlers.filter(isFifo).map(({ name }) => name);
+  const reached = new Set([...found, ...(ordered.some((name) => found.has(name)) ? ordered : [])]);
   const more = seen.handlers
     .map(({ name }) => name)
-    .filter((name) => found.has(name) || [...uses(name)].some((field) => known.has(field)));
+    .filter((name) => reached.has(name) || [...uses(name)].some((field) => known.has(field)));
   return more.length === found.size ? more : followersOf(seen, new Set(more));
 }
 

@@ -97,7 +97,7 @@ function startingEntries(protocol: Protocol, role: Role, handler: Handler): Reco
   );
   const access = accesses.find(({ cell }) => {
     const field = findStateField(role, cell.field);
-    return field !== undefined && !startsEmpty(protocol, field);
+    return field !== undefined && !startsEmpty(field);
   });
   return access === undefined
     ? undefined

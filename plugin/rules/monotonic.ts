@@ -10,7 +10,13 @@
  * such a condition true tests it, or the handler that tests it has no other effect and waits until the entry is there.
  * What the new component sends leads to no message of another one that follows the same handlers in order.
  * Nothing that leaves can throw, unless all of its handler leaves; nothing that leaves is durable, since a log has an order;
- * no `@Fifo` order spans the cut; nothing on either side is not understood.
+ * no `@Fifo` order spans the cut, and no `@Fifo` handler waits; nothing on either side is not understood.
+ *
+ * State may appear in an output only from a write-once cell, whose value is one function of its key in the whole run. So:
+ * - an initial value counts as a write, and must agree with the writes that can replace it;
+ * - a loop variable is no function of the key, even over a constant list: the activation decides which iteration writes last;
+ * - `@Determines` gives a function of the key for one handler only, and two handlers may have different functions.
+ * Otherwise two writes to the cell would not commute, and a reader could observe them against the order of τ.
  *
  * τ(a) = the instant at which the fragment of a ran where its message entered; that of a parked message is when it was handled.
  * - Conflict order: the cells of what stays are touched by fragments that run there, one after the other. Of the cells that
@@ -20,10 +26,13 @@
  *   activation, whose own fragment tests the condition again, or it guards one that has happened already, under another
  *   activation of the same key with the same content. In the order of τ the effect belongs to the last contributor;
  *   it is the same message, and it is sent no earlier than that one took effect. So exchanging who is first changes nothing.
+ *   A threshold on a sum needs a sum that depends only on the contributions: floating-point addition is not associative, so
+ *   `Counter.value` adds in ascending order, and no other sum over state counts as growing.
  * - Causal order: what a fragment sends it sends after its activation took effect, and after all that contributed to the
  *   condition took effect; who consumes it comes later.
  * - External order: the same: no output leaves before the activations that it stands for took effect.
- * - Channel order: nothing that leaves goes to a `@Fifo` handler, and handlers that are `@Fifo` enter in one component.
+ * - Channel order: nothing that leaves goes to a `@Fifo` handler, and handlers that are `@Fifo` enter in one component. None
+ *   of them is parked: its τ would move behind that of its sender's next ordered message, against this edge.
  * Every edge goes from an earlier τ to a later one, so there is no cycle. Quiescence: a forward is sent again until it is
  * acknowledged, and is consumed without condition, once or several times to the same effect. So at rest the new component
  * knows everything, and each condition has been tested since it last could have become true. A message still parked waits for
@@ -36,6 +45,7 @@ import { inferOrderSensitivity } from "../analysis/orderSensitivity/inferOrderSe
 import { names } from "../analysis/quote.ts";
 import type { Proof, Waiting } from "../model/component.ts";
 import { refuseDurableInAnyOrder } from "./refusals/durableApart.ts";
+import { refuseParkedFifo } from "./refusals/fifoApart.ts";
 import { wakesOf, waitingOf } from "./parking.ts";
 import { refuseOrders } from "./refusals/orderRefusals.ts";
 import { statefulParts, type Decoupling, type DecouplingRule } from "./rule.ts";
@@ -58,8 +68,10 @@ export const monotonic: DecouplingRule = {
     const forwarded = split.cuts.map(({ name }) => name);
     const { obstacles, parks, facts } = inferOrderSensitivity(split.receiver.role, { forwarded });
     const waiting = waitingOf(split, parks);
+    const parkedInOrder = refuseParkedFifo(step, waiting.parks);
     const sensitive = [...obstacles, ...waiting.obstacles];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
+    if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, almost: true };
     return {
       kind: "proved",
       proof: prove(step, split, facts, waiting.parks),

@@ -5,8 +5,8 @@
  * nothing that is spread, so they are the same on all of them. A sealed column is a union over entries: each element comes from one
  * entry (`analysis/replication/seals.ts`), and each entry is on one partition. The receiver cannot tell in which order a list
  * was put together: it is sorted by the keys of the entries, which the merge does again; or each turn of the receiver's loops is
- * about its own element (`analysis/replication/sealConsumers.ts`). A receiver outside of the system gets sorted lists, maps,
- * sets and records only. Fields start empty, so that no entry is on two partitions.
+ * about its own element (`analysis/replication/sealConsumers.ts`). An external receiver sees the iteration order of lists,
+ * maps, sets and records alike, so it gets only collections that were built from a list sorted in this way. Fields start empty, so that no entry is on two partitions.
  *
  * Mechanism: the partition of number p sends its part with the number of the round, of the message in it, and of partitions;
  * the receiver's runtime keeps parts until all are there, and hands over one message. Of a set that stays incomplete nothing is
@@ -17,6 +17,8 @@
  * have listed at τ(a), up to order. The receiver's activation c consumes the message when the last part is there, after every
  * fragment of a that sent a part: the causal edge from a to c goes forward in time. In what c does the order is not seen, or it is
  * the order that it would have been; fields that take the order over are looked at only in ways that do not show it.
+ * So conflict order is that of partial partitioning. External order: the message leaves after τ(a), and an external receiver
+ * gets exactly the original's payload, iteration order included. Channel order: a `@Fifo` handler takes no sealed message.
  */
 import { findOrderSeen, type OrderSeen } from "../analysis/replication/sealConsumers.ts";
 import type { SealedSend } from "../analysis/replication/replicatedHandler.ts";
@@ -38,11 +40,10 @@ export function judgeSealing(protocol: Protocol, send: SealedSend): readonly Sea
 }
 
 function judgeSeal(protocol: Protocol, send: SealedSend, seal: Seal, receiver: string): SealObstacle | undefined {
-  if (seal.isList && seal.column.order !== undefined) return undefined;
+  if (seal.column.order !== undefined) return undefined;
   const role = findRole(protocol, receiver);
   const handler = role === undefined ? undefined : findHandler(role, send.effect.message);
-  if (role === undefined || handler === undefined) return { send, seal, receiver, seen: undefined };
-  if (role.external) return seal.isList ? { send, seal, receiver, seen: undefined } : undefined;
+  if (role === undefined || role.external || handler === undefined) return { send, seal, receiver, seen: undefined };
   const seen = findOrderSeen(protocol, role, handler, seal);
   return seen === undefined ? undefined : { send, seal, receiver, seen };
 }

@@ -23,7 +23,9 @@
  *   there a cycle through d, it would leave d by a cell of C2 to a forward that was applied later, to an activation a that may
  *   have run in C1 before d. From a it leads back to d by messages, the first of which an activation of C1 sent that a comes
  *   before, or is: that is the path which the precondition excludes; or by cells of C2 only, which were all touched after d.
- * - Channel order: nothing that leaves goes to a `@Fifo` handler, and handlers that are `@Fifo` enter in one component.
+ * - Channel order: nothing that leaves goes to a `@Fifo` handler, and handlers that are `@Fifo` enter in one component, which
+ *   handles them in the order of τ. In C1 such an edge can be a link of the cycle above: a comes before a later `@Fifo`
+ *   activation although they share no cell. So "comes before" follows channel order as well as conflict order (`causes.ts`).
  *
  * With `hold`: τ(a) = when C2 applied the fragment of a; for an activation of C1 without one, when it ran and C2 had applied
  * every earlier forward; for a direct input, when it ran.

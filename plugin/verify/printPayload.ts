@@ -1,2 +1,2 @@
 /** It is the runtime that prints payloads. */
-export { printPayload } from "../../runtime/codec/printPayload.ts";
+export { printInOrder, printPayload } from "../../runtime/codec/printPayload.ts";

@@ -6,8 +6,8 @@ import type { SealedColumn } from "../routing/routingTable.ts";
 
 /**
  * Puts together what partitions list in some columns; everything else has to be the same in all of them. Arrays are put
- * one after another, in the order of the partitions, and sorted when the column has an order; Maps, Sets and records are
- * united.
+ * one after another, in the order of the partitions; Maps, Sets and records are united. All of them are sorted when the
+ * column has an order.
  *
  * @param parts encoded payloads, at least one, by partition
  * @throws Error when they do not fit together.
@@ -29,16 +29,14 @@ export function mergePayloads(parts: readonly Uint8Array[], columns: readonly Se
 function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unknown {
   const [first] = pieces;
   if (pieces.every((piece) => piece === undefined)) return undefined;
-  if (pieces.every((piece): piece is readonly unknown[] => Array.isArray(piece))) {
-    const all = pieces.flat();
-    return order === undefined ? all : all.sort(order as (a: unknown, b: unknown) => number);
-  }
+  const sorted = <T>(all: T[]): T[] => (order === undefined ? all : all.sort(order as (a: T, b: T) => number));
+  if (pieces.every((piece): piece is readonly unknown[] => Array.isArray(piece))) return sorted(pieces.flat());
   if (pieces.every((piece): piece is Map<unknown, unknown> => piece instanceof Map))
-    return new Map(pieces.flatMap((piece) => [...piece]));
+    return new Map(sorted(pieces.flatMap((piece) => [...piece])));
   if (pieces.every((piece): piece is Set<unknown> => piece instanceof Set))
-    return new Set(pieces.flatMap((piece) => [...piece]));
+    return new Set(sorted(pieces.flatMap((piece) => [...piece])));
   if (isRecord(first) && pieces.every(isRecord)) {
-    return Object.fromEntries(pieces.flatMap((piece) => Object.entries(piece)));
+    return Object.fromEntries(sorted(pieces.flatMap((piece) => Object.entries(piece))));
   }
   throw new Error(`The parts of a message do not hold lists of one kind in ${path.join(".")}.`);
 }

@@ -53,7 +53,7 @@ export type ReplicatedSend =
   /** Every partition sends a fragment; the receiver's runtime puts these columns of the payload together. */
   | { readonly sealed: readonly SealedColumn[] };
 
-/** Lists are put one after another (and sorted by `order`, if any); maps, sets and records are united. */
+/** Lists are concatenated; maps, sets and records are united. `order` sorts the elements, or the `[key, value]` pairs. */
 export interface SealedColumn {
   readonly path: readonly string[];
   readonly order?: (a: never, b: never) => number;

@@ -177,6 +177,15 @@ describe("each lattice", () => {
     expect([counter.value, counter.of("a"), counter.of("b")]).toEqual([3, 3, 0]);
   });
 
+  it("Counter has one sum, in whatever order fractions arrive", () => {
+    const sumOf = (amounts: readonly number[]): number => {
+      const counter = new Counter<number>();
+      amounts.forEach((amount, source) => counter.add(source, amount));
+      return counter.value;
+    };
+    expect([sumOf([0.7, 0.2, 0.1]), sumOf([0.1, 0.2, 0.7]), sumOf([0.2, 0.7, 0.1])]).toEqual([1, 1, 1]);
+  });
+
   it("Once acts once for a key", () => {
     const once = new Once<number>();
     const acts: number[] = [];

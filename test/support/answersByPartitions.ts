@@ -2,7 +2,7 @@
  * What clients are told must not depend on the number of partitions. Where one operation ends before the next one begins, the workload
  * alone determines most answers; then they are compared, word by word, and the verifier is not asked.
  */
-import { printPayload } from "../../plugin/verify/printPayload.ts";
+import { printInOrder } from "../../plugin/verify/printPayload.ts";
 import { deploy, type Deployment } from "../../runtime/deployment.ts";
 import {
   randomChooser,
@@ -52,24 +52,10 @@ function answersOf(deployment: Deployment, order: number): string {
   if (!isAtRest) throw new Error("The run has not come to rest.");
   return external
     .flatMap(({ event: { kind, node, other, message, payload } }) =>
-      kind === "received" ? [`${node.id} ${message} ${printPayload(withoutOrder(payload))} from ${other.id}`] : [],
+      kind === "received" ? [`${node.id} ${message} ${printInOrder(payload)} from ${other.id}`] : [],
     )
     .sort()
     .join("\n");
-}
-
-/** What partitions tell together comes in no particular order: the entries of maps and sets are sorted. */
-function withoutOrder(value: unknown): unknown {
-  if (value instanceof Map) return new Map(sorted([...(value as ReadonlyMap<unknown, unknown>)]));
-  if (value instanceof Set) return new Set(sorted([...(value as ReadonlySet<unknown>)]));
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  if (Array.isArray(value)) return value.map(withoutOrder);
-  return Object.fromEntries(Object.entries(value).map(([name, part]: [string, unknown]) => [name, withoutOrder(part)]));
-}
-
-function sorted<T>(entries: readonly T[]): readonly T[] {
-  const printed = entries.map((entry) => ({ entry, text: printPayload(entry) }));
-  return printed.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ entry }) => entry);
 }
 
 /** Operations begin when nothing else can happen, those of one client before those of the next; timers fire when there are none left. */

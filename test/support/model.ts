@@ -113,7 +113,15 @@ export function mapField(name: string, depth: number): Field {
     shape = { kind: "map", value: shape };
     type = `Map<string, ${type}>`;
   }
-  return { name, is: { kind: "state", shape }, durable: false, type, span: somewhere(), nameSpan: somewhere() };
+  return {
+    name,
+    is: { kind: "state", shape },
+    durable: false,
+    initial: { kind: "record", spreads: [], fields: {} },
+    type,
+    span: somewhere(),
+    nameSpan: somewhere(),
+  };
 }
 
 export function role(fields: readonly Field[], handlers: readonly Handler[]): Role {
@@ -127,6 +135,8 @@ export function role(fields: readonly Field[], handlers: readonly Handler[]): Ro
     fields,
     handlers,
     members: [],
+    decorators: [],
+    foreignDecorators: [],
     notUnderstood: [],
   };
 }

@@ -2,7 +2,7 @@
 import { subterms, type Term } from "../../model/term.ts";
 import { mayChange, type ComponentView } from "./component.ts";
 import type { ClassifiedWrite } from "./joins.ts";
-import { locationOf, sameLocation } from "./locations.ts";
+import { initiallyPresent, locationOf, sameLocation } from "./locations.ts";
 import { isMarkFor, type Once } from "./marks.ts";
 import { isSamePlace } from "./normaliseTerms.ts";
 import { exactSize } from "./upClosed.ts";
@@ -16,6 +16,9 @@ export function growsByOne(component: ComponentView, item: EffectView, { formula
   const isSize = cell.aspect === "size";
   const here = [...locationOf(component.role, cell), ...(isSize ? ["*"] : [])];
   const writes = component.writes.filter(({ effect }) => sameLocation(locationOf(component.role, effect.cell), here));
+  // A collection that starts at the size in question has it only if the first element to arrive is in it already.
+  if (isSize && initiallyPresent(component.role, here).length > 0 && !isAboveInitialSize(component, here, sides.is))
+    return false;
   // An entry may be made with elements, and get others at once.
   if (isSize && component.writes.some((write) => !writes.includes(write) && mayChange(component, write, cell)))
     return false;
@@ -31,6 +34,12 @@ export function growsByOne(component: ComponentView, item: EffectView, { formula
             own.every((other) => isSamePlace(other.effect.cell, write.effect.cell)),
         )
     : writes.every(isCountOfOne) && own.length <= 1 && own.every(isAskedEachTime);
+}
+
+function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {
+  const initial = initiallyPresent(role, elements);
+  const isKnown = initial.every(({ kind }) => kind !== "unknown");
+  return isKnown && size.kind === "literal" && typeof size.value === "number" && size.value > initial.length;
 }
 
 /** Whether an element is the same one however often an activation adds it. */

@@ -1,13 +1,13 @@
 /** What each write does to the state: whether its result is the same in whatever order the writes come, and how often. */
 import type { WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { conjuncts, type CellMeaning, type Formula } from "./formula.ts";
 import { isOutdated } from "./isOutdated.ts";
-import { isInside, locationOf, sameLocation, shapeAt } from "./locations.ts";
+import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from "./locations.ts";
 import { defaultsIn, isKept } from "./maximum.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./normaliseTerms.ts";
-import { isOfKey } from "./ofKey.ts";
+import { bindKeys, isOfKey, nameAssumptions } from "./ofKey.ts";
 import type { OrderObstacle } from "./orderObstacle.ts";
 import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 import { writtenMaximum } from "./writtenMaximum.ts";
@@ -17,8 +17,8 @@ export type Growth =
   | { readonly kind: "element" }
   /** An entry, where there is none: its value is a function of its key. */
   | { readonly kind: "create"; readonly value: Term }
-  /** The value that every write puts there, a function of the key. */
-  | { readonly kind: "value"; readonly value: Term }
+  /** The value that every write puts there, a function of the key. `replacesInitial`: the cell may start with another one. */
+  | { readonly kind: "value"; readonly value: Term; readonly replacesInitial: boolean }
   /** `of`: the same for all that have one maximum in common. */
   | { readonly kind: "max"; readonly of: string }
   /** `from`: what it begins with, where that is said. */
@@ -103,12 +103,17 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
       const missing = elements.some((element) => !isAddedAnyway(view, element, guards));
       return missing ? noJoin("first-wins") : is({ kind: "create", value: EMPTY }, guards);
     }
-    if (!isOfKey(handler.handler, value, cell.keys) || isUndefined(value))
+    if (!isOfKey(handler.handler, value, cell.keys, effect.turns) || isUndefined(value))
       return noJoin(ifAbsent ? "first-wins" : "overwrites");
-    const isContainer = isContainerTerm(value);
-    if (!isContainer) return is({ kind: "value", value }, guards);
-    if (!ifAbsent && hasPartsWritten(role, cell)) return noJoin("overwrites");
-    return is({ kind: ifAbsent ? "create" : "value", value }, guards);
+    const location = locationOf(role, cell);
+    // For a property, "absent" may only mean that it does not have this value yet.
+    const keepsInitial = operation === "putIfAbsent" || isPutBack || (ifAbsent && location.at(-1) === "*");
+    const replacesInitial = !keepsInitial && initiallyPresent(role, location).some((one) => !sameTerm(one, value));
+    if (!isContainerTerm(value)) return is({ kind: "value", value, replacesInitial }, guards);
+    if (ifAbsent) return is({ kind: "create", value }, guards);
+    // Replacing a container takes away what it held, so a threshold on its contents could become false.
+    if (replacesInitial || hasPartsWritten(role, cell)) return noJoin("overwrites");
+    return is({ kind: "value", value, replacesInitial }, guards);
   }
 }
 
@@ -249,14 +254,13 @@ export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): r
   });
 }
 
-function nameGrowth({ growth, effect }: ClassifiedWrite): string | undefined {
-  const bindings = effect.cell.keys
-    .map((term, i) => ({ term, name: `key ${String(i)}` }))
-    .filter(({ term }) => term.kind !== "literal");
+function nameGrowth({ growth, effect, handler }: ClassifiedWrite): string | undefined {
+  const { keys } = effect.cell;
+  const bindings = bindKeys(keys).filter(({ term }) => term.kind !== "literal");
   switch (growth.kind) {
     case "create":
     case "value":
-      return `value ${nameTerm(growth.value, bindings)}`;
+      return `value ${nameTerm(growth.value, bindings)}${nameAssumptions(handler.handler, [growth.value], [keys])}`;
     case "max":
       return `maximum of ${growth.of}`;
     case "count":

@@ -120,7 +120,7 @@ function readCells(term: Term): readonly Cell[] {
   }
 }
 
-/** Whether what is read is there, and is the same function of its key whenever it is. */
+/** Whether what is read is there, and is the same function of its key whenever it is, initial values included. */
 function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Cell): boolean {
   if (cell.aspect !== "value" || cell.keys.some(readsState)) return false;
   const { role } = component;
@@ -134,7 +134,8 @@ function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Ce
   const entry = locationOf(role, first.effect.cell);
   const isWritten = around.every(
     ({ growth, effect }) =>
-      ["create", "value", "nothing"].includes(growth.kind) && sameLocation(locationOf(role, effect.cell), entry),
+      (growth.kind === "value" ? !growth.replacesInitial : ["create", "nothing"].includes(growth.kind)) &&
+      sameLocation(locationOf(role, effect.cell), entry),
   );
   const depth = entry.length - 1;
   const isThere = (keys: readonly Term[], field: string): boolean =>
@@ -196,7 +197,7 @@ function differs(component: ComponentView, rule: Rule): OrderObstacle | undefine
   const decided = once === undefined ? cells.map(({ keys }) => keys) : [once.keys];
   for (const key of decided) {
     for (const operand of operandsOf(component, rule.effect)) {
-      const term = findNotOfKey(rule.handler.handler, withoutState(operand.term), key);
+      const term = findNotOfKey(rule.handler.handler, withoutState(operand.term), key, once?.mark.effect.turns);
       if (term === undefined) continue;
       const other = once?.mark.effect.span ?? placeOf(rule.guards, rule.effect.span);
       return { kind: "not-of-key", ...place, key, term, in: operand.in, other };

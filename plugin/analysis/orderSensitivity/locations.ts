@@ -1,6 +1,7 @@
 /** Pieces of state by their path, whatever the key: `votes[*][*]`, `entries[*].done`; and what is ever written there. */
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
 import { sameTerm, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { initialValuesAt } from "../startingEntries.ts";
 import type { CellMeaning } from "./formula.ts";
 import { isUndefined, simplify } from "./normaliseTerms.ts";
 
@@ -54,6 +55,11 @@ export function isInside(inner: readonly string[], outer: readonly string[]): bo
   return outer.length <= inner.length && outer.every((part, i) => part === inner[i]);
 }
 
+/** Lists the initial values of a location that a presence test finds. A property that starts as null or undefined is absent. */
+export function initiallyPresent(role: Role, location: readonly string[]): readonly Term[] {
+  return initialValuesAt(role, location).filter((value) => location.at(-1) === "*" || !isUndefined(value));
+}
+
 type Literal = Extract<Term, { kind: "literal" }>;
 
 /**
@@ -78,7 +84,10 @@ export function meaningOf(role: Role): CellMeaning {
     if (mark?.kind !== "literal" || isUndefined(mark)) return undefined;
     if (!others.every((other) => other !== undefined && sameTerm(mark, other))) return undefined;
     const around = writes.filter(({ at }) => at.length < here.length && isInside(here, at));
-    const before = around.flatMap(({ at, value }) => partsAt(value, here.slice(at.length)));
+    // An initial entry with another value is present without being marked.
+    const initial = here.includes("*") ? initialValuesAt(role, here).filter((one) => !sameTerm(one, mark)) : [];
+    if (isEntry && initial.length > 0) return undefined;
+    const before = [...initial, ...around.flatMap(({ at, value }) => partsAt(value, here.slice(at.length)))];
     const isKnown = before.every((one) => one?.kind === "literal" && !sameTerm(one, mark));
     const isOptional = isEntry || (here.length === 2 && around.length > 0);
     return isKnown ? { mark, before: before as readonly Literal[], isOptional } : undefined;
@@ -91,7 +100,9 @@ export function meaningOf(role: Role): CellMeaning {
       const found = markOf(cell);
       if (found === undefined) return undefined;
       const isTrue = Boolean(found.mark.value);
-      if (found.before.some(({ value }) => Boolean(value) === isTrue)) return undefined;
+      const initial = initialValuesAt(role, locationOf(role, cell)).filter((one) => one.kind === "literal");
+      const unmarked = [...found.before, ...initial.filter((one) => !sameTerm(one, found.mark))];
+      if (unmarked.some(({ value }) => Boolean(value) === isTrue)) return undefined;
       return isTrue ? "present" : found.isOptional ? undefined : "absent";
     },
     equality(cell, value) {

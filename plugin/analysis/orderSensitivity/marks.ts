@@ -58,7 +58,7 @@ export function isMarkFor(
   others: readonly Guard[],
   keys: Cell["keys"],
 ): boolean {
-  const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys);
+  const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys, mark.effect.turns);
   const isInOtherLoop = item.effect.turns?.some((loop) => mark.effect.turns?.includes(loop) !== true) === true;
   // Two loops over one thing are one condition, and many turns.
   const loops = isInOtherLoop

@@ -146,9 +146,8 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
       case "pure":
         return `${isDefaultForUndefined(one) ? "default" : one.name}(${one.args.map(name).join(",")})`;
       case "record": {
-        const fields = Object.entries(one.fields)
-          .toSorted(([a], [b]) => (a < b ? -1 : 1))
-          .map(([field, value]) => `${field}:${name(value)}`);
+        // The order of the properties counts: a receiver sees it when it iterates.
+        const fields = Object.entries(one.fields).map(([field, value]) => `${field}:${name(value)}`);
         return `{${[...one.spreads.map((spread) => `...${name(spread)}`), ...fields].join(",")}}`;
       }
       case "choice":

@@ -2,21 +2,36 @@
 import type { Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../projectComponent.ts";
-import { isFixed } from "./normaliseTerms.ts";
+import { nameTerm, type Binding } from "./normaliseTerms.ts";
+
+/** The terms for the index parameter of a callback, and for the variable of `for...in`. */
+const POSITIONS: ReadonlySet<string> = new Set(["index", "key"]);
 
 /** What is the same in all activations of the handler with these keys, state aside. */
-export function isOfKey(handler: Handler, term: Term, keys: readonly Term[]): boolean {
-  return findNotOfKey(handler, term, keys) === undefined;
+export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], turns?: readonly number[]): boolean {
+  return findNotOfKey(handler, term, keys, turns) === undefined;
 }
 
-/** The first part of a term that may differ between activations with the same key; undefined: there is none. */
-export function findNotOfKey(handler: Handler, term: Term, keys: readonly Term[]): Term | undefined {
-  const known = closure(keys);
+/**
+ * Finds the first part of a term that may differ between activations with the same key; undefined: there is none.
+ *
+ * @param turns The loops around the write that has the key. Their variables and indexes are not constant, even over a constant
+ *   list: guards and exits decide which iteration performs the write. Loops inside that iteration run over all their elements.
+ */
+export function findNotOfKey(
+  handler: Handler,
+  term: Term,
+  keys: readonly Term[],
+  turns: readonly number[] = [],
+): Term | undefined {
+  const known = bindKeys(keys);
+  const variesByIteration = (one: Term): boolean =>
+    turns.some((turn) => (one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name)));
   /** Columns that are being looked at: two may follow from each other. */
   const asked = new Set<string>();
   const find = (one: Term): Term | undefined => {
-    if (isFixed(one) || known.some((key) => sameTerm(key, one))) return undefined;
-    if (isForwardedValue(one)) return one;
+    if (known.some((key) => sameTerm(key.term, one))) return undefined;
+    if (isForwardedValue(one) || variesByIteration(one)) return one;
     switch (one.kind) {
       case "payload": {
         const name = one.path.join(".");
@@ -49,9 +64,40 @@ export function findNotOfKey(handler: Handler, term: Term, keys: readonly Term[]
   return find(term);
 }
 
-/** A key that an injective function made has its arguments in it. */
-function closure(keys: readonly Term[]): readonly Term[] {
-  return keys.flatMap((key) => (key.kind === "pure" && key.injective ? [key, ...closure(key.args)] : [key]));
+/** Names keys by position. A key that an injective function made determines its arguments, which are named after it. */
+export function bindKeys(keys: readonly Term[], prefix = "key"): readonly Binding[] {
+  const own = keys.map((term, i) => ({ term, name: `${prefix}${String(i)}` }));
+  const inside = own.flatMap(({ term, name }) =>
+    term.kind === "pure" && term.injective ? bindKeys(term.args, `${name} as ${term.name} of `) : [],
+  );
+  return [...own, ...inside];
+}
+
+/** Returns the handler as if it had no `@Determines`. */
+export function withoutAssumptions(handler: Handler): Handler {
+  return { ...handler, determines: [] };
+}
+
+/**
+ * Names the uses of `@Determines` that make these terms functions of these keys; empty when there are none. Each handler, and
+ * each column that it starts from, may have a different function, so equal terms denote equal values only if this name is equal too.
+ */
+export function nameAssumptions(
+  handler: Handler,
+  terms: readonly Term[],
+  keySets: readonly (readonly Term[])[],
+): string {
+  if (handler.determines === undefined) return "";
+  const bare = withoutAssumptions(handler);
+  const relying = keySets.filter((keys) =>
+    terms.some((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys)),
+  );
+  // Fragments of one handler have different names, but the same place.
+  const { file, start } = handler.nameSpan;
+  const names = relying.map(
+    (keys) => ` assumed at ${file}:${String(start)} for ${keys.map((key) => nameTerm(key, [])).join()}`,
+  );
+  return [...new Set(names)].sort().join("");
 }
 
 /** A column that the senders promise to be a function of others, or an object of which all is known. */

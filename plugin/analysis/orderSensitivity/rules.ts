@@ -3,13 +3,13 @@
  * every handler that can make its conditions true; so rules of different handlers are compared, with the key as what they
  * have in common.
  */
-import type { Cell, Term } from "../../model/term.ts";
+import { subterms, type Cell, type Term } from "../../model/term.ts";
 import { isAskedAt, mayChange, writtenGuards, type ComponentView } from "./component.ts";
 import { nameFormula, termsIn } from "./formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { locationOf, sameLocation } from "./locations.ts";
 import { isFixed, nameTerm, simplify, type Binding } from "./normaliseTerms.ts";
-import { findNotOfKey, isOfKey } from "./ofKey.ts";
+import { bindKeys, findNotOfKey, isOfKey, nameAssumptions } from "./ofKey.ts";
 import type { Steering } from "./steering.ts";
 import { cellsAsked, type AskedCell } from "./upClosed.ts";
 import { impliedBy, type EffectView } from "./views.ts";
@@ -30,9 +30,8 @@ function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
     const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
     return (left ?? "") < (right ?? "") ? -1 : 1;
   });
-  return [...(rule.steering.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)]
-    .filter((key) => !isFixed(key))
-    .map((term, i) => ({ term, name: `key${String(i)}` }));
+  const keys = [...(rule.steering.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
+  return bindKeys(keys.filter((key) => !isFixed(key))).filter(({ term }) => !isFixed(term));
 }
 
 /** A rule in words that are the same for the same rule in another handler. */
@@ -54,11 +53,19 @@ export function nameRule(component: ComponentView, rule: Rule): RuleName {
       ["element", "value", "create"].includes(growth.kind) &&
       impliedBy(guards, writtenGuards(rule)),
   );
+  const conditions = [...up, ...exact, ...ofKey];
+  const keySets = [...(once === undefined ? [] : [once.keys]), ...cellsOfRule(component, rule).map(({ keys }) => keys)];
+  const terms = [...termsOf({ ...rule.effect, guard: [] }), ...conditions.flatMap(({ formula }) => termsIn(formula))];
+  const assumed = nameAssumptions(rule.handler.handler, [...terms, ...keySets.flat()].flatMap(columnsIn), keySets);
   return {
-    effect: `${nameEffect(rule, bindings)} once(${key.join(",")})`,
-    conditions: [...up, ...exact, ...ofKey].map(({ formula }) => nameFormula(formula, bindings)),
+    effect: `${nameEffect(rule, bindings)} once(${key.join(",")})${assumed}`,
+    conditions: conditions.map(({ formula }) => nameFormula(formula, bindings)),
     facts: put.map(({ effect }) => nameTerm({ kind: "read", cell: { ...effect.cell, aspect: "has" } }, bindings)),
   };
+}
+
+function columnsIn(term: Term): readonly Term[] {
+  return term.kind === "payload" ? [term] : subterms(term).flatMap(columnsIn);
 }
 
 /** Whether two rules of different handlers are the same. What a handler has just put there it need not ask for. */

@@ -1,4 +1,5 @@
 /** How state steers an effect: what has to have grown, what makes it happen once, what has been skipped since. */
+import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell } from "../../model/term.ts";
 import { cellsTouched, writtenGuards, type ComponentView } from "./component.ts";
@@ -8,7 +9,7 @@ import { elementsOf, isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./locations.ts";
 import { absentCell, findMark, isMarkFor, isMarking, withoutTestOf, type Once } from "./marks.ts";
 import { isSamePlace } from "./normaliseTerms.ts";
-import { isOfKey } from "./ofKey.ts";
+import { isOfKey, withoutAssumptions } from "./ofKey.ts";
 import type { OrderObstacle } from "./orderObstacle.ts";
 import { exactSize, isUpClosed, type Growing } from "./upClosed.ts";
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
@@ -61,7 +62,7 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
     if (!isNew) return done(notUpClosed(item, guard));
     once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
     const keys = once?.keys;
-    if (keys === undefined || !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys)))
+    if (keys === undefined || !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys, mark.effect.turns)))
       return done(notUpClosed(item, guard));
     filters.push(guard);
   }
@@ -145,10 +146,9 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
   const written = item.effect.cell;
   const here = locationOf(role, written);
   const isDeletion = item.effect.operation === "delete";
-  const positions = cell.keys.map((key) =>
-    written.keys.findIndex((other) => isOfKey(item.handler.handler, key, [other])),
-  );
-  if (positions.includes(-1)) return false;
+  const positionsIn = (handler: Handler): readonly number[] =>
+    cell.keys.map((key) => written.keys.findIndex((other) => isOfKey(handler, key, [other], item.effect.turns)));
+  if (positionsIn(item.handler.handler).includes(-1)) return false;
   const touches = (one: Pick<Cell, "field" | "keys">, size: boolean): boolean => {
     const at = size ? [...locationOf(role, one), "*"] : locationOf(role, one);
     return isDeletion ? isInside(at, here) || isInside(here, at) : sameLocation(at, here);
@@ -164,6 +164,10 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
           (one) => (one.aspect === "order" || one.aspect === "entries") && isInside(here, locationOf(role, one)),
         ),
       ];
+      // `@Determines` relates the two keys in the messages of one handler only.
+      const isOwn = view.handler.handler.nameSpan === item.handler.handler.nameSpan;
+      const known = (handler: Handler): Handler => (isOwn ? handler : withoutAssumptions(handler));
+      const positions = positionsIn(known(item.handler.handler));
       return found.every((one) =>
         view.guards.some(({ formula }) => {
           const absent = absentCell(formula);
@@ -172,7 +176,7 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
             sameLocation(locationOf(role, absent), locationOf(role, cell)) &&
             absent.keys.every((key, i) => {
               const other = one.keys[positions[i] ?? -1];
-              return other !== undefined && isOfKey(view.handler.handler, key, [other]);
+              return other !== undefined && isOfKey(known(view.handler.handler), key, [other], view.effect.turns);
             })
           );
         }),

@@ -84,6 +84,6 @@ export function findStartingEntries(
   );
   return state.role.fields
     .filter(({ name, is }) => used.has(name) && is.kind === "state")
-    .filter((field) => !startsEmpty(protocol, field))
+    .filter((field) => !startsEmpty(field))
     .map(({ name, nameSpan }) => ({ kind: "starts-with", field: name, span: nameSpan }));
 }

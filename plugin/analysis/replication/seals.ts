@@ -54,16 +54,22 @@ function sealOf(term: Term, path: readonly string[], state: SpreadState): Seal |
     return container === undefined ? undefined : { column, ...container };
   }
   if (term.kind !== "pure") return undefined;
+  // The list that a map, set or record is built from: its order becomes the iteration order.
+  const source: Term = { ...term, name: "array" };
+  const keyedColumn = (): SealedColumn => {
+    const order = orderOf(source, state);
+    return order === undefined ? column : { path, order, isKeyed: true };
+  };
   switch (term.name) {
     case "Object.fromEntries":
     case "map": {
-      const list = entryList({ ...term, name: "array" }, state);
-      return list !== undefined && isKeyAt(["0"], list, state) ? { column, ...MAP } : undefined;
+      const list = entryList(source, state);
+      return list !== undefined && isKeyAt(["0"], list, state) ? { column: keyedColumn(), ...MAP } : undefined;
     }
     case "set": {
       // A union of sets, whatever their elements are.
-      const list = entryList({ ...term, name: "array" }, state);
-      return list === undefined ? undefined : { column, ...SET };
+      const list = entryList(source, state);
+      return list === undefined ? undefined : { column: keyedColumn(), ...SET };
     }
     default: {
       const list = entryList(term, state);

@@ -51,7 +51,6 @@ export class LoweringContext {
   private loops = 0;
   /** The loops and callbacks around what is executed, outermost first. */
   private turns: readonly number[] = [];
-  private loopsEntered = 0;
   private depth = 0;
   /** Private helpers being executed, to notice recursion, and whose names the handler uses. */
   private readonly calling: string[] = [];
@@ -255,12 +254,17 @@ export class LoweringContext {
   /** Runs `body` as one of any number of turns. */
   inTurn<T>(body: () => T): T {
     const before = this.turns;
-    this.turns = [...before, this.loopsEntered++];
+    this.turns = [...before, this.nextLoop()];
     try {
       return body();
     } finally {
       this.turns = before;
     }
+  }
+
+  /** Gives the current iteration a larger number than the loop variable that has just been bound; see `element` terms. */
+  renumberTurn(): void {
+    this.turns = [...this.turns.slice(0, -1), this.nextLoop()];
   }
 
   /** Whether what is executed now happens in every activation, and once. */

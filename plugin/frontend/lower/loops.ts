@@ -165,6 +165,7 @@ function enterTurn(interpreter: Interpreter, loop: LoopStatement, frame: Frame, 
         bindPattern(interpreter, declaration.getNameNode(), iteration.item, frame);
       }
     } else context.giveUp("a loop that assigns a variable declared elsewhere", loop);
+    context.renumberTurn();
     return { condition: iteration.fixed ? undefined : iteration.over, over: iteration.over, expression };
   }
   const expression = Node.isForStatement(loop) ? loop.getCondition() : loop.getExpression();

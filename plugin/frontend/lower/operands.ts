@@ -3,6 +3,7 @@ import { Node, ts, type CallExpression, type Expression } from "ts-morph";
 import type { Operand } from "../../model/effect.ts";
 import { namesOf } from "./bindings.ts";
 import type { Happened } from "./context.ts";
+import { unencodablePart } from "./encodable.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { isAssignment } from "../syntax/isAssignment.ts";
 import { namesUsed } from "./localNames.ts";
@@ -31,6 +32,7 @@ export function operandsOf(interpreter: Interpreter, node: Expression, condition
       uses: namesUsed(node),
       type: typeText(node.getType(), node),
       conditional,
+      ...(unencodablePart(node) === undefined ? {} : { isUnencodable: true }),
       ...(acts ? { effects: happened.effects } : {}),
       ...(mayComeApart(happened) ? { parts: partsOf(interpreter, node, conditional) } : {}),
     },

@@ -2,6 +2,7 @@ import { Node, ts, type Expression, type Identifier, type Type } from "ts-morph"
 import type { LocalUse, Region } from "../../model/effect.ts";
 import type { Mark } from "./context.ts";
 import type { Frame, SavedFrames } from "./frames.ts";
+import { unencodablePart } from "./encodable.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { variableSymbol } from "./names.ts";
 import { assignedNames, identifiersIn, isLocal, isPropertyName } from "./localNames.ts";
@@ -81,15 +82,26 @@ export function localUses(interpreter: Interpreter, node: Node, frame: Frame | u
     const value = frame?.lookup(symbol);
     const binding = bindingOf(value, symbol, interpreter);
     const type = first.getType();
+    const columns = hasColumns(type) ? columnsOf(identifiers) : undefined;
+    const unencodable = (): string | undefined =>
+      identifiers
+        .map((one) =>
+          columns === undefined ? one : one.getParentIfKindOrThrow(ts.SyntaxKind.PropertyAccessExpression),
+        )
+        .map(unencodablePart)
+        .find((part) => part !== undefined);
     return [
       {
         name: first.getText(),
         binding,
-        columns: hasColumns(type) ? columnsOf(identifiers) : undefined,
+        columns,
         columnTypes: hasColumns(type) ? narrowedColumns(identifiers) : undefined,
         type: declaredType(first),
         term: value === undefined ? undefined : termOf(value),
-        cannotTravel: binding === "sender" ? undefined : obstacle(value, type),
+        cannotTravel:
+          binding === "sender"
+            ? undefined
+            : (obstacle(value, type) ?? (binding === "payload" ? undefined : unencodable())),
       } satisfies LocalUse,
     ];
   });

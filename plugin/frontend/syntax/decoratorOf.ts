@@ -17,12 +17,18 @@ export interface RivenDecorator {
   readonly computed: Expression | undefined;
 }
 
+/** The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's function. */
+const DECORATORS: ReadonlySet<string> = new Set([
+  ...["Role", "On", "Every", "After", "OnStart", "OnRecover"],
+  ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
+]);
+
 /** The decorators from `riven` on a declaration. Those of other modules are not ours to judge. */
 export function rivenDecorators(declaration: Decorated): readonly RivenDecorator[] {
   return declaration.getDecorators().flatMap((node) => {
     const call = node.getCallExpression();
     const name = rivenName(call?.getExpression() ?? node.getExpression());
-    return name === undefined ? [] : [{ name, node, ...readArguments(node) }];
+    return name === undefined || !DECORATORS.has(name) ? [] : [{ name, node, ...readArguments(node) }];
   });
 }
 

@@ -22,9 +22,15 @@ const DEEPEST = 12;
  * The first part of a type that is not plain data; undefined when all of it is.
  *
  * @param at A node from which the types of properties are seen.
+ * @param classes The classes of the standard library that count as plain data, besides collections.
  */
-export function notPlain(type: Type, at: Node): NotPlain | undefined {
-  return search(type, at, [], undefined, new Set());
+export function notPlain(type: Type, at: Node, classes: ReadonlySet<string> = PLAIN_CLASSES): NotPlain | undefined {
+  return search(type, at, [], undefined, { seen: new Set(), classes });
+}
+
+interface Walk {
+  readonly seen: Set<unknown>;
+  readonly classes: ReadonlySet<string>;
 }
 
 function search(
@@ -32,28 +38,28 @@ function search(
   at: Node,
   path: readonly string[],
   declaration: Node | undefined,
-  seen: Set<unknown>,
+  walk: Walk,
 ): NotPlain | undefined {
   const found = (what: string, kind: NotPlain["kind"] = "other"): NotPlain => ({ what, kind, path, declaration });
   const inside = (part: Type, step: string): NotPlain | undefined =>
-    search(part, at, [...path, step], declaration, seen);
+    search(part, at, [...path, step], declaration, walk);
   if (isRef(type) && !type.isUnion()) return found("a Ref", "ref");
   if (isPeers(type)) return found("a membership", "ref");
   const lattice = latticeOf(type);
   if (lattice !== undefined) return found(`a ${lattice}`, "lattice");
-  if (type.isUnion()) return first(type.getUnionTypes(), (part) => search(part, at, path, declaration, seen));
+  if (type.isUnion()) return first(type.getUnionTypes(), (part) => search(part, at, path, declaration, walk));
   if (isSymbolType(type)) return found("a symbol");
   if (type.isTypeParameter()) {
     const constraint = type.getConstraint();
-    return constraint === undefined ? undefined : search(constraint, at, path, declaration, seen);
+    return constraint === undefined ? undefined : search(constraint, at, path, declaration, walk);
   }
   if (type.isIntersection()) {
     const parts = type.getIntersectionTypes();
     if (parts.some((part) => !part.isObject())) return undefined; // a branded string or number
-    return first(parts, (part) => search(part, at, path, declaration, seen));
+    return first(parts, (part) => search(part, at, path, declaration, walk));
   }
-  if (!type.isObject() || seen.has(type.compilerType) || path.length > DEEPEST) return undefined;
-  seen.add(type.compilerType);
+  if (!type.isObject() || walk.seen.has(type.compilerType) || path.length > DEEPEST) return undefined;
+  walk.seen.add(type.compilerType);
   if (type.getCallSignatures().length > 0 || type.getConstructSignatures().length > 0) return found("a function");
   if (type.isTuple()) return first(type.getTupleElements(), (element) => inside(element, "[]"));
 
@@ -61,7 +67,7 @@ function search(
   const name = symbol?.getName() ?? "__type";
   if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
-    if (PLAIN_CLASSES.has(name)) return undefined;
+    if (walk.classes.has(name)) return undefined;
     return found(WRAPPERS.has(name) ? `a ${name} object` : article(name));
   }
   const ownClass = symbol
@@ -71,23 +77,18 @@ function search(
   const indexes = [type.getStringIndexType(), type.getNumberIndexType()].filter((index) => index !== undefined);
   return (
     first(indexes, (index) => inside(index, "[]")) ??
-    first(type.getProperties(), (property) => ofProperty(property, at, path, seen))
+    first(type.getProperties(), (property) => ofProperty(property, at, path, walk))
   );
 }
 
-function ofProperty(
-  property: MorphSymbol,
-  at: Node,
-  path: readonly string[],
-  seen: Set<unknown>,
-): NotPlain | undefined {
+function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], walk: Walk): NotPlain | undefined {
   const declaration = property.getDeclarations().find((node) => !node.getSourceFile().isDeclarationFile());
   const name = property.getName();
   const here = [...path, name];
   if (name.startsWith("__@")) return { what: "named by a symbol", kind: "other", path: here, declaration };
   if (property.hasFlags(SymbolFlags.GetAccessor) || property.hasFlags(SymbolFlags.SetAccessor))
     return { what: "an accessor", kind: "other", path: here, declaration };
-  return search(property.getTypeAtLocation(at), at, here, declaration, seen);
+  return search(property.getTypeAtLocation(at), at, here, declaration, walk);
 }
 
 function container(

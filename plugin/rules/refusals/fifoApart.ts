@@ -4,6 +4,7 @@ import { fifoTargets, isFifo } from "../../analysis/inferMessageFlow.ts";
 import { quote } from "../../analysis/quote.ts";
 import { createFinding } from "../../diagnostics/createFinding.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
+import type { Waiting } from "../../model/component.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -53,6 +54,28 @@ function refuseReceiversApart(step: Decoupling, other: Part): readonly Finding[]
       },
     ),
   ];
+}
+
+/** Refuses to park a message to a `@Fifo` handler, which the later ordered messages of its sender would overtake. */
+export function refuseParkedFifo(step: Decoupling, parks: { readonly [handler: string]: Waiting }): readonly Finding[] {
+  return Object.entries(parks).flatMap(([name, { field }]) => {
+    const handler = findHandler(step.role, name);
+    if (handler === undefined || !isFifo(handler)) return [];
+    const request = step.handlers.find((moved) => moved.handler === name)?.request;
+    return createFinding(
+      "RVN240",
+      `\`${name}\` cannot go to \`${step.component}\`: it is \`@Fifo\`, and its messages would be parked until \`${field}\` has their entry.`,
+      handler.nameSpan,
+      {
+        related: askedFor(request, `\`${name}\` in \`${step.component}\``),
+        scenario: [
+          `A message to \`${name}\` is parked, and the next ordered message of its sender is handled.`,
+          `The entry arrives in \`${field}\`, and \`${name}\` takes effect after a message that was sent later.`,
+        ],
+        advice: `Remove \`@Fifo\` from \`${name}\` if its order does not matter, or add \`hold: true\` to \`${step.component}\` in the plan.`,
+      },
+    );
+  });
 }
 
 function refuseSendersApart(step: Decoupling, other: Part): readonly Finding[] {

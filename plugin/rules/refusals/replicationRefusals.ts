@@ -286,6 +286,9 @@ export function refuseSealing(step: Spreading, { send, seal, receiver, seen }: S
       `\`${send.handler}\` lists entries that were made one after the other, the first on partition 1 and the second on partition 0.`,
       `\`${receiver}\` finds the second before the first, which no node had ever listed so.`,
     ],
-    advice: `Sort \`${column}\` by the key of its entries where it is sent, or send a map.`,
+    advice:
+      seen === undefined
+        ? `Build \`${column}\` from a list that is sorted by the numeric key of its entries, such as \`.sort((a, b) => a.slot - b.slot)\`.`
+        : `Sort \`${column}\` by the key of its entries where it is sent, or send a map.`,
   });
 }

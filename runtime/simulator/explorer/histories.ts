@@ -1,5 +1,5 @@
 /** What external nodes have done and seen, as part of explored states: histories by number. */
-import { printPayload } from "../../codec/printPayload.ts";
+import { printInOrder } from "../../codec/printPayload.ts";
 import { printLogical } from "../../routing/address.ts";
 import type { ExternalEvent } from "../../system.ts";
 import type { Reaction } from "./automaton.ts";
@@ -18,7 +18,7 @@ export interface HistorySummary<History = unknown> {
 
 /** `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`: equal for equal events, and for no others. */
 export function printEvent({ kind, node, other, message, payload }: ExternalEvent): string {
-  const text = `${message}(${printPayload(payload)})`;
+  const text = `${message}(${printInOrder(payload)})`;
   return kind === "sent"
     ? `${printLogical(node)} sent ${text} to ${printLogical(other)}`
     : `${printLogical(node)} received ${text} from ${printLogical(other)}`;

@@ -166,7 +166,7 @@ describe("projectComponent", () => {
       "for (const p of this.members) { this.open.set(p.id, 1); this.done.add(m.id); p.tell({ id: p.id, n: m.n }); }",
     );
     expect(stays.effects).toEqual(["set open[each this.members.ids] 1"]);
-    const node = forwarded("element", 1);
+    const node = forwarded("element", 4);
     expect(leaves.map(({ effects }) => effects)).toEqual([
       ["add done[m.id]", `send one ${node}: { id: ${node}, n: m.n }`],
     ]);

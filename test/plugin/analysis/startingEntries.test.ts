@@ -10,6 +10,9 @@ const EMPTY: readonly string[] = [
   "= [] as string[];",
   "= {} as Record<string, number>",
   "=  new  Map <string, Set<string>> ( );",
+  "= new Map<string, number>([]);",
+  "= Object.create(null) as Record<string, number>;",
+  "= none();",
 ];
 
 const FILLED: readonly string[] = [
@@ -20,24 +23,30 @@ const FILLED: readonly string[] = [
   "= { a: 1 };",
   '= ["a"] as string[];',
   "= FIRST;",
+  "= NONE;",
+  "= new Map([...SOME]);",
+  "= some();",
+  "= { ...FIRST };",
   ": number[] | undefined;",
 ];
 
 const all = [...EMPTY, ...FILLED];
 const { protocol } = readSource(`const FIRST = ["a"];
+const NONE: string[] = [];
+const SOME = new Map([["a", 1]]);
+const none = () => new Set<string>();
+function some(): Set<string> { const made = new Set<string>(); made.add("a"); return made; }
 @Role() export class Node {
 ${all.map((text, i) => `  private f${String(i)}${text}`).join("\n")}
+  constructor(private readonly given = new Map<string, number>()) {}
   @On() put(m: { id: string }): void {}
 }`);
 const { fields } = roleOf(protocol, "Node");
 
-/** Another module comes first: the text is that of the field's own. */
-const modules = [{ file: "/other.ts", text: "", declarations: [] }, ...protocol.modules];
-
 function isEmpty(text: string): boolean {
   const field = fields.find(({ name }) => name === `f${String(all.indexOf(text))}`);
   if (field === undefined) throw new Error(`There is no field with ${text}`);
-  return startsEmpty({ ...protocol, modules }, field);
+  return startsEmpty(field);
 }
 
 describe("startsEmpty", () => {
@@ -47,5 +56,9 @@ describe("startsEmpty", () => {
 
   it.each(FILLED)("does not take a field for empty that is declared %s", (text) => {
     expect(isEmpty(text)).toBe(false);
+  });
+
+  it("does not trust the default of a constructor parameter", () => {
+    expect(fields.filter(({ name }) => name === "given").map(startsEmpty)).toEqual([false]);
   });
 });

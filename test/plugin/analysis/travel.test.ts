@@ -10,6 +10,7 @@ const field = (name: string, is: Field["is"]): Field => ({
   name,
   is,
   durable: false,
+  initial: { kind: "record", spreads: [], fields: {} },
   type: "",
   span: SPAN,
   nameSpan: SPAN,
@@ -30,6 +31,8 @@ const ROLE: Role = {
   ],
   handlers: [],
   members: [],
+  decorators: [],
+  foreignDecorators: [],
   notUnderstood: [],
 };
 

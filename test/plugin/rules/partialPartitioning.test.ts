@@ -50,6 +50,9 @@ function refused(source: string): readonly string[] {
 
 const BY_SLOT = "(a: { readonly slot: number }, b: { readonly slot: number }) => a.slot - b.slot";
 
+const BY_KEY = "(a: { readonly 0: number }, b: { readonly 0: number }) => a[0] - b[0]";
+const SORTED_MAP = "from.map({ all: new Map([...this.log].sort((a, b) => a[0] - b[0])) });";
+
 describe("seals", () => {
   it.each([
     ["from.rows({ rows: [...this.log.values()].sort((a, b) => a.slot - b.slot) });", "rows", BY_SLOT],
@@ -68,8 +71,8 @@ describe("seals", () => {
       "slots",
       "(a: number, b: number) => b - a",
     ],
-    ["from.map({ all: this.log });", "all", undefined],
-    ["from.record({ all: Object.fromEntries(this.log) });", "all", undefined],
+    [SORTED_MAP, "all", BY_KEY],
+    ["from.record({ all: Object.fromEntries([...this.log].sort((a, b) => a[0] - b[0])) });", "all", BY_KEY],
   ])("%s", (prepare, column, order) => {
     const partitioning = accepted(acceptor(prepare));
     expect(partitioning?.keys).toEqual({ accept: [{ kind: "column", path: ["slot"] }] });
@@ -77,7 +80,7 @@ describe("seals", () => {
     const [send] = Object.values(partitioning?.replication?.handlers["prepare"]?.sends ?? {});
     expect(send).toEqual({
       kind: "sealed",
-      columns: [{ path: [column], ...(order === undefined ? {} : { order }) }],
+      columns: [{ path: [column], order, ...(column === "all" && { isKeyed: true }) }],
     });
   });
 
@@ -87,6 +90,9 @@ describe("seals", () => {
     ["from.keys({ slots: [...this.log.keys()].slice(0, 1) });", "RVN332"],
     ["const [first] = [...this.log.keys()]; from.keys({ slots: [first ?? 0] });", "RVN332"],
     ["from.keys({ slots: [...this.log.keys()] });", "RVN335"],
+    ["from.map({ all: this.log });", "RVN335"],
+    ["from.record({ all: Object.fromEntries(this.log) });", "RVN335"],
+    ["from.map({ all: new Map([...this.log].sort((a, b) => (a[0] % 2) - (b[0] % 2))) });", "RVN335"],
     ["from.keys({ slots: [...this.log.values()].map((e, i) => i) });", "RVN332"],
     ["if (this.log.has(3)) from.no({ ballot: 1 });", "RVN30"],
     ["if (this.log.size > 3) from.no({ ballot: 1 });", "RVN333"],
@@ -116,16 +122,13 @@ it("refuses a message that is sent once here, and for each entry there", () => {
 });
 
 it("refuses the textbook, and leaves alone what has no handler of its own for its counter", () => {
-  const textbook = acceptor("from.map({ all: this.log });").replace(
-    "this.log.set",
-    "this.ballot = m.ballot; this.log.set",
-  );
+  const textbook = acceptor(SORTED_MAP).replace("this.log.set", "this.ballot = m.ballot; this.log.set");
   expect(refused(textbook)).toEqual(["RVN330 this.log.set(m.slot,"]);
 });
 
 it("gives the coordinator a name of its own", () => {
   const source = acceptor(
-    "from.map({ all: this.log });",
+    SORTED_MAP,
     "@On() ping(m: { slot: number }, from: Ref<Client>): void { from.no({ ballot: m.slot }); }",
   );
   const applied = applySource(
@@ -179,7 +182,7 @@ it.each([
   [
     "a timer without a key would be armed on all of them",
     acceptor(
-      "from.map({ all: this.log });",
+      SORTED_MAP,
       `private readonly timers = timers<"due">();
   @On() wait(m: { slot: number }): void { this.ballot += 1; this.timers.due.set(5); }
   @After("due") due(): void {}`,
@@ -197,7 +200,7 @@ it.each([
 
 it("does not let a timer that fires on one partition change what all have", () => {
   const source = acceptor(
-    "from.map({ all: this.log });",
+    SORTED_MAP,
     `private readonly timers = timers<"due">();
   @On() wait(m: { slot: number }): void { this.timers.due.set(5, m.slot); }
   @After("due") due(): void { this.ballot += 1; }`,

@@ -81,6 +81,20 @@ it.each([
   ],
   ["there is a maximum for each key", "if (m.n > this.best.get(m.id)!) this.best.set(m.id, m.n);"],
   ["it is compared with a number of entries", "if (m.n > this.best.size) this.best.set(m.id, m.n);"],
+  [
+    "a second write compares with the old maximum",
+    "const old = this.highest; if (m.n > old) { this.highest = m.n; if (m.price.net > old) this.highest = m.price.net; }",
+  ],
+  [
+    "a loop elsewhere compares with the old maximum",
+    HIGHEST,
+    "@On() many(m: { ns: number[] }): void { const old = this.highest; for (const n of m.ns) if (n > old) this.highest = n; }",
+  ],
+  [
+    "a string may be written elsewhere",
+    HIGHEST,
+    "@On() text(m: { n: string }): void { const n = m.n as unknown as number; if (n > this.highest) this.highest = n; }",
+  ],
   ["it may be lowered", HIGHEST, "@On() lower(m: { n: number }): void { this.highest = m.n; }"],
   [
     "it may be lowered on some condition",

@@ -286,4 +286,45 @@ export const orderAndCrashCodes = {
       run: { client: { request: `this.house.enter({ room: "lobby" });` } },
     }),
   },
+  RVN240: {
+    name: "fifo-handler-parked",
+    severity: "error",
+    group: "decoupling",
+    title: "Messages to a @Fifo handler would be parked.",
+    explanation:
+      "A component that receives its state in any order parks a message until the entry that its handler needs has arrived. A parked " +
+      "message looks like a slow one. A message to a `@Fifo` handler cannot be slower than the later ordered messages of its sender, " +
+      "so parking it would reorder them.",
+    remedy:
+      "Remove `@Fifo` from the handler if its order does not matter. Or add `hold: true` to the component: its state then arrives " +
+      "before any reply leaves, and no message is parked.",
+    example: exampleOf({
+      protocol: ts`
+        @Role({ external: true })
+        export abstract class Buyer {
+          abstract receipt(m: { number: number }): void;
+          abstract shipped(m: { order: string }): void;
+        }
+
+        @Role()
+        export class Shop {
+          private payments = 0;
+          private readonly paid = new Set<string>();
+
+          @On() pay(m: { order: string }, from: Ref<Buyer>): void {
+            this.payments += 1;
+            from.receipt({ number: this.payments });
+            this.paid.add(m.order);
+          }
+
+          @On() @Fifo() ship(m: { order: string }, from: Ref<Buyer>): void {
+            if (this.paid.has(m.order)) from.shipped({ order: m.order });
+          }
+        }
+      `,
+      wrong: { plan: `plan(Shop, { shipping: { moves: ["paid", "ship"] } })` },
+      right: { plan: `plan(Shop, { shipping: { moves: ["paid", "ship"], hold: true } })` },
+      run: { client: { request: `this.shop.pay({ order: "o" });`, receipt: `this.shop.ship({ order: "o" });` } },
+    }),
+  },
 } as const satisfies { readonly [code: `RVN2${number}`]: DiagnosticEntry };

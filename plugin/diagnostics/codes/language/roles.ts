@@ -334,4 +334,48 @@ export const roleCodes = {
       },
     }),
   },
+  RVN160: {
+    name: "foreign-decorator",
+    severity: "error",
+    group: "language",
+    title: "A plan rewrites a role that has a decorator from outside Riven.",
+    explanation:
+      "A decorator can replace a method, initialise a field or wrap the whole class, and the compiler does not analyse what it does. " +
+      "A decorator that counts calls, for example, would count separately in each partition. The compiler therefore refuses every " +
+      "rewrite of a role with such a decorator on the class, a base class, a member or a parameter. Without a plan, the role runs as written.",
+    remedy: "Write the decorator's logic in the handler or in a helper method, or remove the role from the plan.",
+    example: exampleOf({
+      plan: `plan(Leader, { main: { by: "id", into: 2 } })`,
+      wrong: {
+        classes: ts`
+          function AdminOnly<This, From>(handler: (this: This, m: { id: string; user: string }, from: From) => void, _: unknown) {
+            return function (this: This, m: { id: string; user: string }, from: From): void {
+              if (m.user === "admin") handler.call(this, m, from);
+            };
+          }
+
+          @Role()
+          export class Leader {
+            private readonly erased = new Set<string>();
+
+            @On() @AdminOnly erase(m: { id: string; user: string }, from: Ref<Client>): void {
+              this.erased.add(m.id);
+              from.decided({ id: m.id });
+            }
+          }
+        `,
+      },
+      right: {
+        members: ts`
+          private readonly erased = new Set<string>();
+
+          @On() erase(m: { id: string; user: string }, from: Ref<Client>): void {
+            if (m.user !== "admin") return;
+            this.erased.add(m.id);
+            from.decided({ id: m.id });
+          }
+        `,
+      },
+    }),
+  },
 } as const satisfies { readonly [code: `RVN1${number}`]: DiagnosticEntry };

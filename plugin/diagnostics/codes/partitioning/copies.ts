@@ -133,9 +133,11 @@ export const copyCodes = {
     title: "A receiver depends on the order of a list that is put together from partitions.",
     explanation:
       "The parts of the list come one after another, in the order of the partitions, and not in the order in which the entries were " +
-      "made. Who takes the first, numbers them, keeps the list, or lets later elements overwrite earlier ones would do what it never did before.",
+      "made. Who takes the first, numbers them, keeps the list, or lets later elements overwrite earlier ones would do what it never did before. " +
+      "An external role can also observe the iteration order of a `Map`, a `Set` or a record.",
     remedy:
-      "Sort the list by the key of the entries where it is sent (`.sort((a, b) => a.slot - b.slot)`), or send a map; or let each turn of " +
+      "Sort the list by the key of the entries where it is sent (`.sort((a, b) => a.slot - b.slot)`), and build a map, set or record " +
+      "from the sorted list. If the receiver is not external, you can also send a map, or let each turn of " +
       "the receiver's loop touch only what is kept under the key of its element.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,

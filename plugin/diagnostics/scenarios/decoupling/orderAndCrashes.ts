@@ -65,4 +65,15 @@ export const scenarios: { readonly [code: string]: Scenario } = {
     ],
     outcome: "As it is written, the protocol does not come to this, whatever the order of these messages.",
   },
+  RVN240: {
+    participants: ["buyer-1", "shop, main", "shop, shipping"],
+    steps: [
+      { from: "buyer-1", to: "shop, main", message: 'pay({ order: "o" })' },
+      { at: "shop, main", notes: ["payments is 0", "sets payments to 1"] },
+      { from: "shop, main", to: "buyer-1", message: "receipt({ number: 1 })" },
+      { from: "buyer-1", to: "shop, shipping", message: 'ship({ order: "o" })' },
+      { at: "shop, shipping", notes: ['paid["o"] is false'] },
+    ],
+    outcome: 'As it is written, the protocol sends shipped({ order: "o" }) to buyer-1.',
+  },
 };

@@ -1,16 +1,14 @@
 /** The run of the original on the same messages, as far as it could be like that of the rewritten system. */
-import { decodePayload } from "../../../../runtime/codec/payloadDecoder.ts";
 import type { Deployment } from "../../../../runtime/deployment.ts";
 import type { Activation, Step } from "../../../../runtime/simulator/index.ts";
 import type { Difference } from "../../compareActivation.ts";
-import { printPayload } from "../../printPayload.ts";
 import type { Act } from "../../replayOriginal.ts";
 import type { ReplayEvidence } from "../evidence.ts";
 import type { Detail, Mark, Panel } from "./diagram.ts";
 import { layRows, type Happening } from "./layRows.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
 import type { Unmatched } from "./unmatched.ts";
-import { wholeAccess, wholeCause, wholeMessage, wholeStep } from "./words.ts";
+import { isNamedIn, wholeAccess, wholeCause, wholeMessage, wholeStep } from "./words.ts";
 
 export interface OriginalPanelOptions {
   readonly original: Deployment;
@@ -110,9 +108,7 @@ function differencesIn({ sent, failure }: Step, difference: Difference): readonl
     case "messages": {
       const missing = difference.kind === "missing" ? difference.messages : difference.missing;
       const texts = sent
-        .filter(({ destination: to, handler, payload }) =>
-          missing.includes(`${to.role}/${to.id}.${handler}(${printPayload(decodePayload(payload))})`),
-        )
+        .filter(({ destination: to, handler, payload }) => isNamedIn(missing, { to, handler, payload }))
         .map((message) => `sends ${wholeMessage(message)} to ${message.destination.id}`);
       if (texts.length < missing.length) return missing.map((text) => ({ text: `sends ${text}`, mark }));
       return texts.length > 0 ? texts.map((text) => ({ text, mark })) : [{ text: "sends nothing of the kind", mark }];

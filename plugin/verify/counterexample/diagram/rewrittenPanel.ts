@@ -2,13 +2,11 @@
 import type { DeployedInstance } from "../../../../runtime/routing/address.ts";
 import type { Activation, Fragment, LogicalMessage, SimulatedRun } from "../../../../runtime/simulator/index.ts";
 import type { Difference } from "../../compareActivation.ts";
-import { printPayload } from "../../printPayload.ts";
-import { decodePayload } from "../../../../runtime/codec/payloadDecoder.ts";
 import type { Detail, Mark, Panel } from "./diagram.ts";
 import { layRows, type Happening } from "./layRows.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
 import type { Unmatched } from "./unmatched.ts";
-import { laterFragment, wholeAccess, wholeCause, wholeMessage, wholeStep } from "./words.ts";
+import { isNamedIn, laterFragment, wholeAccess, wholeCause, wholeMessage, wholeStep } from "./words.ts";
 
 export interface RewrittenPanelOptions {
   readonly run: SimulatedRun;
@@ -123,7 +121,7 @@ function differencesIn({ accesses, sent, failure }: Fragment, difference: Differ
       return [];
     case "messages":
       return sent
-        .filter((message) => difference.extra.includes(printSent(message)))
+        .filter((message) => isNamedIn(difference.extra, message))
         .map((message) => ({ text: `sends ${wholeMessage(message)} to ${message.to.id}`, mark }));
     case "read": {
       const { cell, rewritten } = difference;
@@ -135,10 +133,6 @@ function differencesIn({ accesses, sent, failure }: Fragment, difference: Differ
 
 function unmatchedSend(message: LogicalMessage): Detail {
   return { text: `sends ${wholeMessage(message)} to ${message.to.id}`, mark: "difference" };
-}
-
-function printSent({ to, handler, payload }: LogicalMessage): string {
-  return `${to.role}/${to.id}.${handler}(${printPayload(decodePayload(payload))})`;
 }
 
 function arrivedMessages({ activations, parked, external }: SimulatedRun): ReadonlySet<LogicalMessage> {

@@ -8,11 +8,20 @@ import {
   type ExternalStep,
   type LogicalMessage,
 } from "../../../../runtime/simulator/index.ts";
-import { printPayload } from "../../printPayload.ts";
+import { printInOrder, printPayload } from "../../printPayload.ts";
+import type { Sent } from "../../sealedMessages.ts";
 
 /** `voted({ id: "b1" })`, however long. */
 export function wholeMessage({ handler, payload }: Pick<LogicalMessage, "handler" | "payload">): string {
   return `${handler}(${printPayload(decodePayload(payload))})`;
+}
+
+/** Tests whether a difference names this message. It prints messages to external roles with their order of properties. */
+export function isNamedIn(texts: readonly string[], { to, handler, payload }: Sent): boolean {
+  const content = decodePayload(payload);
+  return [printPayload, printInOrder].some((print) =>
+    texts.includes(`${to.role}/${to.id}.${handler}(${print(content)})`),
+  );
 }
 
 /** What started an activation. */

@@ -114,7 +114,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["this.open", "not has of open"],
   ["this.open !== false", "not has of open"],
   ["this.open !== true", "has of open"],
-  ["this.state", "has of state"],
+  ["this.state", "value of state"],
   ["this.state === 'busy'", "has of state"],
   ["this.state === 'idle'", 'value of state==="idle"'],
   ["this.state >= 'busy'", 'value of state>="busy"'],

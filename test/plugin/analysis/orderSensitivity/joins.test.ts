@@ -264,8 +264,8 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     "obstacle: first-wins",
     "delete",
   ],
-  ["this.ballots.set(m.id, { n: 1, id: m.id });", "value {id:m.id,n:1}"],
-  ["if (!this.ballots.has(m.id)) this.ballots.set(m.id, { n: 1, id: m.id });", "create {id:m.id,n:1}"],
+  ["this.ballots.set(m.id, { n: 1, id: m.id });", "value {n:1,id:m.id}"],
+  ["if (!this.ballots.has(m.id)) this.ballots.set(m.id, { n: 1, id: m.id });", "create {n:1,id:m.id}"],
   ["this.parts.set(m.id, { n: 1, votes: new Set() });", "obstacle: overwrites"],
   ["if (!this.parts.has(m.id)) this.parts.set(m.id, { n: 1, votes: new Set() });", "create {n:1,votes:set()}"],
   // Other values.

@@ -65,7 +65,7 @@ const PLACES: { readonly [name: string]: Place } = {
     fields: `private state: string | boolean = "idle";`,
     writes: `this.state = "busy";`,
     at: "state",
-    truth: "present",
+    truth: undefined, // the initial value is truthy already
     equal: [
       ["busy", "present"],
       ["idle", undefined],
@@ -76,7 +76,7 @@ const PLACES: { readonly [name: string]: Place } = {
     fields: `private state: string | boolean = "idle";`,
     writes: `this.state = true;`,
     at: "state",
-    truth: "present",
+    truth: undefined, // the initial value is truthy already
     equal: [["idle", undefined]],
   },
   "a part of an object that stays": {

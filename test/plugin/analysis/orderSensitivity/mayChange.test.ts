@@ -13,6 +13,7 @@ const field = (name: string, shape: Shape): Field => ({
   name,
   is: { kind: "state", shape },
   durable: false,
+  initial: { kind: "record", spreads: [], fields: {} },
   type: "",
   span: SPAN,
   nameSpan: SPAN,
@@ -44,6 +45,8 @@ const ROLE: Role = {
   ],
   handlers: [HANDLER],
   members: [],
+  decorators: [],
+  foreignDecorators: [],
   notUnderstood: [],
 };
 
@@ -63,7 +66,7 @@ const [N, VOTES] = [literal("n"), literal("votes")];
 
 const cell = (aspect: Cell["aspect"], name: string, ...keys: readonly Term[]): Cell => ({ field: name, keys, aspect });
 const at = (name: string, ...keys: readonly Term[]): Cell => cell("value", name, ...keys);
-const value = (of: Term): Growth => ({ kind: "value", value: of });
+const value = (of: Term): Growth => ({ kind: "value", replacesInitial: false, value: of });
 const ELEMENT: Growth = { kind: "element" };
 
 it.each<[what: string, growth: Growth, written: Cell, asked: Cell, expected: boolean]>([

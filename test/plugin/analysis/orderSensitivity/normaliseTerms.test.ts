@@ -57,13 +57,14 @@ describe("nameTerm", () => {
 
   test.each<[string, Term, Term]>([
     ["one member, whatever the loop", pure("f", member, member), pure("f", again, again)],
-    [
-      "objects, whatever the order of their parts",
-      { kind: "record", spreads: [], fields: { a: column, b: other } },
-      { kind: "record", spreads: [], fields: { b: other, a: column } },
-    ],
   ])("is equal for %s", (_, one, two) => {
     expect(nameTerm(one, [])).toBe(nameTerm(two, []));
+  });
+
+  it("differs for objects whose properties are in another order, which a receiver can observe", () => {
+    const nameOf = (fields: { readonly [name: string]: Term }): string =>
+      nameTerm({ kind: "record", spreads: [], fields }, []);
+    expect(nameOf({ a: column, b: other })).not.toBe(nameOf({ b: other, a: column }));
   });
 
   test("nothing has a name", () => {

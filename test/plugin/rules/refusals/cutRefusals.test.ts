@@ -36,7 +36,7 @@ it.each([
       this.n += pattern.source.length;
       this.members.at(m.id).vote({ id: m.id, n: pattern.test(m.id) ? 1 : 0 });
     }`,
-    "it needs `pattern`, which has type `RegExp`, which is not plain data",
+    "it needs `pattern`, which is a RegExp",
     "`out` is another process: it receives copies of data, and neither functions nor iterators nor references.",
     "Let the statement use plain data: the id of a node instead of a reference, a list instead of an iterator.",
   ],

@@ -76,3 +76,15 @@ export interface ProtocolSchema {
   readonly roles: { readonly [role: string]: RoleSchema };
   readonly definitions: Definitions;
 }
+
+/** Everything that the source says about how to exercise a protocol without a `run.ts`. */
+export interface WorkloadSpec {
+  /** The name of the generated system. */
+  readonly name: string;
+  readonly schema: ProtocolSchema;
+  /** The default number of nodes of each role. An external role without an entry has one node per client. */
+  readonly nodes: { readonly [role: string]: number };
+  /** The literals in the protocol's source: the values that its code is most likely to treat specially. */
+  readonly strings: readonly string[];
+  readonly numbers: readonly number[];
+}

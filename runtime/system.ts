@@ -1,7 +1,7 @@
 /** A system: roles, how many nodes of each, and the clients that use it. What `run.ts` of a protocol describes. */
 import type { RoleClass } from "../decorators/binding.ts";
 import { describeRole } from "../decorators/markers.ts";
-import type { ProtocolSchema } from "../decorators/schema.ts";
+import type { ProtocolSchema, WorkloadSpec } from "../decorators/schema.ts";
 import type { ExternalEvent } from "../decorators/snapshot.ts";
 import { issuesOperations, roleOf, triggersOf } from "./routing/roleHandlers.ts";
 import type { RoutingTable } from "./routing/routingTable.ts";
@@ -25,8 +25,24 @@ export interface RoleInstances {
  * The handlers of the external role return the id of the operation that the received message completes, or undefined.
  */
 export interface ClientDriver {
-  request(n: number): string;
+  /**
+   * @param choose Given only by the simulator. Choices made with it are recorded, replayed and shrunk with the run.
+   * @returns the operation's id, or undefined if the client does not wait for its completion.
+   */
+  request(n: number, choose?: Choose): string | undefined;
 }
+
+/** Returns an integer from 0 to `n - 1`. */
+export type Choose = (n: number) => number;
+
+/**
+ * The behaviour of generated clients.
+ *
+ * - `generated`: a few distinct keys, literals from the source, and values received earlier
+ * - `boundary`: the same, mixed with values such as `""`, `NaN` and `1e300`
+ * - `load`: more keys, and every client waits for replies; for measuring
+ */
+export type ClientStyle = "generated" | "boundary" | "load";
 
 /** The nodes of one external role. */
 export interface ExternalClients {
@@ -68,6 +84,12 @@ export interface SystemDefinition {
    * them from the source. Other programs get them from `rewritten/index.ts`.
    */
   readonly schema?: ProtocolSchema | undefined;
+  /** Set by `generateSystem`: what the clients were generated from. */
+  readonly generated?: {
+    readonly spec: WorkloadSpec;
+    readonly style: ClientStyle;
+    /** The absolute paths of the role modules, for other processes to load. */ readonly modules?: readonly string[];
+  };
 }
 
 export type { ExternalEvent } from "../decorators/snapshot.ts";

@@ -38,7 +38,9 @@ function build({ name, folder }: Entry, plan: string): string {
     copyFileSync(join(repository, folder, file), join(copy, file));
   }
   writeFileSync(join(copy, "riven.plan.ts"), plan);
-  execFileSync(process.execPath, ["--import", "tsx", "plugin/cli/riven.ts", "build", copy], { cwd: repository });
+  execFileSync(process.execPath, ["--import", "tsx", "plugin/cli/riven.ts", "build", copy, "--no-verify"], {
+    cwd: repository,
+  });
   return copy;
 }
 

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { verifyOutput } from "../build/verifyOutput.ts";
 import type { Finding } from "../diagnostics/finding.ts";
 import { Engine } from "../editor/engine/engine.ts";
 import { writeEmitted } from "../emit/writeEmitted.ts";
@@ -33,7 +34,9 @@ export class BuiltProtocols {
     const inputs = readInputFiles(folder);
     this.#engine.changedOnDisk(changesBetween(this.#known.get(folder) ?? inputs, inputs));
     this.#known.set(folder, inputs);
-    const { root, findings, files, protocol } = this.#engine.check(folder);
+    const compiled = this.#engine.check(folder);
+    const { root, files, protocol } = compiled;
+    const findings = [...compiled.findings, ...verifyOutput(compiled).findings];
     const isWritten = !findings.some(({ severity }) => severity === "error");
     if (isWritten) {
       writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files);

@@ -1,15 +1,18 @@
-/** The two modules of the user's that commands run: `run.ts` and `rewritten/index.ts`. */
+/** Loads the user's modules that commands run: `run.ts` or the roles themselves, and `rewritten/index.ts`. */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { WorkloadSpec } from "../../decorators/schema.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
 import { openProject } from "../frontend/openProject.ts";
 import { readProtocol } from "../frontend/readProtocol.ts";
 import { deriveSchema } from "../frontend/schema/deriveSchema.ts";
+import { deriveWorkload, roleModules } from "../frontend/schema/deriveWorkload.ts";
 import { findModule } from "../frontend/protocolFolder.ts";
 import { OUTPUT_FOLDER } from "../pipeline.ts";
+import { generateSystem, workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { shown } from "./folder.ts";
 import type { Io } from "./io.ts";
-import { Mistake } from "./mistake.ts";
+import { Mistake, theUsersErrors } from "./mistake.ts";
 
 /** The absolute path of the module that describes a system. */
 export function systemFile(folder: string): string {
@@ -26,28 +29,103 @@ export function rewrittenFile(folder: string): string {
   return join(folder, OUTPUT_FOLDER, "index.ts");
 }
 
-/** The default export of `run.ts`: which nodes there are, and the clients. */
+/** Loads the system of `run.ts`. Without that file, it generates one with default nodes and generated clients. */
 export function loadSystem(folder: string, io: Io): Promise<SystemDefinition> {
   return loadSystemFrom(systemFile(folder), io);
 }
 
-/** The default export of `bench.ts`, or else of `run.ts`. */
+/** Loads the system of `bench.ts`, or else the one of {@link loadSystem}. */
 export function loadBenchSystem(folder: string, io: Io): Promise<SystemDefinition> {
   return loadSystemFrom(benchFile(folder), io);
 }
 
+/** What the source of a protocol says about running it. */
+export interface ProtocolSource {
+  readonly spec: WorkloadSpec;
+  /** The absolute paths of the modules that declare roles. */
+  readonly modules: readonly string[];
+}
+
+/** The workloads of a protocol: that of `run.ts`, if there is one, and the generated ones. */
+export interface LoadedWorkloads {
+  readonly workloads: readonly [Workload, ...Workload[]];
+  /** Undefined when `run.ts` describes roles that are declared outside its folder. */
+  readonly source: ProtocolSource | undefined;
+}
+
+/** @param wanted Selects one workload. */
+export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadName): Promise<LoadedWorkloads> {
+  const file = systemFile(folder);
+  const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
+  const source = declared === undefined ? requireSource(file, io) : readSource(folder);
+  const modules = source === undefined ? [] : await importAll(source.modules, io);
+  const all: readonly Workload[] =
+    source === undefined
+      ? [{ name: "declared", system: declared as SystemDefinition }]
+      : (await theUsersErrors(() => workloadsOf(source.spec, modules, declared))).map(({ name, system }) => ({
+          name,
+          system: withModules(system, source),
+        }));
+  const [first, ...others] = all.filter(({ name }) => wanted === undefined || name === wanted);
+  if (first !== undefined) return { workloads: [first, ...others], source };
+  throw new Mistake(
+    `There is no ${String(wanted)} workload in ${shown(folder, io.cwd)}.`,
+    `The workloads there are: ${all.map(({ name }) => name).join(", ")}. The declared one needs a run.ts.`,
+  );
+}
+
 async function loadSystemFrom(file: string, io: Io): Promise<SystemDefinition> {
-  const exported = await loadDefault(file, io, "It says which nodes there are: export default system({ … }).");
-  if (!isSystemDefinition(exported)) {
-    throw new Mistake(
-      `The default export of ${shown(file, io.cwd)} is not a system.`,
-      'It has to be: export default system({ name, roles, clients }), with system from "riven/runtime".',
-    );
+  if (existsSync(file)) {
+    const declared = await loadDeclared(file, io);
+    const source = readSource(dirname(file));
+    return source === undefined ? declared : { ...declared, schema: source.spec.schema };
   }
-  // The schema comes from the source, not from the last build, so that it describes the classes that are about to run.
-  const opened = openProject(dirname(file));
-  if (opened.findings !== undefined) return exported;
-  return { ...exported, schema: deriveSchema(opened.project, readProtocol(opened.project)) };
+  const source = requireSource(file, io);
+  const modules = await importAll(source.modules, io);
+  return withModules(await theUsersErrors(() => generateSystem(source.spec, modules, "load")), source);
+}
+
+/** Records where a generated system's roles are, for child processes and saved tests. */
+function withModules(system: SystemDefinition, { modules }: ProtocolSource): SystemDefinition {
+  return system.generated === undefined ? system : { ...system, generated: { ...system.generated, modules } };
+}
+
+async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
+  const exported = await loadDefault(file, io, "It says which nodes there are: export default system({ … }).");
+  if (isSystemDefinition(exported)) return exported;
+  throw new Mistake(
+    `The default export of ${shown(file, io.cwd)} is not a system.`,
+    'It has to be: export default system({ name, roles, clients }), with system from "riven/runtime".',
+  );
+}
+
+/** Reads the source, not the last build, so that the schema describes the classes that are about to run. */
+function readSource(folder: string): ProtocolSource | undefined {
+  const opened = openProject(folder);
+  if (opened.findings !== undefined) return undefined;
+  const protocol = readProtocol(opened.project);
+  const spec = deriveWorkload(folder, protocol, deriveSchema(opened.project, protocol));
+  return { spec, modules: roleModules(opened.project.root, protocol) };
+}
+
+function requireSource(file: string, io: Io): ProtocolSource {
+  const source = readSource(dirname(file));
+  if (source !== undefined) return source;
+  throw new Mistake(
+    `There is no ${shown(file, io.cwd)}, and no protocol from which to generate a system.`,
+    `Run riven check ${shown(dirname(file), io.cwd)} to see why.`,
+  );
+}
+
+async function importAll(files: readonly string[], io: Io): Promise<readonly object[]> {
+  const modules: object[] = [];
+  for (const file of files) {
+    const module = (await importFile(file, io)) as object;
+    // A CommonJS module has its exports under `default`.
+    const exported = property(module, "default");
+    modules.push(module, ...(isObject(exported) ? [exported] : []));
+  }
+  return modules;
 }
 
 /** The default export of `rewritten/index.ts`: the classes of the components, and the routing table. */
@@ -66,10 +144,13 @@ export async function loadRewritten(folder: string, io: Io): Promise<RewrittenSy
 /** Loads the default export of one of the user's modules. */
 export async function loadDefault(file: string, io: Io, whatItIs: string): Promise<unknown> {
   if (!existsSync(file)) throw new Mistake(`There is no ${shown(file, io.cwd)}.`, whatItIs);
-  const module = await io.importModule(file).catch((error: unknown) => {
+  return defaultExport(await importFile(file, io));
+}
+
+function importFile(file: string, io: Io): Promise<unknown> {
+  return io.importModule(file).catch((error: unknown) => {
     throw new Mistake(`${shown(file, io.cwd)} could not be loaded: ${describe(error)}`);
   });
-  return defaultExport(module);
 }
 
 /** Through the wrapper that a CommonJS module gets when it is imported, if there is one. */

@@ -64,7 +64,9 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
 
 function createProgram(io: Io, json: boolean, run: Run): Command {
   const program = new Command("riven")
-    .description("Scales out protocols that are written as plain TypeScript classes, by rewrites that are proven safe.")
+    .description(
+      "Scales out protocols that are written as plain TypeScript classes, by rewrites that it analyses and tests against the original.",
+    )
     .version(io.version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print help")
     .configureOutput({

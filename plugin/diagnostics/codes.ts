@@ -15,6 +15,7 @@ import { planMeaningCodes } from "./codes/plan/meaning.ts";
 import { outputCodes } from "./codes/plan/output.ts";
 import { projectCodes } from "./codes/plan/project.ts";
 import { planTextCodes } from "./codes/plan/text.ts";
+import { verificationCodes } from "./codes/plan/verification.ts";
 import type { DiagnosticEntry } from "./entry.ts";
 
 const table = {
@@ -33,6 +34,7 @@ const table = {
   ...projectCodes,
   ...planTextCodes,
   ...outputCodes,
+  ...verificationCodes,
   ...planMeaningCodes,
 };
 

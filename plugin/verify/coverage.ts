@@ -161,8 +161,9 @@ export class CoverageCounter {
  * (or a rewritten node that has one part only) handled messages.
  */
 export function isIdle(run: SimulatedRun): boolean {
-  if (run.operations.completed === 0) return true;
   const { deployment, activations } = run;
+  // Generated clients cannot tell when an operation is complete, and one-way messages never are.
+  if ((deployment.system.generated === undefined ? run.operations.completed : activations.length) === 0) return true;
   const rewritten = deployment.instances.filter((instance) => isRewritten(deployment, instance));
   if (rewritten.length === 0) return false;
   const parts = new Map(rewritten.map(({ node }) => [node, new Set<DeployedInstance>()]));

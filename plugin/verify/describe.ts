@@ -18,18 +18,23 @@ export function describeInstance(
 }
 
 /** `voted({ id: "b1" })` */
-export function describeMessage({ handler, payload }: LogicalMessage): string {
+export function describeMessage({ handler, payload }: LogicalMessage, longest = LONGEST_PAYLOAD): string {
   const text = printPayload(decodePayload(payload));
-  return `${handler}(${text.length > LONGEST_PAYLOAD ? `${text.slice(0, LONGEST_PAYLOAD)}…` : text})`;
+  return `${handler}(${text.length > longest ? `${text.slice(0, longest)}…` : text})`;
 }
 
 /** `leader collector.1 handled voted({ id: "b1" })`, at the instance given or where the activation began. */
-export function describeActivation(run: SimulatedRun, activation: Activation, at?: DeployedInstance): string {
+export function describeActivation(
+  run: SimulatedRun,
+  activation: Activation,
+  at?: DeployedInstance,
+  longest = LONGEST_PAYLOAD,
+): string {
   const instance = at ?? activation.fragments[0]?.instance;
   const where = instance === undefined ? activation.node.id : describeInstance(run, instance);
   switch (activation.cause.kind) {
     case "message":
-      return `${where} handled ${describeMessage(activation.cause.message)} from ${activation.cause.message.from.id}`;
+      return `${where} handled ${describeMessage(activation.cause.message, longest)} from ${activation.cause.message.from.id}`;
     case "timer":
       return `${where} fired ${activation.cause.timer === undefined ? activation.handler : nameOfTimer(activation.cause.timer)}`;
     case "start":

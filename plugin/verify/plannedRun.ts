@@ -16,6 +16,7 @@ export interface PlannedRuns {
   readonly original: Deployment;
   /** The rewritten system, deployed as in some run. */
   readonly deployment: Deployment;
+  chooserOf(seed: number): ChooserName;
   planRun(seed: number): PlannedRun;
 }
 
@@ -33,13 +34,16 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
   );
   const original = deploy(system, { clients, schema: deployments[0]?.schema });
   const common = { operations, faults, flaws, maxSteps };
+  const asked = options.chooser ?? "portfolio";
+  const chooserFor = (seed: number): ChooserName =>
+    asked === "portfolio" ? chooserOf(seed, system.generated !== undefined) : asked;
   return {
     original,
+    chooserOf: chooserFor,
     deployment: deployments[0] ?? original,
     planRun(seed) {
       const deployment = deployments[seed % deployments.length] ?? original;
-      const asked = options.chooser ?? "portfolio";
-      const chooser = asked === "portfolio" ? chooserOf(seed) : asked;
+      const chooser = chooserFor(seed);
       return { simulation: { ...common, deployment, chooser: createChooser(chooser, seed) }, chooser };
     },
   };

@@ -2,6 +2,7 @@
 import {
   bytesChooser,
   drawBytes,
+  laggingChooser,
   pctChooser,
   posChooser,
   randomChooser,
@@ -10,7 +11,7 @@ import {
   type Chooser,
 } from "../../runtime/simulator/index.ts";
 
-export const CHOOSERS = ["random", "swarm", "pct", "pos", "bytes"] as const;
+export const CHOOSERS = ["random", "swarm", "pct", "pos", "lagging", "bytes"] as const;
 export type ChooserName = (typeof CHOOSERS)[number];
 
 /**
@@ -18,6 +19,16 @@ export type ChooserName = (typeof CHOOSERS)[number];
  * plannedRun.ts), so that each strategy meets all of them.
  */
 const PORTFOLIO: readonly ChooserName[] = ["random", "swarm", "random", "pos", "pct"];
+/** Generated clients seldom send the right pair of messages, so the schedule has to make the most of each pair. */
+const FOR_GENERATED_CLIENTS: readonly ChooserName[] = [
+  "pct",
+  "lagging",
+  "random",
+  "lagging",
+  "swarm",
+  "lagging",
+  "pos",
+];
 
 /** How many events have to come in a certain order for what is looked for to show, and about how many a run has. */
 const DEPTHS = [1, 2, 3, 4, 6] as const;
@@ -25,8 +36,9 @@ const EVENTS = [25, 50, 100, 200, 500] as const;
 /** Of a string that nobody has made on purpose. */
 const BYTES = 2048;
 
-export function chooserOf(seed: number): ChooserName {
-  return PORTFOLIO[seed % PORTFOLIO.length] ?? "random";
+export function chooserOf(seed: number, isGenerated: boolean): ChooserName {
+  const portfolio = isGenerated ? FOR_GENERATED_CLIENTS : PORTFOLIO;
+  return portfolio[seed % portfolio.length] ?? "random";
 }
 
 /** A chooser that decides one run, and the same for the same seed. */
@@ -40,6 +52,8 @@ export function createChooser(name: ChooserName, seed: number): Chooser {
       return pctChooser(seed, { depth: drawn(seed, DEPTHS), events: drawn(seed + 1, EVENTS) });
     case "pos":
       return posChooser(seed);
+    case "lagging":
+      return laggingChooser(seed);
     case "bytes":
       return bytesChooser(drawBytes(streamsOf(seed).strategy, BYTES));
   }

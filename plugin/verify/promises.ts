@@ -48,6 +48,7 @@ function describe({ from, to }: Dependency, earlier: LogicalMessage, later: Logi
   const node = `${later.to.role} ${later.to.id}`;
   return {
     kind: "promise",
+    handler: `${later.to.role}.${later.handler}`,
     summary: `@Determines("${from}", "${to}") on ${later.to.role}.${later.handler} is a falsified promise: two messages to ${later.to.id} have the same ${from}, and not the same ${to}.`,
     trace: [earlier, later].map((message) => `${node} handled ${describeMessage(message)} from ${message.from.id}`),
   };

@@ -2,6 +2,7 @@
 
 import type { ChannelCounts, CoordinationCounts } from "../../runtime/simulator/index.ts";
 import type { ChooserName } from "./portfolio.ts";
+import type { Reach } from "./reach.ts";
 
 /**
  * - `cycle`: the run implies that some activation comes before itself, so no run of the original is like it
@@ -22,10 +23,26 @@ export interface Violation {
   /** Who decided in this run, and how many runs it took to come upon it, this one included. */
   readonly chooser: ChooserName;
   readonly runs: number;
+  /** The `Role.handler` that the violation is about, if it is about a single one. */
+  readonly handler?: string;
   /** One sentence. */
   readonly summary: string;
   /** Why, in the names of the protocol, a sentence a line. */
   readonly trace: readonly string[];
+}
+
+/**
+ * A run that says nothing about the rewrite, because the protocol itself misbehaved.
+ *
+ * - `runaway`: an activation of the original does not end
+ * - `assumption`: generated clients led to messages that contradict a `@Determines`
+ */
+export interface Caveat {
+  readonly kind: "runaway" | "assumption";
+  /** `Role.handler` */
+  readonly handler: string;
+  readonly seed: number;
+  readonly summary: string;
 }
 
 /** What is wrong with a run. */
@@ -98,7 +115,10 @@ export interface Coverage {
 export interface Verification {
   readonly verdict: Verdict;
   readonly violations: readonly Violation[];
+  /** The first one of each kind for each handler. */
+  readonly caveats: readonly Caveat[];
   readonly coverage: Coverage;
+  readonly reach: Reach;
   /** The verdict of each seed, in order. */
   readonly seeds: readonly { readonly seed: number; readonly verdict: SeedVerdict }[];
 }

@@ -2,21 +2,14 @@
  * The second judge of a rewrite, independent of the static analysis: runs the rewritten system in the simulator, and
  * finds for each run the run of the original that it is, or the reason why there is none.
  */
-import {
-  HostCallError,
-  simulate,
-  withHostTraps,
-  type FaultOptions,
-  type Flaws,
-  type SimulationOptions,
-} from "../../runtime/simulator/index.ts";
-import { allInvariants } from "../../runtime/snapshot.ts";
+import { withHostTraps, type FaultOptions, type Flaws } from "../../runtime/simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
 import { CoverageCounter, isIdle } from "./coverage.ts";
+import { judgeRun } from "./judgeRun.ts";
 import { planRuns } from "./plannedRun.ts";
 import type { ChooserName } from "./portfolio.ts";
-import type { Coverage, Problem, SeedVerdict, Verification, Verdict, Violation } from "./verdict.ts";
-import { verifyRun } from "./verifyRun.ts";
+import { ReachCounter } from "./reach.ts";
+import type { Caveat, Coverage, SeedVerdict, Verification, Verdict, Violation } from "./verdict.ts";
 
 export interface VerifyOptions {
   readonly system: SystemDefinition;
@@ -47,6 +40,8 @@ export interface VerifyOptions {
   readonly stopAfter?: number | undefined;
   /** Whether to count in how many states the nodes were, which takes up to a quarter longer; not unless said. */
   readonly countStates?: boolean | undefined;
+  /** No further seed is tried once the runs have taken this many steps together. @defaultValue Infinity */
+  readonly budget?: number | undefined;
   /** Called after each seed. */
   readonly onProgress?: ((progress: VerifyProgress) => void) | undefined;
 }
@@ -57,6 +52,11 @@ export interface VerifyProgress {
   readonly seeds: number;
   readonly violations: number;
 }
+
+/** Each run that the watchdog interrupts takes seconds, so a protocol that keeps running away is given up. */
+const MOST_RUNAWAYS = 3;
+/** Constructing the nodes of a run costs about as much as this many steps, and counts against the budget. */
+const SETUP_STEPS = 10;
 
 /**
  * Verifies that a rewritten system refines the original, on so many simulated runs.
@@ -69,44 +69,45 @@ export function verifySystem(options: VerifyOptions): Verification {
   const plan = planRuns(options);
   const { original } = plan;
   const counter = new CoverageCounter(plan.deployment, options.countStates === true);
+  const reached = new ReachCounter(plan.deployment);
   const violations: Violation[] = [];
+  const caveats: Caveat[] = [];
   const seeds: { seed: number; verdict: SeedVerdict }[] = [];
+  let [runaways, steps] = [0, 0];
 
-  const verifySeed = (seed: number): void => {
-    const { simulation, chooser } = plan.planRun(seed);
-    const { problem, verdict } = judge(chooser, simulation);
-    seeds.push({ seed, verdict });
-    if (problem !== undefined) violations.push({ ...problem, seed, chooser, runs: seeds.length });
-  };
-
-  const judge = (
-    chooser: ChooserName,
-    simulation: SimulationOptions,
-  ): { readonly problem: Problem | undefined; readonly verdict: SeedVerdict } => {
-    try {
-      const run = simulate(simulation);
-      if (!run.isAtRest) {
-        counter.addUnfinished(run, chooser);
-        return { problem: undefined, verdict: "unfinished" };
-      }
-      const judged = verifyRun(run, original, allInvariants(options.system), undefined, counter.states);
-      const { problem } = judged;
-      const idle = isIdle(run);
-      counter.add(run, chooser, judged, idle);
-      return { problem, verdict: problem !== undefined ? "violated" : idle ? "idle" : "refines" };
-    } catch (error) {
-      if (!(error instanceof HostCallError)) throw error;
-      return { problem: { kind: "crash", summary: error.message, trace: [] }, verdict: "violated" };
+  const verifySeed = (seed: number): SeedVerdict => {
+    const chooser = plan.chooserOf(seed);
+    const outcome = judgeRun(() => plan.planRun(seed).simulation, { original, states: counter.states });
+    const { run, verdict, problem, caveat } = outcome;
+    if (outcome.ranAway) runaways++;
+    steps += SETUP_STEPS + (run?.steps ?? 0);
+    if (problem !== undefined) violations.push({ ...problem, seed, chooser, runs: seeds.length + 1 });
+    if (
+      caveat !== undefined &&
+      !caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler)
+    )
+      caveats.push({ ...caveat, seed });
+    if (run === undefined) return "violated";
+    if (!run.isAtRest) {
+      counter.addUnfinished(run, chooser);
+      return "unfinished";
     }
+    const idle = verdict === undefined || isIdle(run);
+    counter.add(run, chooser, verdict ?? { conflictingActivations: 0, neededWitness: false }, idle);
+    if (verdict !== undefined) reached.add(run);
+    return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };
 
+  const { stopAfter = 1, budget = Infinity } = options;
   withHostTraps(() => {
-    for (let done = 0; done < count && violations.length < (options.stopAfter ?? 1); done++) {
-      verifySeed(firstSeed + done);
-      options.onProgress?.({ done: done + 1, seeds: count, violations: violations.length });
+    while (seeds.length < count && violations.length < stopAfter && steps < budget && runaways < MOST_RUNAWAYS) {
+      const seed = firstSeed + seeds.length;
+      seeds.push({ seed, verdict: verifySeed(seed) });
+      options.onProgress?.({ done: seeds.length, seeds: count, violations: violations.length });
     }
   });
-  return { verdict: verdictOf(violations, counter.coverage), violations, coverage: counter.coverage, seeds };
+  const { coverage } = counter;
+  return { verdict: verdictOf(violations, coverage), violations, caveats, coverage, reach: reached.reach, seeds };
 }
 
 function verdictOf(violations: readonly Violation[], { runs, idleRuns, unfinishedRuns }: Coverage): Verdict {

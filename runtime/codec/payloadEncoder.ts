@@ -75,6 +75,11 @@ export function encodePayload(payload: unknown, place?: WritingPlace): Uint8Arra
   return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
+/** Makes the encoder usable again after it was terminated in mid-call, which skips its `finally`. */
+export function resetEncoder(): void {
+  out.busy = false;
+}
+
 /**
  * Writes a record of certain properties, unless it has others, or one that is undefined. Records like this one were searched
  * for accessors when the writer was made, and no more: that would take longer than all the rest. One that is there all the same

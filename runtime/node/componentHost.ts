@@ -22,6 +22,7 @@ import {
 import { initialTrimmer } from "../routing/ownership.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
+import type { Choose, ClientDriver } from "../system.ts";
 import { constructComponent, findMethods, handlersOfTimers, isPromise, type Method } from "./componentObject.ts";
 import type { Description, Rank } from "./description.ts";
 import { Durability } from "./durability.ts";
@@ -158,7 +159,7 @@ export class ComponentHost {
           return this.#oneShots.bind(role.name, handlersOfTimers(triggers, instance.component));
         },
       },
-      () => constructComponent(deployed),
+      () => (options.guard ? options.guard(() => constructComponent(deployed)) : constructComponent(deployed)),
     );
     this.#journals.nameAfterFields(object);
     const here = triggers.filter((timer) => timer.component === instance.component);
@@ -282,15 +283,23 @@ export class ComponentHost {
   }
 
   /** Has a driver send the messages of its n-th operation. Gives the operation's id, or undefined when that failed. */
-  request(n: number): string | undefined {
-    const operation = this.#run("request", n);
+  request(n: number, choose?: Choose): string | undefined {
+    const handler = this.#require("request");
+    const request = handler.method as ClientDriver["request"];
+    const method: Method = choose === undefined ? handler.method : () => request.call(this.#membrane.view, n, choose);
+    const operation = this.#activate(handler, method, undefined, n);
     return typeof operation === "string" ? operation : undefined;
   }
 
-  #run(name: string, argument?: number | string): unknown {
+  #run(name: string, argument?: string): unknown {
+    const handler = this.#require(name);
+    return this.#activate(handler, handler.method, undefined, argument);
+  }
+
+  #require(name: string): HostedHandler {
     const handler = this.#handlers.get(name);
     if (handler === undefined) throw new Error(`${printInstance(this.instance)} has no ${name}.`);
-    return this.#activate(handler, handler.method, undefined, argument);
+    return handler;
   }
 
   /**
@@ -318,7 +327,11 @@ export class ComponentHost {
     let result: unknown;
     try {
       const payload = argument instanceof Uint8Array ? handler.decode(argument) : argument;
-      result = method.call(this.#membrane.view, payload, from);
+      const { guard } = this.#options;
+      result =
+        guard === undefined
+          ? method.call(this.#membrane.view, payload, from)
+          : guard(method.bind(this.#membrane.view, payload, from));
       if (isPromise(result))
         throw new TypeError("The handler is asynchronous. A handler runs to completion on one message.");
       this.#membrane.conclude();

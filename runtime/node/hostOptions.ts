@@ -47,7 +47,12 @@ export interface ComponentHostOptions {
   readonly channels?: Partial<Pick<HostChannelsOptions, "onDue" | "onDrop" | "keep">> | undefined;
   /** How often the node has lost its volatile state; 0 unless said. */
   readonly incarnation?: number | undefined;
+  /** Surrounds the constructor and every handler of the component. */
+  readonly guard?: Guard | undefined;
 }
+
+/** Runs an author's code, and throws in its place if that code must be ended. */
+export type Guard = <T>(run: () => T) => T;
 
 export interface HostTimer {
   readonly handler: string;

@@ -27,6 +27,8 @@ export interface Alternative {
   readonly place: number | undefined;
   /** Of an arrival: the number of the instance that sent it. */
   readonly origin?: number | undefined;
+  /** Of an arrival: whether it passes between two components of one node. */
+  readonly isForward?: boolean | undefined;
   /** What it runs there, if that has a name. */
   readonly handler?: string | undefined;
 }

@@ -4,6 +4,7 @@ export type { Alternative, Chooser, Choices, Concern, EventKind } from "./choose
 export { bytesChooser, drawBytes } from "./choosers/bytesChooser.ts";
 export { exhaust, type Exhausted, type ExhaustOptions } from "./choosers/exhaust.ts";
 export { edgesOf, fuzz, type Fuzzed, type FuzzedRun, type FuzzOptions } from "./choosers/fuzz.ts";
+export { laggingChooser } from "./choosers/laggingChooser.ts";
 export { pctChooser, type PctOptions } from "./choosers/pctChooser.ts";
 export { posChooser } from "./choosers/posChooser.ts";
 export { randomChooser } from "./choosers/randomChooser.ts";
@@ -25,6 +26,7 @@ export type { StateSpaceOptions } from "./explorer/options.ts";
 export type { FaultBudget } from "./explorer/world.ts";
 export type { StateNumber, Transition, TransitionSystem } from "./explorer/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
+export { RunawayError, withWatchdog } from "./host/watchdog.ts";
 export { Stage, type DurableFields, type Order, type Step } from "./stage.ts";
 export { StageSnapshot } from "./stageSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";

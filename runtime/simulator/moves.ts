@@ -88,7 +88,9 @@ export class Moves {
         moves.push({ id: ids.of(instance), kind: "start", place: instance.number, instance });
     }
     this.#addSyncs(moves);
-    if (moves.length === 0 && disasters !== undefined) this.#giveUp(moves);
+    // Generated clients do not know which messages get a reply, so they give up even when nothing was lost.
+    const mayGoUnanswered = disasters !== undefined || this.#options.deployment.system.generated !== undefined;
+    if (moves.length === 0 && mayGoUnanswered) this.#giveUp(moves);
     const isQuiet = moves.length === 0;
     const atRest = isQuiet && disasters?.areOver !== false;
     if (isQuiet && !atRest) moves.push({ id: ids.of(lives), kind: "heal", place: undefined });

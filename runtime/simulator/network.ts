@@ -115,6 +115,7 @@ export class Network {
       kind: "arrival",
       place: destination.number,
       origin: origin.number,
+      isForward: carries.kind !== "message" && origin.node === destination.node,
       handler: carries.kind === "acknowledgement" ? undefined : carries.outgoing.handler,
       travelling,
       fifo,

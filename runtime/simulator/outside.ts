@@ -2,6 +2,7 @@
 import { decodePayload } from "../codec/payloadDecoder.ts";
 import type { Incoming, Outgoing } from "../node/message.ts";
 import type { DeployedInstance } from "../routing/address.ts";
+import type { Choose } from "../system.ts";
 import type { ExternalStep, LogicalMessage, OperationCounts } from "./run.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
 import type { Order, Step } from "./stage.ts";
@@ -11,6 +12,7 @@ export interface OutsideOptions {
   readonly perform: (instance: DeployedInstance, handler: string, id: number, order: Order) => Step;
   /** Puts messages on their way, and gives those that have left. */
   readonly send: (sent: readonly Outgoing[], origin: DeployedInstance) => readonly LogicalMessage[];
+  readonly choose: Choose;
   /** The step of the run. */
   readonly now: () => number;
   readonly onProblem: (problem: string) => void;
@@ -38,7 +40,7 @@ export class Outside {
   /** A client begins its next operation. */
   issue(client: SimulatedClient): void {
     const operation = client.begin();
-    const step = this.#perform(client, "request", 0, { kind: "request", operation });
+    const step = this.#perform(client, "request", 0, { kind: "request", operation, choose: this.#options.choose });
     if (typeof step.returned === "string") client.issuedAs(step.returned);
     this.#send(step.sent, client);
   }

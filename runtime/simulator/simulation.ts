@@ -120,6 +120,7 @@ export class Simulation {
       clients,
       perform: (instance, handler, id, order) => this.#perform(instance, handler, id, order, OUTSIDE),
       send: (sent, origin) => this.#departures.send(sent, origin, undefined, this.#now),
+      choose: (n) => (n > 1 ? chooser.choose(n, "workload") : 0),
       now: () => this.#now,
       onProblem: (problem) => this.#problems.push(problem),
     });

@@ -8,11 +8,13 @@ import { DurableReplay } from "../node/durableReplay.ts";
 import type { JournalEntry } from "../node/journals.ts";
 import type { Incoming, Outgoing } from "../node/message.ts";
 import type { DeployedInstance } from "../routing/address.ts";
+import type { Choose } from "../system.ts";
 import { changesOf, type Access } from "./access.ts";
 import { Recorder } from "./recorder.ts";
 import type { Flaws } from "./simulate.ts";
 import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
+import { currentGuard, RunawayError } from "./host/watchdog.ts";
 
 /** What an instance is to do: handle a message, run a handler, expire a one-shot timer, or (drivers) issue an operation. */
 export type Order =
@@ -21,7 +23,7 @@ export type Order =
   /** A coordinator forwards once more what was decided in an earlier life. */
   | { readonly kind: "repeat"; readonly round: number }
   | { readonly kind: "expire"; readonly timer: PendingTimer }
-  | { readonly kind: "request"; readonly operation: number };
+  | { readonly kind: "request"; readonly operation: number; readonly choose?: Choose };
 
 /** What a step did. One that failed changed nothing and sent nothing. */
 export interface Step {
@@ -52,6 +54,9 @@ export interface Release<Owner> {
 
 /** Durable fields with what they hold, plain; without those that are not durable. */
 export type DurableFields = ReadonlyMap<string, unknown>;
+
+/** An activation that the watchdog ended may have made millions of accesses; the first ones place it in the run. */
+const RUNAWAY_ACCESSES = 1000;
 
 type StageFlaws = Pick<Flaws, "hasty" | "hastyWhenSlow" | "keepsTimers">;
 
@@ -117,6 +122,7 @@ export class Stage<Owner> {
     if (hasty === true || (hastyWhenSlow === true && storage.isBusy && !others)) storage.callBack(storage.length);
     const accesses = this.#recorder.take();
     const failure = this.#failure as { readonly error: unknown } | undefined;
+    if (failure?.error instanceof RunawayError) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
     return {
@@ -293,6 +299,7 @@ export class Stage<Owner> {
       storage: () => storage,
       clock,
       incarnation,
+      guard: currentGuard(),
       emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
       onFailure: ({ error }) => (this.#failure = { error }),
       onDeadLetter: (letter) => this.#deadLetters.push(letter),
@@ -341,6 +348,6 @@ function carryOut(host: ComponentHost, order: Order): unknown {
       host.coordination?.repeat(order.round);
       return undefined;
     case "request":
-      return host.request(order.operation);
+      return host.request(order.operation, order.choose);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { basename, dirname, extname, join, sep } from "node:path";
+import { basename, dirname, extname, isAbsolute, join, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
@@ -18,14 +18,19 @@ export interface BundleOptions {
   readonly tsconfig: string | undefined;
   /** Changes the text of a module before it is compiled. */
   readonly rewrite?: (path: string, text: string) => Promise<string>;
+  /** Texts of TypeScript modules by absolute path, which take the place of the files; the files need not exist. */
+  readonly overlay?: { readonly [path: string]: string };
 }
 
 /**
  * Writes the bundle. Installed JavaScript stays where it is, and is loaded from there.
  *
+ * @returns the absolute paths of the files that the bundle contains or loads, and of the installed packages' manifests.
  * @throws Error when a module cannot be compiled, naming the place.
  */
-export async function bundleModules({ entry, outfile, tsconfig, rewrite }: BundleOptions): Promise<void> {
+export async function bundleModules(options: BundleOptions): Promise<readonly string[]> {
+  const { entry, outfile, tsconfig, overlay = {} } = options;
+  const inputs = new Set<string>();
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // applications import this module, and most never get here
   try {
     const { outputFiles } = await build({
@@ -43,10 +48,11 @@ export async function bundleModules({ entry, outfile, tsconfig, rewrite }: Bundl
       write: false,
       define: { "import.meta": PLACE, __dirname: `${PLACE}.dirname`, __filename: `${PLACE}.filename` },
       banner: { js: REQUIRE },
-      plugins: [installedPackages, sources(rewrite)],
+      plugins: [overlaid(overlay), installedPackages(inputs), sources(options, inputs)],
       ...(tsconfig !== undefined && { tsconfig }),
     });
     for (const { path, text } of outputFiles) writeFileSync(path, text.replace(NAMES_ALL, NAMES_CLASSES));
+    return [...inputs].sort();
   } catch (error) {
     throw describe(error);
   }
@@ -65,25 +71,47 @@ const NAMES_CLASSES = `${NAMES_ALL}target.prototype === undefined ? target : `;
 /** What `import.meta` becomes: a module knows where it was before it was put into one file with others. */
 const PLACE = "importMeta";
 
-function sources(rewrite: BundleOptions["rewrite"]): Plugin {
+function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
+  return {
+    name: "overlay",
+    setup(builder) {
+      if (Object.keys(overlay).length === 0) return;
+      builder.onResolve({ filter: /./ }, ({ path, kind, importer, resolveDir }) => {
+        const isFromOverlay = Object.hasOwn(overlay, importer);
+        if (!path.startsWith(".") && !isAbsolute(path)) return undefined;
+        const absolute = resolve(isFromOverlay ? dirname(importer) : resolveDir, path);
+        const stem = absolute.replace(/\.[jt]s$/, "");
+        const found = [`${stem}.ts`, join(stem, "index.ts")].find((file) => Object.hasOwn(overlay, file));
+        if (found !== undefined) return { path: found };
+        return isFromOverlay && !isAbsolute(path) ? builder.resolve(absolute, { kind, resolveDir }) : undefined;
+      });
+    },
+  };
+}
+
+function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plugin {
   return {
     name: "sources",
     setup(builder) {
-      builder.onLoad({ filter: /\.[cm]?[jt]sx?$/, namespace: "file" }, async ({ path }) => {
-        const written = (await readFile(path, "utf8")).replace(/^\uFEFF?#!/, "//");
+      builder.onLoad({ filter: /./, namespace: "file" }, async ({ path }) => {
+        if (overlay?.[path] === undefined) inputs.add(path);
+        if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
+        const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
         const text = (await rewrite?.(path, written)) ?? written;
         const place = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path };
         const prelude = /import\.meta|__dirname|__filename/.test(text)
           ? `const ${PLACE} = ${JSON.stringify(place)}; `
           : "";
-        return { contents: prelude + text, loader: extname(path).replace(/^\.[cm]?/, "") as Loader };
+        // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
+        const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
+        return { contents: prelude + text, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
       });
     },
   };
 }
 
 /** Packages may load files that lie beside them, and those of Riven must be the ones that the system imports. */
-const installedPackages: Plugin = {
+const installedPackages = (inputs: Set<string>): Plugin => ({
   name: "installed-packages",
   setup(builder) {
     builder.onResolve({ filter: /^[^.]/ }, async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
@@ -91,6 +119,8 @@ const installedPackages: Plugin = {
       if (namespace === COMMONJS) return { path, external: true };
       const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
       if (!isInstalledJavaScript(found.path)) return found;
+      const manifest = manifestIn(dirname(found.path));
+      for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
       if (kind === "require-call") return { path: found.path, external: true };
       // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
       if (!isEsModule(found.path)) return { path: found.path, namespace: COMMONJS };
@@ -100,7 +130,7 @@ const installedPackages: Plugin = {
       contents: `module.exports = require(${JSON.stringify(path)});`,
     }));
   },
-};
+});
 const RESOLVING = "resolving";
 const COMMONJS = "commonjs";
 
@@ -117,9 +147,15 @@ function isEsModule(path: string): boolean {
 }
 
 function packageType(folder: string): unknown {
+  const manifest = manifestIn(folder);
+  return manifest && (JSON.parse(readFileSync(manifest, "utf8")) as { readonly type?: unknown }).type;
+}
+
+/** Finds the nearest `package.json`, from `folder` upwards. */
+function manifestIn(folder: string): string | undefined {
   const manifest = join(folder, "package.json");
-  if (existsSync(manifest)) return (JSON.parse(readFileSync(manifest, "utf8")) as { readonly type?: unknown }).type;
-  return basename(folder) === "" ? undefined : packageType(dirname(folder));
+  if (existsSync(manifest)) return manifest;
+  return basename(folder) === "" ? undefined : manifestIn(dirname(folder));
 }
 
 function describe(failure: unknown): Error {

@@ -7,6 +7,7 @@ import { Relay } from "../relay/relay.ts";
 import type { RewrittenSystem, SystemDefinition } from "../system.ts";
 import { BackPressure } from "../transport/backPressure.ts";
 import { TcpTransport } from "../transport/tcpTransport.ts";
+import { generateSystem } from "../workload/generateSystem.ts";
 import type { FromChild, ProcessPlan, RunPlan, ToChild } from "./ipc.ts";
 import { profileProcess } from "./profile.ts";
 
@@ -116,7 +117,7 @@ async function createPart(
   const log = (line: string): void => {
     tell({ kind: "log", line });
   };
-  const system = { ...(defaultOf(await importModule(run.modulePath)) as SystemDefinition), schema: run.schema };
+  const system = await loadSystem(run, importModule);
   const rewritten =
     run.rewrittenPath === undefined ? undefined : (defaultOf(await importModule(run.rewrittenPath)) as RewrittenSystem);
   const deployment = deploy(system, { rewritten, clients: run.clients, partitions: run.partitions });
@@ -151,7 +152,18 @@ async function createPart(
   return { kind, runtime, transport, pool, inflight, meter, backPressure, relay, relayPort };
 }
 
+async function loadSystem(
+  { modulePath, schema, generated }: RunPlan,
+  importModule: ImportModule,
+): Promise<SystemDefinition> {
+  if (generated?.modules === undefined)
+    return { ...(defaultOf(await importModule(modulePath)) as SystemDefinition), schema };
+  const modules: object[] = [];
+  for (const path of generated.modules) modules.push(await importModule(path));
+  return generateSystem(generated.spec, modules, generated.style);
+}
+
 /** The default export of a module, through the wrapper that a CommonJS module gets when it is imported. */
-function defaultOf({ default: exported }: { readonly default?: unknown }): unknown {
+export function defaultOf({ default: exported }: { readonly default?: unknown }): unknown {
   return typeof exported === "object" && exported !== null && "default" in exported ? exported.default : exported;
 }

@@ -3,6 +3,7 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { ClientLoad } from "../clients/clientPool.ts";
 import type { LoadMeasurement } from "../clients/loadMeter.ts";
 import type { ProcessMeasurement } from "../runResult.ts";
+import type { SystemDefinition } from "../system.ts";
 import type { Life } from "../transport/handshake.ts";
 import type { ProcessAddress } from "../transport/tcpTransport.ts";
 import type { ProfileEntry } from "./profile.ts";
@@ -28,6 +29,8 @@ export interface RunPlan {
   readonly rewrittenPath: string | undefined;
   /** The supervisor's schema, which the module at `modulePath` need not contain. */
   readonly schema: ProtocolSchema | undefined;
+  /** Present when there is no module at `modulePath`, and each process generates the system. */
+  readonly generated?: SystemDefinition["generated"];
   readonly clients: number;
   readonly inflight: number;
   readonly partitions: number | undefined;

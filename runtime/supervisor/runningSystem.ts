@@ -50,8 +50,21 @@ export class RunningSystem {
     this.#plans = new Map(plans.map((plan) => [plan.name, plan]));
     this.#directory = directory;
     this.data = this.#directory.path;
-    const { schema } = this.#deployment;
-    this.#run = { modulePath, rewrittenPath, schema, partitions, giveUpSeconds, data: this.data, clients, inflight };
+    const {
+      schema,
+      system: { generated },
+    } = this.#deployment;
+    this.#run = {
+      modulePath,
+      rewrittenPath,
+      schema,
+      generated,
+      partitions,
+      giveUpSeconds,
+      data: this.data,
+      clients,
+      inflight,
+    };
     this.#crew = new Crew(); // last: it listens for signals until it is stopped
   }
 
@@ -72,7 +85,10 @@ export class RunningSystem {
     const running = new RunningSystem(deployment, plans, await takeDataDirectory(deployment, options.data), options);
     try {
       const { modulePath, rewrittenPath } = options;
-      const modules = rewrittenPath === undefined ? [modulePath] : [modulePath, rewrittenPath];
+      const modules = [
+        ...(system.generated?.modules ?? [modulePath]),
+        ...(rewrittenPath === undefined ? [] : [rewrittenPath]),
+      ];
       running.#program = await writeProgram(modules, options.tsconfig);
       await running.#begin([...running.#plans.values()]);
       return running;

@@ -85,7 +85,7 @@ async function demo(): Promise<void> {
     SAMPLE,
   );
   await show(
-    "The plan beside it asks for components and partitions. Riven proves each step, or refuses it, and writes what results.",
+    "The plan beside it asks for components and partitions. Riven analyses each step, tests the result against the original, and writes it.",
     "build",
     SAMPLE,
   );

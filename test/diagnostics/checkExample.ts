@@ -2,17 +2,30 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { verifyOutput } from "../../plugin/build/verifyOutput.ts";
 import type { Code } from "../../plugin/diagnostics/codes.ts";
-import { TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
+import { BUILD, TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
 import type { Finding } from "../../plugin/diagnostics/finding.ts";
 import { renderFinding } from "../../plugin/diagnostics/render.ts";
 import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/openProject.ts";
-import { compileProject } from "../../plugin/pipeline.ts";
+import { compile, compileProject } from "../../plugin/pipeline.ts";
+import { writeTemporaryProject } from "../support/temporaryProject.ts";
 
 export function checkExample(files: ExampleFiles): readonly Finding[] {
   const command = files[TERMINAL];
+  if (command === BUILD) return buildInFolder(files);
   return command === undefined ? compileProject(openInMemory(files)).findings : checkInFolder(files, command);
+}
+
+function buildInFolder({ [TERMINAL]: _, ...files }: ExampleFiles): readonly Finding[] {
+  const root = writeTemporaryProject(files);
+  try {
+    const compiled = compile(root);
+    return [...compiled.findings, ...verifyOutput(compiled).findings];
+  } finally {
+    rmSync(root, { recursive: true });
+  }
 }
 
 function checkInFolder({ [TERMINAL]: _, ...files }: ExampleFiles, command: string): readonly Finding[] {

@@ -3,6 +3,7 @@
  * the same by one, two and three partitions.
  */
 import { answersByPartitions } from "../support/answersByPartitions.ts";
+import { verifyGenerated } from "../support/generatedClients.ts";
 import {
   clearWorkshop,
   describeFinding,
@@ -15,6 +16,8 @@ import {
 
 /** Of 270 wrong rewrites all but two are caught within so many runs, most of them by the first (caught.json). */
 const SEEDS = 15;
+/** In steps: enough to notice a false alarm that is common. `RIVEN_BUDGET=9000` spends as much as a build does. */
+const GENERATED_BUDGET = Number(process.env["RIVEN_BUDGET"] ?? 600);
 
 const accepted = readFixtures().filter(({ expectation }) => expectation.kind === "accepted");
 
@@ -41,6 +44,8 @@ it.each(accepted.map((fixture) => [fixture.name, fixture] as const))("%s", async
   const answers = answersByPartitions(system, rewritten);
   expect(answers).not.toMatchObject({ kind: "different" });
   if (answers.kind === "equal" && answers.answers > 0) determined++;
+  const { counterexample, brokenOutput, skipped } = await verifyGenerated(fixture, judged, GENERATED_BUDGET);
+  expect({ counterexample: counterexample?.problem, brokenOutput, skipped }).toEqual({ skipped: [] });
 });
 
 it("has compared what most of them say with one, two and three partitions", () => {

@@ -11,6 +11,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Finding } from "../../plugin/diagnostics/finding.ts";
 import type { EmittedFile } from "../../plugin/emit/emittedFile.ts";
 import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
@@ -117,13 +118,14 @@ export interface Judged {
   readonly protocol: Protocol;
   readonly errors: readonly Finding[];
   readonly files: readonly EmittedFile[];
+  readonly schema: ProtocolSchema | undefined;
 }
 
 /** The first judge. `force`: what is refused is built all the same. */
-export function judgeStatically({ files }: Fixture, force = false): Judged {
+export function judgeStatically({ files }: Pick<Fixture, "files">, force = false): Judged {
   const sources = Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
-  const { protocol, findings, files: emitted } = compileProject(openInMemory(sources), { forceUnsafe: force });
-  return { protocol, errors: findings.filter(({ severity }) => severity === "error"), files: emitted };
+  const { protocol, findings, schema, files: emitted } = compileProject(openInMemory(sources), { forceUnsafe: force });
+  return { protocol, schema, errors: findings.filter(({ severity }) => severity === "error"), files: emitted };
 }
 
 /** Where rewritten systems are written while they are judged, so that they can be loaded; ignored by git. */
@@ -145,16 +147,25 @@ export async function judgeDynamically(
 
 /** What was written, and what was made of it, to be run. */
 export async function loadBoth(
+  fixture: Pick<Fixture, "name" | "files">,
+  judged: Pick<Judged, "files">,
+): Promise<{ readonly system: SystemDefinition; readonly rewritten: RewrittenSystem }> {
+  const folder = writeToWorkshop(fixture, judged);
+  const system = await load<SystemDefinition>(join(folder, "run.ts"));
+  const rewritten = await load<RewrittenSystem>(join(folder, "rewritten/index.ts"));
+  return { system, rewritten };
+}
+
+/** Writes a fixture and its output where they can be imported, and returns the folder. */
+export function writeToWorkshop(
   { name, files }: Pick<Fixture, "name" | "files">,
   { files: emitted }: Pick<Judged, "files">,
-): Promise<{ readonly system: SystemDefinition; readonly rewritten: RewrittenSystem }> {
+): string {
   const folder = join(WORKSHOP, name);
   rmSync(folder, { recursive: true, force: true });
   for (const [path, text] of Object.entries(files)) if (path !== PLAN) write(join(folder, path), text);
   for (const { path, text } of emitted) if (!path.endsWith(".map")) write(join(folder, path), text);
-  const system = await load<SystemDefinition>(join(folder, "run.ts"));
-  const rewritten = await load<RewrittenSystem>(join(folder, "rewritten/index.ts"));
-  return { system, rewritten };
+  return folder;
 }
 
 function write(path: string, text: string): void {

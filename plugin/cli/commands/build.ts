@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { Option, type Command } from "commander";
+import { verifyOutput } from "../../build/verifyOutput.ts";
 import { compareEmitted, type Difference } from "../../emit/compareEmitted.ts";
 import type { EmittedFile } from "../../emit/emittedFile.ts";
 import { ForeignFileError, writeEmitted, type WriteReport } from "../../emit/writeEmitted.ts";
@@ -10,11 +11,13 @@ import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { Mistake } from "../mistake.ts";
 import type { Outcome } from "../outcome.ts";
+import { describeVerification } from "../verify/describeVerification.ts";
 import { buildAgain } from "../watch/buildAgain.ts";
 
 interface BuildOptions {
   readonly check?: true;
   readonly watch?: true;
+  readonly verify: boolean;
 }
 
 export function declareBuild(program: Command, run: Run): void {
@@ -22,10 +25,12 @@ export function declareBuild(program: Command, run: Run): void {
     .summary("write the rewritten protocol")
     .description(
       "Applies the plan of a protocol and writes one TypeScript file per component, the routing table and source maps " +
-        "to rewritten/, beside the protocol. A step that is not proven safe is refused, and then nothing is written.",
+        "to rewritten/, beside the protocol. First it tests that output against the original in the simulator. " +
+        "If the static checker refuses a step or the verifier finds a counterexample, nothing is written.",
     )
     .argument("[folder]", "the folder of the protocol", ".")
     .option("--check", "write nothing; fail when what is there differs from what would be built")
+    .option("--no-verify", "skip the test against the original")
     .addOption(
       new Option("--watch", "build again whenever the protocol, its plan or what they import changes").conflicts([
         "check",
@@ -43,8 +48,22 @@ export function declareBuild(program: Command, run: Run): void {
 
 function build(folder: string, options: BuildOptions, context: Context): Outcome | Promise<Outcome> {
   const path = existingFolder(folder, context.io.cwd);
-  const write = (compiled: CompileResult): Outcome => writeOrCompare(path, compiled, options.check === true, context);
+  const write = (compiled: CompileResult): Outcome => verifyAndWrite(path, compiled, options, context);
   return options.watch === true ? buildAgain(path, write, context) : write(compile(path));
+}
+
+function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
+  const onStart = (): void => context.progress("verifying the rewritten protocol against the original ...");
+  const verified = options.verify ? verifyOutput(compiled, onStart) : undefined;
+  const findings = [...compiled.findings, ...(verified?.findings ?? [])];
+  const outcome = writeOrCompare(path, { ...compiled, findings }, options.check === true, context);
+  const isRewritten = compiled.plans.length > 0 && compiled.files.length > 0;
+  const { text, result } = describeVerification(verified, context);
+  return {
+    ...outcome,
+    text: [isRewritten ? text : "", outcome.text].filter((part) => part !== "").join("\n\n"),
+    result: { ...outcome.result, verification: isRewritten ? result : null },
+  };
 }
 
 function writeOrCompare(

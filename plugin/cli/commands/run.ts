@@ -25,11 +25,19 @@ interface RunCommandOptions {
   readonly giveUp?: number;
 }
 
+/** In seconds. Generated clients do not know which messages get a reply. */
+const GENERATED_PATIENCE = 0.1;
+
+const GENERATED_NOTE =
+  "There is no run.ts, so the clients were generated from the payload types, and any reply completed an operation.\n" +
+  "Write a run.ts to measure a real workload.";
+
 export function declareRun(program: Command, run: Run): void {
   withSharedOptions(program.command("run"))
     .summary("run a protocol under load, and measure it")
     .description(
       "Runs the system that run.ts describes, rewritten as rewritten/ says, under closed-loop clients, for some seconds. " +
+        "Without a run.ts, nodes have defaults and clients are generated from the payload types. " +
         "Over TCP each instance is a process of its own; all of them end with the command.",
     )
     .argument("[folder]", "the folder of the protocol", ".")
@@ -74,7 +82,7 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
     partitions,
     seconds: options.seconds,
     warmUpSeconds: options.warmUp,
-    giveUpSeconds: options.giveUp,
+    giveUpSeconds: options.giveUp ?? (system.generated === undefined ? undefined : GENERATED_PATIENCE),
     data: options.data === undefined ? undefined : resolve(io.cwd, options.data),
     log,
   };
@@ -90,5 +98,6 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
           basePort: options.basePort,
         }),
   );
-  return { findings: [], root: io.cwd, text: renderRun(run, colours), result: run, failed: hasFailed(run) };
+  const text = [renderRun(run, colours), ...(system.generated === undefined ? [] : [GENERATED_NOTE])].join("\n\n");
+  return { findings: [], root: io.cwd, text, result: run, failed: hasFailed(run) };
 }

@@ -1,27 +1,38 @@
 import { Option, type Command } from "commander";
+import type { RewrittenSystem } from "../../../runtime/system.ts";
+import { findUnstableRoute } from "../../build/verifyOutput.ts";
+import type { UnstableRoute } from "../../verify/build/routingStability.ts";
+import { findStartFailure } from "../../verify/build/verifyWithinBudget.ts";
 import {
   CHOOSERS,
+  mergeReach,
   shrinkViolation,
   verifySystem,
+  WORKLOADS,
   type ChooserName,
   type Problem,
+  type Verification,
   type VerifyOptions,
+  type Violation,
+  type Workload,
+  type WorkloadName,
 } from "../../verify/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { loadRewritten, loadSystem } from "../loadModules.ts";
+import { loadRewritten, loadWorkloads, type ProtocolSource } from "../loadModules.ts";
 import { Mistake, theUsersErrors } from "../mistake.ts";
 import { MOST_CLIENTS, MOST_OPERATIONS, MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
-import { renderVerification } from "../verify/renderVerification.ts";
+import { renderUnstableRoute, renderVerification } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
-import { reportCounterexample } from "../verify/reportCounterexample.ts";
+import { reportCounterexample, type Report } from "../verify/reportCounterexample.ts";
 import { exactly } from "../verify/verifyExactly.ts";
 
 interface VerifyCommandOptions extends OutputOptions {
   readonly seeds: number;
   readonly seed?: number;
+  readonly workload?: WorkloadName;
   readonly clients?: number;
   readonly operations?: number;
   readonly partitions?: number;
@@ -36,6 +47,7 @@ interface VerifyCommandOptions extends OutputOptions {
 
 /** What a kept run has already. */
 const NOT_WITH_REPLAY = [
+  "workload",
   "seeds",
   "seed",
   "clients",
@@ -64,7 +76,13 @@ export function declareVerify(program: Command, run: Run): void {
       "[folder]",
       "the folder of the protocol; unless said, the working directory, or what the --replay file says",
     )
-    .option("--seeds <n>", "how many runs", wholeNumber(1), 1000)
+    .option("--seeds <n>", "how many runs of each workload", wholeNumber(1), 1000)
+    .addOption(
+      new Option(
+        "--workload <name>",
+        "use only these clients: those of run.ts, generated ones, or generated ones with boundary values (default: all)",
+      ).choices(WORKLOADS),
+    )
     .addOption(
       new Option("--seed <n>", "only the run of this seed, such as that of a violation")
         .argParser(wholeNumber(0))
@@ -119,6 +137,7 @@ const EXAMPLES = `
 Examples:
   riven verify samples/voting
   riven verify samples/voting --seed 17
+  riven verify samples/voting --workload boundary
   riven verify samples/twopc --faults --seeds 5000
   riven verify samples/voting --exact --clients 2 --operations 1
   riven verify samples/voting --save lost-vote.json --svg lost-vote.svg
@@ -130,44 +149,116 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const { io, colours, progress } = context;
   checkOutputs(options, io.cwd);
   const path = existingFolder(folder, io.cwd);
-  const system = await loadSystem(path, io);
+  const { workloads, source } = await loadWorkloads(path, io, options.workload);
   const rewritten = await loadRewritten(path, io);
-  const { seed, clients, operations, partitions, faults, chooser, shrink } = options;
-  const verified: VerifyOptions = { system, rewritten, clients, operations, partitions, faults, chooser };
-  const { verdict, violations, coverage } = await theUsersErrors(() =>
-    verifySystem({
-      ...verified,
-      countStates: true,
-      ...(seed === undefined ? { seeds: options.seeds } : { seeds: 1, firstSeed: seed }),
-      onProgress: ({ done, seeds }) => {
-        if (done % PROGRESS_STEP === 0) progress(`${String(done)} of ${String(seeds)} runs ...`);
-      },
-    }),
-  );
-  const command = commandFor(shown(path, io.cwd), options);
+  const [first, ...others] = workloads;
+  const { seed, clients, operations, partitions, faults, chooser } = options;
+  const settings = { rewritten, clients, operations, partitions, faults, chooser };
+  const verifyWith = ({ name, system }: Workload): Promise<VerifiedWorkload> =>
+    theUsersErrors(() => ({
+      name,
+      system,
+      ...verifySystem({
+        ...settings,
+        system,
+        countStates: name === first.name,
+        ...(name !== first.name && { maxSteps: FURTHER_STEPS }),
+        ...(seed === undefined ? { seeds: options.seeds } : { seeds: 1, firstSeed: seed }),
+        onProgress: ({ done, seeds }) => {
+          if (done % PROGRESS_STEP === 0) progress(`${String(done)} of ${String(seeds)} runs (${name} workload) ...`);
+        },
+      }),
+    }));
+
+  const primary = await verifyWith(first);
+  const verified = [primary];
+  // A seed names one run of one workload.
+  for (const workload of seed === undefined ? others : []) {
+    if (verified.some(({ violations }) => violations.length > 0)) break;
+    // A constructor may refuse the arguments that the boundary workload puts in place of its defaults.
+    if (findStartFailure(workload.system, undefined) === undefined) verified.push(await verifyWith(workload));
+  }
+  const refuted = verified.find(({ violations }) => violations.length > 0);
+  const { verdict, violations, coverage, name: workload, system } = refuted ?? primary;
   const [violation] = violations;
-  const shrunk =
-    violation &&
-    shrinkViolation(
-      {
-        ...verified,
-        budget: shrink,
-        onShrink: ({ tried, budget, steps }) =>
-          progress(
-            `making the counterexample smaller: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
-          ),
-      },
-      violation,
-    );
-  const report = shrunk && reportCounterexample({ ...options, folder: path, system, rewritten, ...shrunk }, context);
+  const report =
+    violation && explain(violation, { ...settings, system }, { ...options, folder: path, workload }, context);
   const explained = violation && report ? [{ ...violation, ...inShort(report.problem) }] : violations;
+  const unstable =
+    refuted === undefined && seed === undefined ? checkRouting(path, source, rewritten, context) : undefined;
+  const reach = verified.map((one) => one.reach).reduce(mergeReach);
+  const caveats = verified
+    .flatMap((one) => one.caveats)
+    .filter(
+      (caveat, i, all) =>
+        all.findIndex(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler) === i,
+    );
+  const command = commandFor(shown(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
+  const further = verified.slice(1);
   return {
     findings: [],
     root: io.cwd,
-    text: renderVerification({ verdict, violations: explained, coverage }, system.name, command, colours, report?.text),
-    result: { verdict, violations, coverage, counterexample: report?.result ?? null },
-    failed: verdict !== "refines",
+    text:
+      unstable === undefined
+        ? renderVerification(
+            { verdict, violations: explained, coverage, reach, caveats, further },
+            system.name,
+            command,
+            colours,
+            report?.text,
+          )
+        : renderUnstableRoute(unstable, colours),
+    result: {
+      verdict: unstable === undefined ? verdict : "counterexample",
+      workload,
+      violations,
+      coverage,
+      counterexample: report?.result ?? null,
+      unstableRoute: unstable ?? null,
+      reach,
+      caveats,
+      workloads: verified.map((one) => ({ name: one.name, verdict: one.verdict, runs: one.coverage.runs })),
+    },
+    failed: verdict !== "refines" || unstable !== undefined,
   };
+}
+
+type VerifiedWorkload = Workload & Verification;
+
+/** Shrinks a violation, renders it, and writes the files that the options ask for. */
+function explain(
+  violation: Violation,
+  verified: VerifyOptions & { readonly rewritten: RewrittenSystem },
+  options: VerifyCommandOptions & { readonly folder: string; readonly workload: WorkloadName },
+  context: Context,
+): Report | undefined {
+  const shrunk = shrinkViolation(
+    {
+      ...verified,
+      budget: options.shrink,
+      onShrink: ({ tried, budget, steps }) =>
+        context.progress(
+          `making the counterexample smaller: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
+        ),
+    },
+    violation,
+  );
+  return reportCounterexample(
+    { ...options, system: verified.system, rewritten: verified.rewritten, ...shrunk },
+    context,
+  );
+}
+
+function checkRouting(
+  folder: string,
+  source: ProtocolSource | undefined,
+  { routing }: RewrittenSystem,
+  { progress }: Context,
+): UnstableRoute | undefined {
+  const routes = Object.values(routing.roles).flatMap(({ handlers }) => Object.values(handlers));
+  if (source === undefined || routes.every(({ key }) => key === undefined)) return undefined;
+  progress("loading the routing table again under another clock and seed ...");
+  return findUnstableRoute(folder, source.spec, source.modules);
 }
 
 /** Why a cycle is one stands beside the diagram, by the numbers in it. */
@@ -177,8 +268,8 @@ function inShort(problem: Problem): Problem {
 
 /** The command that shows a run again, less its seed. */
 function commandFor(folder: string, options: VerifyCommandOptions): string {
-  const { faults, clients, operations, partitions, chooser } = options;
-  const settings = Object.entries({ clients, operations, partitions, chooser });
+  const { faults, clients, operations, partitions, chooser, workload } = options;
+  const settings = Object.entries({ workload, clients, operations, partitions, chooser });
   return [
     `riven verify ${folder}`,
     ...(faults === undefined ? [] : [faults ? "--faults" : "--no-faults"]),
@@ -187,5 +278,7 @@ function commandFor(folder: string, options: VerifyCommandOptions): string {
 }
 
 const PROGRESS_STEP = 50;
+/** Generated clients may provoke endless exchanges. Beside another workload, such runs are cut off early. */
+const FURTHER_STEPS = 6000;
 /** More take longer than anybody waits. */
 const MOST_CRASHES = 10;

@@ -1,12 +1,13 @@
 /** The files that `riven verify` writes about a counterexample, when it is asked to. */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
+import type { SystemDefinition } from "../../../runtime/system.ts";
 import { replaceFiles } from "../../emit/replaceFiles.ts";
 import { endingOf, specifierOf, type ImportEnding } from "../../emit/specifiers.ts";
 import { renderDiagramAsSvg } from "../../verify/counterexample/render/renderSvg.ts";
 import { printCounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { printJestTest } from "../../verify/counterexample/jestTest.ts";
-import type { Counterexample, Diagram } from "../../verify/index.ts";
+import type { Counterexample, Diagram, WorkloadName } from "../../verify/index.ts";
 import { shown } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { rewrittenFile, systemFile } from "../loadModules.ts";
@@ -46,7 +47,8 @@ export function checkTarget(file: string, cwd: string): void {
 export interface Reported {
   /** Of the protocol. Absolute. */
   readonly folder: string;
-  readonly system: string;
+  readonly workload: WorkloadName;
+  readonly system: SystemDefinition;
   readonly counterexample: Counterexample;
   readonly diagram: Diagram | undefined;
 }
@@ -54,18 +56,26 @@ export interface Reported {
 /** Writes all that was asked for, or nothing. */
 export function writeOutputs(options: OutputOptions, reported: Reported, { cwd }: Io): readonly Written[] {
   const { save, saveTest, svg } = options;
-  const { folder, counterexample, diagram, system } = reported;
+  const { folder, workload, counterexample, diagram, system } = reported;
   if (svg !== undefined && diagram === undefined)
     throw new Mistake("There is no picture of a run that was cut short.", "Leave out --svg.");
   const files: { readonly what: Written["what"]; readonly file: string; readonly text: string }[] = [];
   if (save !== undefined) {
     const protocol = withSlashes(relative(dirname(resolve(cwd, save)), folder)) || ".";
-    files.push({ what: "counterexample", file: save, text: printCounterexampleFile({ ...counterexample, protocol }) });
+    files.push({
+      what: "counterexample",
+      file: save,
+      text: printCounterexampleFile({ ...counterexample, protocol, workload }),
+    });
   }
   if (saveTest !== undefined) {
     const from = dirname(resolve(cwd, saveTest));
     const moduleOf = (file: string): string => specifierOf(withSlashes(file), withSlashes(from), importEnding(folder));
-    const modules = { systemModule: moduleOf(systemFile(folder)), rewrittenModule: moduleOf(rewrittenFile(folder)) };
+    const modules = {
+      systemModule: existsSync(systemFile(folder)) ? moduleOf(systemFile(folder)) : undefined,
+      rewrittenModule: moduleOf(rewrittenFile(folder)),
+      roleModules: system.generated?.modules?.map(moduleOf) ?? [],
+    };
     files.push({ what: "test", file: saveTest, text: printJestTest({ counterexample, system, ...modules }) });
   }
   if (svg !== undefined && diagram !== undefined)

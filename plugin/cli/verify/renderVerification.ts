@@ -1,13 +1,20 @@
 /** What verification says, for people. */
 import { count, wrap, type Colours } from "../../diagnostics/renderText.ts";
-import type { Coverage, Problem, Verification, Violation } from "../../verify/index.ts";
+import type { UnstableRoute } from "../../verify/build/routingStability.ts";
+import type { Coverage, Problem, Verification, Violation, WorkloadName } from "../../verify/index.ts";
+import { hasGaps, renderReach } from "./renderReach.ts";
+
+interface Summary extends Omit<Verification, "seeds"> {
+  /** The workloads after the first. `reach` and `caveats` include them, and `coverage` does not. */
+  readonly further: readonly { readonly name: WorkloadName; readonly coverage: Coverage }[];
+}
 
 /**
  * @param command What shows a violation again, given its seed.
  * @param shown The first violation as it happened; empty when there is no more to say than what is wrong.
  */
 export function renderVerification(
-  { verdict, violations, coverage }: Pick<Verification, "verdict" | "violations" | "coverage">,
+  { verdict, violations, coverage, reach, caveats, further }: Summary,
   system: string,
   command: string,
   colours: Colours,
@@ -16,9 +23,11 @@ export function renderVerification(
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green("verified")} ${colours.bold(system)}: ${runs(coverage.runs - coverage.idleRuns)} of the rewritten system, ` +
+        `${colours.green(hasGaps(reach) ? "partly verified" : "verified")} ${colours.bold(system)}: ${runs(coverage.runs - coverage.idleRuns)} of the rewritten system, ` +
           "and each could have been one of the original.",
         ...renderCoverage(coverage),
+        ...further.map(renderFurther),
+        ...renderReach(reach, caveats),
       ].join("\n");
     case "counterexample":
       return violations
@@ -40,8 +49,22 @@ export function renderVerification(
         wrap(
           "What to do: see to it that the clients of run.ts issue operations that complete, and that reach several parts of a node: more --operations, or more keys.",
         ),
+        renderReach(reach, caveats).join("\n"),
       ].join("\n\n");
   }
+}
+
+function renderFurther({ name, coverage }: Summary["further"][number]): string {
+  const { unfinishedRuns, idleRuns } = coverage;
+  const unfinished = unfinishedRuns === 0 ? "" : `; ${runs(unfinishedRuns)} did not become quiescent`;
+  return `  ${runs(coverage.runs - idleRuns - unfinishedRuns)} of the ${name} workload also matched the original${unfinished}`;
+}
+
+export function renderUnstableRoute({ handler, summary }: UnstableRoute, colours: Colours): string {
+  return [
+    `${colours.red("violated")} ${colours.bold("unstable routing")} of ${handler}\n${wrap(summary)}`,
+    "Compute the key from the message and from literals only. riven explain RVN433 tells more.",
+  ].join("\n\n");
 }
 
 function renderCoverage(coverage: Coverage): readonly string[] {

@@ -5,7 +5,7 @@ import { parseCounterexampleFile, type CounterexampleFile } from "../../verify/c
 import { replay } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { loadRewritten, loadSystem } from "../loadModules.ts";
+import { loadRewritten, loadWorkloads } from "../loadModules.ts";
 import { Mistake, theUsersErrors } from "../mistake.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, readableFile, type OutputOptions } from "./outputs.ts";
@@ -23,13 +23,17 @@ export async function replayFile(
   checkOutputs(options, io.cwd);
   const kept = readCounterexample(file, io.cwd);
   const path = existingFolder(folder ?? resolve(io.cwd, dirname(file), kept.protocol), io.cwd);
-  const system = await loadSystem(path, io);
+  const { workload } = kept;
+  const [{ system }] = (await loadWorkloads(path, io, workload)).workloads;
   const rewritten = await loadRewritten(path, io);
   progress(`repeating the run of ${file} ...`);
   const { setup, choices, problem } = kept;
   const counterexample = { setup, choices, problem };
   const report = await theUsersErrors(() =>
-    reportCounterexample({ ...options, folder: path, system, rewritten, counterexample, effort: undefined }, context),
+    reportCounterexample(
+      { ...options, folder: path, workload, system, rewritten, counterexample, effort: undefined },
+      context,
+    ),
   );
   if (report === undefined) {
     const { verdict } = replay({ system, rewritten, choices, ...setup });

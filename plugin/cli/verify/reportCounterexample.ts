@@ -2,7 +2,13 @@
 import type { Context } from "../context.ts";
 import { sourceFiles } from "../../diagnostics/sourceFiles.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system.ts";
-import { showAgain, type Counterexample, type Problem, type ShrinkEffort } from "../../verify/index.ts";
+import {
+  showAgain,
+  type Counterexample,
+  type Problem,
+  type ShrinkEffort,
+  type WorkloadName,
+} from "../../verify/index.ts";
 import { writeOutputs, type OutputOptions, type Written } from "./outputs.ts";
 import { renderCounterexample } from "./renderCounterexample.ts";
 import { involvedHandlers, type SourcePlace } from "./sourcePlaces.ts";
@@ -10,6 +16,7 @@ import { involvedHandlers, type SourcePlace } from "./sourcePlaces.ts";
 export interface ReportOptions extends OutputOptions {
   /** Of the protocol. Absolute. */
   readonly folder: string;
+  readonly workload: WorkloadName;
   readonly system: SystemDefinition;
   readonly rewritten: RewrittenSystem;
   readonly counterexample: Counterexample;
@@ -36,7 +43,7 @@ export function reportCounterexample(options: ReportOptions, { io, colours }: Co
     { setup: counterexample.setup, effort, diagram, handlers },
     { colours, width: io.columns ?? DEFAULT_WIDTH, name: sources.name, text: sources.text },
   );
-  const written = writeOutputs(options, { folder, system: system.name, counterexample, diagram }, io);
+  const written = writeOutputs(options, { folder, workload: options.workload, system, counterexample, diagram }, io);
   const { setup, choices } = counterexample;
   const place = ({ name, file, line, endLine }: SourcePlace): object => ({
     name,

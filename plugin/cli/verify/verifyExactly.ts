@@ -1,12 +1,13 @@
-import { verifyExactly } from "../../verify/index.ts";
+import { verifyExactly, type WorkloadName } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { loadRewritten, loadSystem } from "../loadModules.ts";
+import { loadRewritten, loadWorkloads } from "../loadModules.ts";
 import { theUsersErrors } from "../mistake.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderExact } from "./renderExact.ts";
 
 export interface ExactCommandOptions {
+  readonly workload?: WorkloadName;
   readonly clients?: number;
   readonly operations?: number;
   readonly partitions?: number;
@@ -18,7 +19,7 @@ export interface ExactCommandOptions {
 export async function exactly(folder: string, options: ExactCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const system = await loadSystem(path, io);
+  const [{ system }] = (await loadWorkloads(path, io, options.workload)).workloads;
   const rewritten = await loadRewritten(path, io);
   const { clients, operations, partitions, crashes, seconds } = options;
   const verification = await theUsersErrors(() =>

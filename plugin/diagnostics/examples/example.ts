@@ -56,6 +56,15 @@ export function exampleOf({
   return { wrong: complete({ ...both, ...wrong }), right: complete({ ...both, ...right }), run };
 }
 
+/** The command of examples whose diagnostic comes from the verifier. */
+export const BUILD = "riven build";
+
+/** Creates an example that only a build diagnoses, because the protocol has to be run. */
+export function builtExampleOf(sketches: Sketch & { readonly wrong: Sketch; readonly right: Sketch }): Example {
+  const { wrong, right } = exampleOf(sketches);
+  return { wrong: { ...wrong, [TERMINAL]: BUILD }, right: { ...right, [TERMINAL]: BUILD }, run: undefined };
+}
+
 /** The folder of the protocol in examples about projects, and what is run there. */
 const COMMAND = "riven check voting";
 

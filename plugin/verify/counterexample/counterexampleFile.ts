@@ -2,12 +2,14 @@
 import type { Choices, Concern, FaultOptions } from "../../../runtime/simulator/index.ts";
 import { MOST_CLIENTS, MOST_OPERATIONS, MOST_PARTITIONS } from "../limits.ts";
 import type { Problem, ViolationKind } from "../verdict.ts";
+import { WORKLOADS, type WorkloadName } from "../workloads.ts";
 import type { Counterexample } from "./counterexample.ts";
 import type { RunSetup } from "./recordedRun.ts";
 
 export interface CounterexampleFile extends Counterexample {
   /** The folder of the protocol, relative to the file, with slashes. */
   readonly protocol: string;
+  readonly workload: WorkloadName;
 }
 
 const FORMAT = "riven counterexample";
@@ -23,13 +25,14 @@ const KINDS: { readonly [K in ViolationKind]: true } = {
   crash: true,
 };
 
-export function printCounterexampleFile({ protocol, setup, choices, problem }: CounterexampleFile): string {
+export function printCounterexampleFile({ protocol, workload, setup, choices, problem }: CounterexampleFile): string {
   const { seed, clients, operations, partitions, faults } = setup;
   const { kind, summary, trace } = problem;
   const content = {
     format: FORMAT,
     version: VERSION,
     protocol,
+    ...(workload !== "declared" && { workload }),
     setup: { seed, clients, operations, partitions: partitions ?? null, faults },
     choices,
     verdict: { kind, summary, trace },
@@ -50,10 +53,17 @@ export function parseCounterexampleFile(text: string): CounterexampleFile {
     throw new Error(`it has version ${String(version)}, and this Riven reads version ${String(VERSION)}.`);
   return {
     protocol: file.at("protocol").text(),
+    workload: parseWorkload(file.at("workload").value),
     setup: parseSetup(file.at("setup")),
     choices: parseChoices(file.at("choices")),
     problem: parseProblem(file.at("verdict")),
   };
+}
+
+function parseWorkload(value: unknown): WorkloadName {
+  const found = WORKLOADS.find((name) => name === (value ?? "declared"));
+  if (found === undefined) throw new Error(`its workload is none of ${WORKLOADS.join(", ")}.`);
+  return found;
 }
 
 function parseJson(text: string): unknown {

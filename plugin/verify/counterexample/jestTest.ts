@@ -1,17 +1,23 @@
 /** A counterexample as a test that keeps it from coming back. */
+import type { SystemDefinition } from "../../../runtime/system.ts";
 import type { Counterexample } from "./counterexample.ts";
 
 export interface JestTestOptions {
   readonly counterexample: Counterexample;
-  /** The name of the system. */
-  readonly system: string;
-  /** How the test imports `run.ts` and `rewritten/index.ts`. */
-  readonly systemModule: string;
+  readonly system: Pick<SystemDefinition, "name" | "generated">;
+  /** How the test imports `run.ts` (if there is one), `rewritten/index.ts` and, for generated clients, the roles. */
+  readonly systemModule: string | undefined;
   readonly rewrittenModule: string;
+  readonly roleModules: readonly string[];
 }
 
 /** The text of a test file, for Jest or anything else with its globals. */
-export function printJestTest({ counterexample, system, systemModule, rewrittenModule }: JestTestOptions): string {
+export function printJestTest(options: JestTestOptions): string {
+  const {
+    counterexample,
+    rewrittenModule,
+    system: { name: system, generated },
+  } = options;
   const { setup, choices, problem } = counterexample;
   const { seed, clients, operations, partitions, faults } = setup;
   const list = (numbers: readonly number[]): string => `[${numbers.join(", ")}]`;
@@ -20,9 +26,9 @@ export function printJestTest({ counterexample, system, systemModule, rewrittenM
  *
  * ${comment(problem.summary)}
  */
-import { replay } from "riven/verify";
+import { ${generated === undefined ? "" : "generateSystem, "}replay } from "riven/verify";
 import rewritten from ${JSON.stringify(rewrittenModule)};
-import system from ${JSON.stringify(systemModule)};
+${printSystem(options)}
 
 test(${JSON.stringify(`${system}: no ${problem.kind} in this run`)}, () => {
   const judged = replay({
@@ -43,6 +49,19 @@ test(${JSON.stringify(`${system}: no ${problem.kind} in this run`)}, () => {
   expect(judged).toEqual({ verdict: "refines" });
 });
 `;
+}
+
+/** The test keeps the generator's inputs, so that later changes to the source do not change what the choices mean. */
+function printSystem({ system: { generated }, systemModule, roleModules }: JestTestOptions): string {
+  if (generated === undefined) return `import system from ${JSON.stringify(systemModule)};`;
+  const names = roleModules.map((_, i) => `roles${String(i)}`);
+  const declared = systemModule === undefined ? "" : ", declared";
+  return [
+    ...roleModules.map((module, i) => `import * as roles${String(i)} from ${JSON.stringify(module)};`),
+    ...(systemModule === undefined ? [] : [`import declared from ${JSON.stringify(systemModule)};`]),
+    "",
+    `const system = generateSystem(${JSON.stringify(generated.spec)}, [${names.join(", ")}], "${generated.style}"${declared});`,
+  ].join("\n");
 }
 
 function comment(text: string): string {

@@ -1,21 +1,19 @@
 /** A simulated run as what it takes to have it again. */
 import type { Deployment } from "../../../runtime/deployment.ts";
 import {
-  HostCallError,
   recordChoices,
   replayChooser,
-  simulate,
   type Choices,
   type FaultOptions,
   type SimulatedRun,
+  type SimulationOptions,
   type Watch,
 } from "../../../runtime/simulator/index.ts";
-import { allInvariants } from "../../../runtime/snapshot.ts";
 import { isIdle } from "../coverage.ts";
 import type { JudgeObserver } from "../judgeObserver.ts";
+import { judgeRun } from "../judgeRun.ts";
 import { planRuns, type PlannedRuns } from "../plannedRun.ts";
 import type { Problem } from "../verdict.ts";
-import { verifyRun } from "../verifyRun.ts";
 import type { VerifyOptions } from "../verifySystem.ts";
 
 /** What is laid out and asked of it, before anything is chosen. */
@@ -42,6 +40,8 @@ export interface JudgedRun extends RecordedRun {
   readonly idle: boolean;
   /** Undefined when it was cut short, by code that asked the host for time or chance. */
   readonly run: SimulatedRun | undefined;
+  /** Whether the watchdog ended an activation. */
+  readonly ranAway: boolean;
 }
 
 /** The system under verification: what of the options does not change from run to run. */
@@ -92,19 +92,17 @@ export class Reruns {
    */
   judge(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: JudgeOptions = {}): JudgedRun {
     const plan = this.#planFor(setup);
-    const { simulation } = plan.planRun(setup.seed);
     const { operations, faults } = setup;
-    const recorded = recordChoices(choices === undefined ? simulation.chooser : replayChooser(choices));
-    try {
-      const run = simulate({ ...simulation, operations, faults, chooser: recorded.chooser, maxSteps, watch });
-      if (!run.isAtRest) return { setup, choices: recorded.choices, problem: undefined, idle: true, run };
-      const { problem } = verifyRun(run, plan.original, allInvariants(this.#verified.system), observer);
-      return { setup, choices: recorded.choices, problem, idle: isIdle(run), run };
-    } catch (error) {
-      if (!(error instanceof HostCallError)) throw error;
-      const problem: Problem = { kind: "crash", summary: error.message, trace: [] };
-      return { setup, choices: recorded.choices, problem, idle: false, run: undefined };
-    }
+    let made: Choices = { schedule: [], network: [], workload: [], faults: [] };
+    const planned = (): SimulationOptions => {
+      const { simulation } = plan.planRun(setup.seed);
+      const recorded = recordChoices(choices === undefined ? simulation.chooser : replayChooser(choices));
+      made = recorded.choices;
+      return { ...simulation, operations, faults, chooser: recorded.chooser, maxSteps, watch };
+    };
+    const { run, problem, verdict, ranAway } = judgeRun(planned, { original: plan.original, observer });
+    const idle = run !== undefined && (verdict === undefined || isIdle(run));
+    return { setup, choices: made, problem, idle, run, ranAway };
   }
 
   #planFor({ clients, operations, partitions, faults }: RunSetup): PlannedRuns {

@@ -28,6 +28,8 @@ const SEEDS_PER_SETUP = 24;
 /** A candidate that goes on for so much longer than the run that it comes from is none. */
 const LONGER = 2;
 const LEAST_STEPS = 500;
+/** Shrinking stops after this many candidates had to be ended by the watchdog, because each takes seconds. */
+const MOST_RUNAWAYS = 2;
 
 /**
  * A smaller run that is violated in the same way: in a smaller setup if there is one (no faults, fewer clients, fewer
@@ -36,14 +38,18 @@ const LEAST_STEPS = 500;
  * @param failing A run that is violated.
  */
 export function shrinkRun(reruns: Reruns, failing: JudgedRun, { budget, onProgress }: ShrinkOptions): Shrunk {
-  let tried = 0;
+  // Every candidate would wait for the watchdog.
+  if (failing.ranAway) return { smallest: failing, tried: 0 };
+  let [tried, runaways] = [0, 0];
   let smallest = failing;
   const maxSteps = LONGER * (failing.run?.steps ?? LEAST_STEPS) + LEAST_STEPS;
   const family = failing.problem && familyOf(failing.problem.kind);
 
   const tryOut = (setup: RunSetup, choices?: Choices): JudgedRun | undefined => {
+    if (runaways >= MOST_RUNAWAYS) return undefined;
     tried++;
     const judged = reruns.judge(setup, choices, { maxSteps });
+    if (judged.ranAway) runaways++;
     const fails = judged.problem !== undefined && familyOf(judged.problem.kind) === family;
     if (tried % 16 === 0) onProgress?.({ tried, budget, steps: stepsOf(smallest.run) });
     return fails ? judged : undefined;

@@ -61,6 +61,16 @@ export function withHostTraps<T>(work: () => T): T {
   }
 }
 
+/** Runs `work`, which the watchdog may terminate inside {@link withoutHostCalls}, and leaves the traps as it found them. */
+export function restoringTraps<T>(work: () => T): T {
+  const before = refuse;
+  try {
+    return work();
+  } finally {
+    refuse = before;
+  }
+}
+
 interface Trap {
   readonly holder: object;
   readonly name: string;
@@ -96,7 +106,26 @@ function createTraps(): readonly Trap[] {
     made.set(original, descriptor);
     return { holder, name, descriptor };
   });
-  return [...traps, { holder: globalThis, name: "Date", descriptor: constant(trapDate()) }, ...trapFormats()];
+  return [
+    ...traps,
+    { holder: globalThis, name: "Date", descriptor: constant(trapDate()) },
+    ...trapFormats(),
+    ...exemptConsole(),
+  ];
+}
+
+/** Printing changes no state, but Node's streams call trapped functions such as `process.nextTick` to do it. */
+function exemptConsole(): Trap[] {
+  return Object.entries(console)
+    .filter((entry): entry is [string, HostCode] => typeof entry[1] === "function" && /^[a-z]/.test(entry[0]))
+    .map(([name, print]) => {
+      const exempt = (...args: unknown[]): unknown =>
+        restoringTraps(() => {
+          refuse = undefined;
+          return print.apply(console, args);
+        });
+      return { holder: console, name, descriptor: { ...constant(exempt), enumerable: true } };
+    });
 }
 
 type HostCode = (this: unknown, ...args: unknown[]) => unknown;

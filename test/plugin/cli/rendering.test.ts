@@ -105,8 +105,17 @@ const coverage: Coverage = {
   omissions: 0,
 };
 
+const reach = { unreachedHandlers: [], unreachedForwards: [], unreachedPartitions: [], handlers: [] };
+const complete = { reach, caveats: [], further: [] };
+
+test("a verification with a forward that never ran is only partial", () => {
+  const gaps = { ...complete, reach: { ...reach, unreachedForwards: ["Echo.pingPong"] } };
+  const text = renderVerification({ ...gaps, verdict: "refines", violations: [], coverage }, "echo", ".", plain);
+  expect(text).toMatch(/^partly verified echo[^]*No run reached 1 forward: Echo.pingPong.$/);
+});
+
 test("a verification that holds, with what it rests on", () => {
-  expect(renderVerification({ verdict: "refines", violations: [], coverage }, "echo", ".", plain)).toBe(
+  expect(renderVerification({ ...complete, verdict: "refines", violations: [], coverage }, "echo", ".", plain)).toBe(
     `verified echo: 2 runs of the rewritten system, and each could have been one of the original.
   7 of 8 operations completed
   20 activations, 6 of them in conflict with another
@@ -120,7 +129,7 @@ test("a verification that holds, with what it rests on", () => {
 test("a verification of partitions that do some things together", () => {
   const coordination = { begun: 5, decided: 4, overlapping: 2, repeated: 1, stopped: 3, merged: 6 };
   const verification = { verdict: "refines", violations: [], coverage: { ...coverage, coordination } } as const;
-  expect(renderVerification(verification, "echo", ".", plain)).toContain(`
+  expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
   4 messages of 5 that all partitions handle were decided, 2 of them began before the last one was, 1 were said again after a crash
   3 messages waited for that; 6 were put together from what the partitions sent
 `);
@@ -133,7 +142,7 @@ test("a verification of channels that keep state together", () => {
     violations: [],
     coverage: { ...coverage, channels, witnessRuns: 2 },
   } as const;
-  expect(renderVerification(verification, "echo", ".", plain)).toContain(`
+  expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
   1 message between components of one node
   of these 2 repeatable, 3 acknowledged; 4 waited for earlier ones, 1 came again
   5 messages were held until forwards had been applied, 6 waited for their other half
@@ -151,7 +160,7 @@ test("a violation", () => {
     trace: ["A before B", "B before A"],
   } as const;
   const verification = { verdict: "counterexample", violations: [violation], coverage } as const;
-  expect(renderVerification(verification, "echo", "riven verify samples/echo", plain))
+  expect(renderVerification({ ...complete, ...verification }, "echo", "riven verify samples/echo", plain))
     .toBe(`violated cycle in the run of seed 17
 A comes before itself.
 
@@ -163,11 +172,21 @@ riven verify samples/echo --seed 17 shows it again.`);
 
 test("runs that did not come to rest are no verification", () => {
   const cutOff = { ...coverage, unfinishedRuns: 1 };
-  const text = renderVerification({ verdict: "bound reached", violations: [], coverage: cutOff }, "echo", ".", plain);
+  const text = renderVerification(
+    { ...complete, verdict: "bound reached", violations: [], coverage: cutOff },
+    "echo",
+    ".",
+    plain,
+  );
   expect(text).toMatch(/^not verified echo: 1 run of 3 had not come to rest/);
 });
 
 test("runs that showed nothing are no verification", () => {
-  const text = renderVerification({ verdict: "nothing exercised", violations: [], coverage }, "echo", ".", plain);
+  const text = renderVerification(
+    { ...complete, verdict: "nothing exercised", violations: [], coverage },
+    "echo",
+    ".",
+    plain,
+  );
   expect(text).toMatch(/^not verified echo: no run completed an operation/);
 });

@@ -3,7 +3,7 @@ import { dirname, resolve } from "node:path";
 import { Reruns } from "../../../verify/counterexample/recordedRun.ts";
 import { existingFolder } from "../../folder.ts";
 import type { Io } from "../../io.ts";
-import { loadRewritten, loadSystem } from "../../loadModules.ts";
+import { loadRewritten, loadWorkloads } from "../../loadModules.ts";
 import { theUsersErrors } from "../../mistake.ts";
 import { readCounterexample } from "../../verify/replayFile.ts";
 import type { Recording } from "./recording.ts";
@@ -30,10 +30,11 @@ export function folderOf(folder: string | undefined, { replay }: RunOptions, { c
 export async function recordAsked(folder: string, options: RunOptions, io: Io): Promise<Recording | null> {
   const { run, replay, seed, clients, operations, partitions, faults = false } = options;
   if (run !== true && replay === undefined) return null;
-  const system = await loadSystem(folder, io);
+  const kept = replay === undefined ? undefined : readCounterexample(replay, io.cwd);
+  const [{ system }] = (await loadWorkloads(folder, io, kept?.workload)).workloads;
   const rewritten = await loadRewritten(folder, io);
   return theUsersErrors(() => {
-    if (replay !== undefined) return recordRun({ system, rewritten, ...readCounterexample(replay, io.cwd) });
+    if (kept !== undefined) return recordRun({ system, rewritten, ...kept });
     const asked = { system, rewritten, clients, operations, partitions, faults };
     return recordRun({ system, rewritten, setup: new Reruns({ system, rewritten }).setupOf(asked, seed) });
   });

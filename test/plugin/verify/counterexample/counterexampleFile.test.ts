@@ -9,6 +9,7 @@ import {
 const numbers = fc.array(fc.nat(300), { maxLength: 30 });
 const someFile: fc.Arbitrary<CounterexampleFile> = fc.record({
   protocol: fc.string(),
+  workload: fc.constantFrom("declared", "generated", "boundary"),
   setup: fc.record({
     seed: fc.nat(),
     clients: fc.integer({ min: 1, max: 9 }),
@@ -34,6 +35,7 @@ test("what is written is read back", () => {
 
 const good = printCounterexampleFile({
   protocol: "..",
+  workload: "declared",
   setup: { seed: 1, clients: 1, operations: 1, partitions: undefined, faults: false },
   choices: { schedule: [1, 2], network: [], workload: [], faults: [] },
   problem: { kind: "cycle", summary: "A comes before itself.", trace: [] },

@@ -69,7 +69,7 @@ test("the original does not fail", async () => {
 test.each(SHRUNK.map(([name]) => name))("%s looks as it should", async (name) => {
   const systems = await load(name);
   const file = golden(`${name}.json`, () =>
-    printCounterexampleFile({ protocol: ".", ...shrink(systems).counterexample }),
+    printCounterexampleFile({ protocol: ".", workload: "declared", ...shrink(systems).counterexample }),
   );
   const shown = showAgain(systems, parseCounterexampleFile(file));
   if (shown?.diagram === undefined)

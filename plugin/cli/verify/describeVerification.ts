@@ -1,0 +1,35 @@
+/** What `riven build` prints about its verification, besides diagnostics. */
+import type { VerifiedOutput } from "../../build/verifyOutput.ts";
+import { count, wrap } from "../../diagnostics/renderText.ts";
+import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
+import type { Context } from "../context.ts";
+import { hasGaps, renderReach } from "./renderReach.ts";
+
+/** @param verified Undefined when `--no-verify` skipped the verification. */
+export function describeVerification(
+  verified: VerifiedOutput | undefined,
+  { colours, io }: Context,
+): { readonly text: string; readonly result: object } {
+  if (verified === undefined)
+    return { text: "not verified: --no-verify skipped the test against the original.", result: { verdict: "skipped" } };
+  const { report, findings, cached } = verified;
+  const { inputs: _inputs, ...details } = report ?? { inputs: [] };
+  const isRefused = findings.some(({ severity }) => severity === "error");
+  if (isRefused || report?.reach === undefined || report.runs === 0) {
+    const diagram = report?.counterexample?.diagram;
+    return {
+      text: diagram === undefined ? "" : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
+      result: { verdict: isRefused && report !== undefined ? "counterexample" : "not verified", cached, ...details },
+    };
+  }
+  const { reach, runs, unfinishedRuns, workloads, caveats } = report;
+  const verdict = hasGaps(reach) || unfinishedRuns > 0 ? "partly verified" : "verified";
+  const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
+  const lines = [
+    wrap(`${colours.green(verdict)}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`),
+    ...(unfinishedRuns === 0 ? [] : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
+    // A runaway is a diagnostic of its own.
+    ...renderReach(reach, caveats.filter(({ kind }) => kind !== "runaway")),
+  ];
+  return { text: lines.join("\n"), result: { verdict, cached, ...details } };
+}

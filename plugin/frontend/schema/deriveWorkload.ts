@@ -1,0 +1,49 @@
+/** Reads from the source what generated clients need besides the schema. */
+import { basename, join } from "node:path";
+import { ts } from "ts-morph";
+import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
+import type { Protocol } from "../../model/protocol.ts";
+
+/** Three nodes are the fewest in which a majority differs from all of them. */
+const PEERS = 3;
+/** A longer string is prose or key material, and is unlikely to be compared with a payload. */
+const LONGEST_LITERAL = 40;
+
+/** Derives default membership and the literals of the modules that declare roles. */
+export function deriveWorkload(folder: string, protocol: Protocol, schema: ProtocolSchema): WorkloadSpec {
+  const fields = protocol.roles.flatMap((role) => role.fields.map(({ is }) => is));
+  const isReached = (name: string, kind: "peer" | "peers"): boolean =>
+    fields.some((field) => field.kind === kind && field.role === name);
+  const nodes = protocol.roles.flatMap(({ name, external }) => {
+    if (isReached(name, "peer")) return [[name, 1] as const];
+    return external ? [] : [[name, isReached(name, "peers") ? PEERS : 1] as const];
+  });
+  const literals = [...new Set(protocol.modules.flatMap(({ file, text }) => literalsIn(file, text)))];
+  return {
+    name: basename(folder),
+    schema,
+    nodes: Object.fromEntries(nodes),
+    strings: literals.filter((value) => typeof value === "string").filter(({ length }) => length <= LONGEST_LITERAL),
+    numbers: literals.filter((value) => typeof value === "number").filter((value) => Number.isFinite(value)),
+  };
+}
+
+/** Lists the absolute paths of the modules that declare the roles. */
+export function roleModules(root: string, { roles }: Protocol): readonly string[] {
+  return [...new Set(roles.map(({ file }) => join(root, file)))];
+}
+
+function literalsIn(file: string, text: string): readonly (string | number)[] {
+  const found: (string | number)[] = [];
+  const visit = (node: ts.Node): void => {
+    // The schema already has the literals of types, and no handler sees a module specifier or a decorator's argument.
+    if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isDecorator(node) || ts.isTypeNode(node))
+      return;
+    if (ts.isStringLiteralLike(node)) found.push(node.text);
+    else if (ts.isNumericLiteral(node)) found.push(Number(node.text));
+    else if (ts.isRegularExpressionLiteral(node)) found.push(...(node.text.match(/(?<![\\\w])\w+(?=.*\/)/g) ?? []));
+    ts.forEachChild(node, visit);
+  };
+  visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
+  return found;
+}

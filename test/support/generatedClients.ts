@@ -1,0 +1,36 @@
+/** Verifies a fixture as `riven build` does without a `run.ts`, but in this process. */
+import { join } from "node:path";
+import { deriveWorkload } from "../../plugin/frontend/schema/deriveWorkload.ts";
+import type { VerificationReport } from "../../plugin/verify/build/job.ts";
+import { verifyWithinBudget } from "../../plugin/verify/build/verifyWithinBudget.ts";
+import { workloadsOf, type Workload } from "../../plugin/verify/index.ts";
+import type { RewrittenSystem } from "../../runtime/system.ts";
+import { writeToWorkshop, type Fixture, type Judged } from "./judges.ts";
+
+type Sources = Pick<Fixture, "name" | "files">;
+
+/** Loads the generated workloads of a compiled fixture, and its rewritten system. */
+export async function loadGenerated(
+  fixture: Sources,
+  judged: Judged,
+): Promise<{ readonly workloads: readonly Workload[]; readonly rewritten: RewrittenSystem }> {
+  const { protocol, schema } = judged;
+  if (schema === undefined) throw new Error(judged.errors.map(({ message }) => message).join("\n"));
+  const folder = writeToWorkshop(fixture, judged);
+  const files = [...new Set(protocol.roles.map(({ file }) => file))];
+  const modules = await Promise.all(files.map((file) => import(join(folder, file)) as Promise<object>));
+  const output = (await import(join(folder, "rewritten/index.ts"))) as { readonly default: RewrittenSystem };
+  return {
+    workloads: workloadsOf(deriveWorkload(folder, protocol, schema), modules, undefined),
+    rewritten: output.default,
+  };
+}
+
+export async function verifyGenerated(
+  fixture: Sources,
+  judged: Judged,
+  budget: number,
+): Promise<Omit<VerificationReport, "inputs">> {
+  const { workloads, rewritten } = await loadGenerated(fixture, judged);
+  return verifyWithinBudget(workloads, rewritten, { budget, shrink: 0 });
+}

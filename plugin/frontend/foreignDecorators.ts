@@ -7,7 +7,7 @@ import { lineageOf } from "./syntax/lineage.ts";
 export function foreignDecorators(owner: ClassDeclaration): readonly Decorator[] {
   return lineageOf(owner)
     .classes.flatMap((node): readonly Node[] => [node, ...node.getMembers().flatMap(withParameters)])
-    .filter(Node.isDecoratable)
+    .filter((node) => Node.isDecoratable(node))
     .flatMap((declaration) => {
       const own = rivenDecorators(declaration).map(({ node }) => node);
       return declaration.getDecorators().filter((decorator) => !own.includes(decorator));

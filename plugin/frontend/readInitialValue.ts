@@ -71,7 +71,9 @@ function readCall(call: CallExpression, reading: Reading): Term {
   const callee = call.getExpression();
   if (Node.isPropertyAccessExpression(callee)) {
     const isCreate = libraryName(callee.getExpression()) === "Object" && callee.getName() === "create";
-    return isCreate && call.getArguments().every(Node.isNullLiteral) ? collection([]) : reading.unknown;
+    return isCreate && call.getArguments().every((argument) => Node.isNullLiteral(argument))
+      ? collection([])
+      : reading.unknown;
   }
   const declaration = Node.isIdentifier(callee) ? declarationOf(callee) : undefined;
   const made = Node.isFunctionDeclaration(declaration) ? declaration : constantValue(declaration);

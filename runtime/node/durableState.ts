@@ -400,7 +400,7 @@ function notPlain(what: string): TypeError {
   return new TypeError(`A durable field would hold ${what}. Durable state is plain data, with primitive keys.`);
 }
 
-/** What is refused here is text that is not well-formed. */
+/** Reports a refusal by the encoder as a fault of the durable state. */
 function encode(work: () => Uint8Array): Uint8Array {
   try {
     return work();

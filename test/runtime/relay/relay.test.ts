@@ -88,7 +88,7 @@ describe("a relay", () => {
       [{ to: { role: "Leader", id: "j" }, handler: "propose" }, /^there is no Leader "j"$/],
       [{ to: leader, handler: "propose", payload: { $bytes: "?" } }, /^the payload has \$bytes with something/],
       [{ to: leader, handler: "voted" }, /^Leader.voted rejected a message from Client.client-1: only Participant/],
-      [{ to: leader, handler: "propose", payload: { id: "\ud800" } }, /^the message cannot be sent: /],
+      [{ to: leader, handler: "propose", payload: { id: { $set: [{}] } } }, /^the message cannot be sent: /],
     ];
     for (const [line, error] of bad) {
       client.write(proposal("before"), line, proposal("after"));

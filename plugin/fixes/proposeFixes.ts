@@ -36,6 +36,7 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN226: [changeMoves],
   RVN227: [holdBack, changeMoves],
   RVN228: [changeMoves],
+  RVN240: [holdBack],
   RVN305: [nameKeys, addColumn],
 };
 

@@ -175,7 +175,21 @@ describe("what would still be wrong is not offered", () => {
 });
 
 describe("a promise", () => {
-  const fixture = readFixture("the-last-voter-is-told");
+  const twoHandlers = readFixture("the-last-voter-is-told");
+  const protocol = (twoHandlers.files["protocol.ts"] ?? "").replace(
+    /postalVote\(.*\n.*/,
+    `postalVote(m: { poll: string; name: string }, from: Ref<Voter>): void {
+    if (this.announced.has(m.poll)) from.closed({ poll: m.poll, by: "post" });`,
+  );
+  const run = (twoHandlers.files["run.ts"] ?? "").replace(
+    /this\.station\.vote\(.*/,
+    '$& this.station.vote({ poll, name: "third" });',
+  );
+  const fixture = { ...twoHandlers, files: { ...twoHandlers.files, "protocol.ts": protocol, "run.ts": run } };
+
+  it("is not offered for two handlers, which could each keep it with different values", () => {
+    expect(titles(twoHandlers).filter((title) => title.startsWith("Promise"))).toEqual([]);
+  });
 
   it("is left to the author, and tested by the verifier", async () => {
     const fix = findingsOf(fixture)

@@ -2,7 +2,7 @@
 export { CHOOSERS, type ChooserName } from "./portfolio.ts";
 export { verifySystem, type VerifyOptions } from "./verifySystem.ts";
 export { generateSystem } from "../../runtime/workload/generateSystem.ts";
-export { mergeReach, type Reach } from "./reach.ts";
+export { mergeReach, type Reach, type Rejected } from "./reach.ts";
 export { WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {

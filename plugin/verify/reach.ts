@@ -12,6 +12,23 @@ export interface Reach {
   readonly unreachedPartitions: readonly string[];
   /** Every handler that ran. */
   readonly handlers: readonly HandlerCount[];
+  /** The messages that input validation rejected, and the first reason. Absent when there were none. */
+  readonly rejected?: Rejected | undefined;
+}
+
+export interface Rejected {
+  readonly messages: number;
+  readonly example: string;
+}
+
+/** Summarizes the rejections of simulated runs; undefined when there were none. */
+export function rejectedIn(runs: readonly SimulatedRun[]): Rejected | undefined {
+  const all = runs.flatMap(({ rejections }) => rejections);
+  return all[0] === undefined ? undefined : { messages: all.length, example: all[0] };
+}
+
+function mergeRejected(a: Rejected | undefined, b: Rejected | undefined): Rejected | undefined {
+  return a && b ? { ...a, messages: a.messages + b.messages } : (a ?? b);
 }
 
 export interface HandlerCount {
@@ -29,11 +46,14 @@ export class ReachCounter {
   readonly #instances = new Set<number>();
   readonly #handlers = new Map<string, { activations: number; failures: number; example?: string }>();
 
+  #rejected: Rejected | undefined;
+
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
   }
 
   add(run: SimulatedRun): void {
+    this.#rejected = mergeRejected(this.#rejected, rejectedIn([run]));
     for (const { event } of run.external)
       if (event.kind === "received") this.#ran.add(`${event.node.role}.${event.message}`);
     for (const activation of run.activations) {
@@ -73,13 +93,14 @@ export class ReachCounter {
       unreachedForwards: unreached.filter(({ internal }) => internal).map(({ name }) => name),
       unreachedPartitions: partitions.filter(({ number }) => !this.#instances.has(number)).map(printInstance),
       handlers: [...this.#handlers].map(([handler, count]) => ({ handler, ...count })),
+      rejected: this.#rejected,
     };
   }
 }
 
 /** Combines what two sets of runs reached on the same nodes. */
 export function mergeReach(a: Reach, b: Reach): Reach {
-  const inBoth = (key: Exclude<keyof Reach, "handlers">): readonly string[] =>
+  const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected">): readonly string[] =>
     a[key].filter((name) => b[key].includes(name));
   const handlers = new Map(a.handlers.map((count) => [count.handler, count]));
   for (const count of b.handlers) {
@@ -92,5 +113,6 @@ export function mergeReach(a: Reach, b: Reach): Reach {
     unreachedForwards: inBoth("unreachedForwards"),
     unreachedPartitions: inBoth("unreachedPartitions"),
     handlers: [...handlers.values()],
+    rejected: mergeRejected(a.rejected, b.rejected),
   };
 }

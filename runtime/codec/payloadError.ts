@@ -21,7 +21,8 @@ export function notANumber(payload: unknown): PayloadError {
   return new PayloadError(`${path} is NaN, which has no order among numbers. Send null, or leave it out.`);
 }
 
-function findNaN(value: unknown, path: string): string | undefined {
+/** Returns the path of the first NaN in a value that is itself at `path`. */
+export function findNaN(value: unknown, path: string): string | undefined {
   if (typeof value === "number") return Number.isNaN(value) ? path : undefined;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
   if (value instanceof Map || value instanceof Set) return firstFault([...value].flat(), (part) => findNaN(part, path));

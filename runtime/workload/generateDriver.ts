@@ -3,8 +3,10 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDependencies, type Dependency } from "../../decorators/markers.ts";
 import { peers, self, type Peers } from "../../decorators/references.ts";
 import type { NamedSchema, Schema, WorkloadSpec } from "../../decorators/schema.ts";
+import { findNaN } from "../codec/payloadError.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
-import { findMismatch } from "../schema/findMismatch.ts";
+import { createValidator, findMismatch } from "../schema/findMismatch.ts";
+import { withoutUndeclared } from "../schema/withoutUndeclared.ts";
 import type { Choose, ClientStyle, ExternalClients } from "../system.ts";
 import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
 import { generateValue, pick, UninhabitedError, type ValueSource } from "./generateValue.ts";
@@ -79,7 +81,12 @@ export function generateDriver(
       // A reply's `token` is probably meant for a request's `token`; any other value is worth an occasional try.
       const [candidates, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
       if (candidates.length === 0 || choose(oneIn) !== 1) return undefined;
-      return { value: structuredClone(pick(choose, candidates)[1]) };
+      const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
+      // A server may send what a client may not, and a generated client must never be rejected.
+      const isAccepted =
+        findNaN(value, "") === undefined &&
+        createValidator(property.schema, definitions, "message")(value) === undefined;
+      return isAccepted ? { value } : undefined;
     };
     const payload = schema && generateValue(schema, { choose, definitions, recall, ...scalars(choose, options) });
     if (schema !== undefined && dependencies.length > 0) {

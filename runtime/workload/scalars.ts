@@ -19,7 +19,8 @@ const BOUNDARY_STRINGS = [
   "constructor",
   "a".repeat(300),
 ];
-const BOUNDARY_NUMBERS = [-1, 0.1, 0.2, 0.7, -0, NaN, Infinity, -Infinity, 2 ** 53, 1e300, 1000];
+/** NaN is absent, because input validation rejects it. */
+const BOUNDARY_NUMBERS = [-1, 0.1, 0.2, 0.7, -0, Infinity, -Infinity, 2 ** 53, 1e300, 1000];
 /** Composite keys collide only if their segments contain the separator. */
 const SEPARATORS = [" ", "/", ":", ""];
 

@@ -219,7 +219,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
       caveats,
       workloads: verified.map((one) => ({ name: one.name, verdict: one.verdict, runs: one.coverage.runs })),
     },
-    failed: verdict !== "refines" || unstable !== undefined,
+    failed: verdict !== "refines" || unstable !== undefined || reach.rejected !== undefined,
   };
 }
 

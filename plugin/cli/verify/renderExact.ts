@@ -1,16 +1,22 @@
 /** What exact verification says, for people. */
 import { count, wrap, type Colours } from "../../diagnostics/renderText.ts";
 import type { ContainmentCounterexample, ExactCheck, ExactVerification } from "../../verify/index.ts";
+import { renderRejected } from "./renderReach.ts";
 
-export function renderExact({ verdict, checks }: ExactVerification, system: string, colours: Colours): string {
+export function renderExact(
+  { verdict, checks, rejected }: ExactVerification,
+  system: string,
+  colours: Colours,
+): string {
   const last = checks.at(-1);
   const found = last?.containment.counterexample;
   const unverified = `${colours.red("not verified")} ${colours.bold(system)}`;
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green("verified")} ${colours.bold(system)}: whatever the rewritten system can show, the original can.`,
+        `${colours.green(rejected === undefined ? "verified" : "partly verified")} ${colours.bold(system)}: whatever the rewritten system can show, the original can.`,
         ...checks.map(renderCheck),
+        ...renderRejected(rejected),
       ].join("\n");
     case "counterexample":
       return last === undefined || found === undefined ? unverified : renderCounterexample(last, found, colours);
@@ -26,6 +32,7 @@ export function renderExact({ verdict, checks }: ExactVerification, system: stri
         wrap(
           "What to do: see to it that the clients of run.ts issue operations that complete, and that reach several parts of a node: more --operations, or more keys.",
         ),
+        ...renderRejected(rejected),
       ].join("\n");
   }
 }

@@ -43,6 +43,6 @@ export async function exactly(folder: string, options: ExactCommandOptions, cont
     root: io.cwd,
     text: renderExact(verification, system.name, colours),
     result: verification,
-    failed: verification.verdict !== "refines",
+    failed: verification.verdict !== "refines" || verification.rejected !== undefined,
   };
 }

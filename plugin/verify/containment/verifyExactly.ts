@@ -10,9 +10,11 @@ import {
   withoutHostCalls,
   type StateSpaceOptions,
   type TransitionSystem,
+  type SimulatedRun,
 } from "../../../runtime/simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system.ts";
 import { isIdle } from "../coverage.ts";
+import { rejectedIn, type Rejected } from "../reach.ts";
 import { saltRouting } from "../saltRouting.ts";
 import type { ContainmentBounds } from "./bounds.ts";
 import { checkContainment } from "./checkContainment.ts";
@@ -66,6 +68,8 @@ export interface ExactVerification {
   readonly verdict: ContainmentVerdict;
   /** From the smallest configuration on; after a counterexample there are no more. */
   readonly checks: readonly ExactCheck[];
+  /** The messages that input validation rejected in a sample of the runs. */
+  readonly rejected?: Rejected | undefined;
 }
 
 const DEFAULT_MILLISECONDS = 60_000;
@@ -102,14 +106,17 @@ export function verifyExactly(options: ExactOptions): ExactVerification {
     checks.push({ configuration, containment });
     if (containment.verdict === "counterexample") break;
   }
-  return { verdict: verdictOf(checks, () => systems !== undefined && isExercised(systems)), checks };
+  const isRefuted = checks.at(-1)?.containment.verdict === "counterexample";
+  const samples = systems === undefined || isRefuted ? [] : sampleRuns(systems);
+  // The runs that were checked must complete operations, on paths that were rewritten.
+  return { verdict: verdictOf(checks, !samples.every(isIdle)), checks, rejected: rejectedIn(samples) };
 }
 
-function verdictOf(checks: readonly ExactCheck[], isExercised: () => boolean): ContainmentVerdict {
+function verdictOf(checks: readonly ExactCheck[], isExercised: boolean): ContainmentVerdict {
   const verdicts = checks.map(({ containment }) => containment.verdict);
   if (verdicts.includes("counterexample")) return "counterexample";
   if (verdicts.includes("bound reached")) return "bound reached";
-  return verdicts.includes("refines") && isExercised() ? "refines" : "nothing exercised";
+  return verdicts.includes("refines") && isExercised ? "refines" : "nothing exercised";
 }
 
 /** One client with more and more operations, then more and more clients; each with all ways of spreading keys. */
@@ -162,8 +169,8 @@ function timersForOne({ roles }: Deployment): number {
   return Math.max(1, ...counts);
 }
 
-/** Whether some of the runs that were checked complete operations, on paths that were rewritten. */
-function isExercised({ rewritten, stateSpace: { operations = 1 } }: Systems): boolean {
+/** Simulates some of the runs that were checked. */
+function sampleRuns({ rewritten, stateSpace: { operations = 1 } }: Systems): readonly SimulatedRun[] {
   const seeds = Array.from({ length: SAMPLE_RUNS }, (_, seed) => seed);
-  return seeds.some((seed) => !isIdle(simulate({ deployment: rewritten, operations, chooser: randomChooser(seed) })));
+  return seeds.map((seed) => simulate({ deployment: rewritten, operations, chooser: randomChooser(seed) }));
 }

@@ -2,8 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { hasGaps } from "../../../plugin/cli/verify/renderReach.ts";
 import { writeEmitted } from "../../../plugin/emit/writeEmitted.ts";
 import { compile } from "../../../plugin/pipeline.ts";
+import { verifyExactly, verifySystem } from "../../../plugin/verify/index.ts";
 import { planRuns } from "../../../plugin/verify/plannedRun.ts";
 import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/deployment.ts";
@@ -73,6 +75,15 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
 
 test("the verifier gives the original the schema of the rewrite", () => {
   expect(planRuns({ system: { ...names, schema: undefined }, rewritten }).original.schema).toBe(rewritten.schema);
+});
+
+test("both verifiers report rejected messages", () => {
+  const options = { system: names, rewritten, clients: 1, operations: 2 };
+  const example = expect.stringContaining(NUMBER_AS_NAME) as unknown;
+  const { reach } = verifySystem({ ...options, seeds: 3 });
+  expect(reach.rejected).toEqual({ messages: 3, example });
+  expect(hasGaps({ ...reach, unreachedHandlers: [], unreachedPartitions: [] })).toBe(true);
+  expect(verifyExactly({ ...options, spreads: 1 }).rejected).toMatchObject({ example });
 });
 
 test("constructor arguments are validated at start", () => {

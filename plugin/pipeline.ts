@@ -3,6 +3,7 @@
  * name; each can be looked at with `riven explain --after <pass>`. Nothing here throws for what a user wrote.
  */
 import type { ProtocolSchema } from "../decorators/schema.ts";
+import { join } from "node:path";
 import { inferFootprints } from "./analysis/inferFootprints.ts";
 import { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 import { inferMessageFlow } from "./analysis/inferMessageFlow.ts";
@@ -21,6 +22,7 @@ import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { openProject, type OpenProject } from "./frontend/openProject.ts";
 import { unreadableCode } from "./frontend/project/unreadableCode.ts";
+import { findModule } from "./frontend/protocolFolder.ts";
 import { readPlans, type PlansRead } from "./frontend/readPlans.ts";
 import { readProtocol } from "./frontend/readProtocol.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
@@ -98,6 +100,12 @@ export interface CompileResult {
 
 /** Where the components of a protocol are written, beside it. */
 export const OUTPUT_FOLDER = "rewritten";
+
+/** Finds the module that exports the rewritten system of the protocol in a folder, or the path that it would have. */
+export function outputIndex(folder: string, exists?: (path: string) => boolean): string {
+  const output = join(folder, OUTPUT_FOLDER);
+  return findModule(output, "index.ts", exists) ?? join(output, "index.ts");
+}
 
 /** Compiles the protocol in a folder. */
 export function compile(folder: string, options: CompileOptions = {}): CompileResult {

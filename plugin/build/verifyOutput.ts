@@ -6,7 +6,7 @@ import { nearestConfig } from "../frontend/nearestConfig.ts";
 import { findModule } from "../frontend/protocolFolder.ts";
 import { deriveWorkload, roleModules } from "../frontend/schema/deriveWorkload.ts";
 import type { Protocol } from "../model/protocol.ts";
-import { OUTPUT_FOLDER, type CompileResult } from "../pipeline.ts";
+import { outputIndex, type CompileResult } from "../pipeline.ts";
 import type { VerificationJob, VerificationReport } from "../verify/build/job.ts";
 import type { UnstableRoute } from "../verify/build/routingStability.ts";
 import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
@@ -37,6 +37,7 @@ export function verifyOutput(compiled: CompileResult, onStart?: () => void): Ver
   const overlay = Object.fromEntries(files.map(({ path, text }) => [join(root, path), text]));
   const job = {
     ...jobFor(folder, deriveWorkload(folder, protocol, schema), roleModules(root, protocol)),
+    rewrittenModule: outputIndex(folder, (path) => Object.hasOwn(overlay, path)),
     overlay,
     budget: buildBudget(protocol),
     shrink: SHRINK_RUNS,
@@ -82,6 +83,6 @@ function jobFor(
     tsconfig: nearestConfig(folder),
     roleModules: modules,
     runModule: findModule(folder, "run.ts"),
-    rewrittenModule: join(folder, OUTPUT_FOLDER, "index.ts"),
+    rewrittenModule: outputIndex(folder),
   };
 }

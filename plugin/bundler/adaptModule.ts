@@ -7,7 +7,7 @@ import { basename, dirname } from "node:path";
 import MagicString from "magic-string";
 import { isGenerated } from "../emit/emittedFile.ts";
 import { findModule, isNamed, PLAN_FILE } from "../frontend/protocolFolder.ts";
-import { OUTPUT_FOLDER } from "../pipeline.ts";
+import { OUTPUT_FOLDER, outputIndex } from "../pipeline.ts";
 
 /** Options of `riven/unplugin` and `riven/jest`. */
 export interface RivenOptions {
@@ -36,7 +36,7 @@ export function adaptSystem(text: string, file: string, { rewrite = true }: Rive
     }
     code.update(found.index, found.index + found[0].length, "const systemAsWritten = ");
     code.append(
-      `\nimport rewrittenSystem from "./${OUTPUT_FOLDER}/index.ts";\n` +
+      `\nimport rewrittenSystem from "./${OUTPUT_FOLDER}/${basename(outputIndex(dirname(file)))}";\n` +
         "export default { ...systemAsWritten, rewritten: rewrittenSystem };\n",
     );
   }

@@ -4,7 +4,7 @@
  * The module of the roles cannot bring the rewrite along. The components import it, and would be evaluated before it; and what is
  * proven is proven of all roles of a protocol together, which only a system can be held against.
  */
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import MagicString from "magic-string";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { findProtocol } from "../editor/engine/findProtocol.ts";
@@ -13,7 +13,7 @@ import { readImportedFiles } from "../frontend/inputFiles.ts";
 import { findModule, PLAN_FILE } from "../frontend/protocolFolder.ts";
 import { schemaOfFolder } from "../frontend/schema/deriveSchema.ts";
 import { relativePath } from "../frontend/syntax/relativePath.ts";
-import { OUTPUT_FOLDER } from "../pipeline.ts";
+import { outputIndex } from "../pipeline.ts";
 import {
   adaptSystem,
   describesSystem,
@@ -89,7 +89,7 @@ function addRewrites(
   const usable = built.filter(({ roles, isWritten }) => isWritten && roles.every((role) => role.file !== file));
   const protocols = usable.map(({ folder, roles }) => {
     const classes = roles.map(({ name, file: module }) => `${name}: ${importAll(module)}.${name}`);
-    return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(join(folder, OUTPUT_FOLDER, "index.ts"))}.default }`;
+    return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(outputIndex(folder))}.default }`;
   });
   const code = withoutOwnLoad(new MagicString(text));
   if (protocols.length + schemas.length === 0) return withMap(code, file);

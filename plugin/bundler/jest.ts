@@ -57,7 +57,7 @@ function dependencies(text: string, file: string, options: RivenOptions): readon
 
 function inputAndOutput(folder: string): readonly string[] {
   const output = join(folder, OUTPUT_FOLDER);
-  const built = existsSync(output) ? readdirSync(output).filter((name) => /\.(ts|map)$/.test(name)) : [];
+  const built = existsSync(output) ? readdirSync(output).filter((name) => /\.(m?ts|map)$/.test(name)) : [];
   const texts = built.sort().map((name) => readFileSync(join(output, name), "utf8"));
   return [hashFiles(readInputFiles(folder)), ...texts];
 }

@@ -8,7 +8,7 @@ import { readProtocol } from "../frontend/readProtocol.ts";
 import { deriveSchema } from "../frontend/schema/deriveSchema.ts";
 import { deriveWorkload, roleModules } from "../frontend/schema/deriveWorkload.ts";
 import { findModule } from "../frontend/protocolFolder.ts";
-import { OUTPUT_FOLDER } from "../pipeline.ts";
+import { outputIndex } from "../pipeline.ts";
 import { generateSystem, workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { shown } from "./folder.ts";
 import type { Io } from "./io.ts";
@@ -26,7 +26,7 @@ export function benchFile(folder: string): string {
 
 /** The absolute path of the module that `riven build` writes for the runtime. */
 export function rewrittenFile(folder: string): string {
-  return join(folder, OUTPUT_FOLDER, "index.ts");
+  return outputIndex(folder);
 }
 
 /** Loads the system of `run.ts`. Without that file, it generates one with default nodes and generated clients. */

@@ -26,7 +26,7 @@ export function checkEmitted(open: OpenProject, files: readonly EmittedFile[]): 
   const maps = new Map(
     files.filter(({ path }) => path.endsWith(".map")).map(({ path, text }) => [path, new TraceMap(text)]),
   );
-  const sources = files.filter(({ path }) => path.endsWith(".ts"));
+  const sources = files.filter(({ path }) => !path.endsWith(".map"));
   const texts = new Map(sources.map(({ path, text }) => [posix.join(open.root, path), text]));
   return withTexts(open, texts, ({ project }) => {
     const program = project.getProgram().compilerObject;

@@ -36,7 +36,7 @@ function staleFiles(root: string, folder: string, files: readonly EmittedFile[])
   const current = new Set(files.map(({ path }) => path));
   return listIfThere(join(root, folder))
     .map((name) => `${folder}/${name}`)
-    .filter((path) => !current.has(path) && /\.ts(?:\.map)?$/.test(path))
+    .filter((path) => !current.has(path) && /\.m?ts(?:\.map)?$/.test(path))
     .filter((path) => isGenerated(readIfThere(join(root, path)) ?? ""))
     .sort();
 }

@@ -3,7 +3,7 @@ import { findRole, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./emittedFile.ts";
 import { printImports, type ImportedName } from "./imports.ts";
 import { printPropertyName } from "./names.ts";
-import { filesOf, originalRole, type OutputClass } from "./outputClasses.ts";
+import { filesOf, originalRole, outputExtension, type OutputClass } from "./outputClasses.ts";
 import { specifierOf, type ImportEnding } from "./specifiers.ts";
 
 /** `index.ts`: the classes of every component, and the table that routes to them. */
@@ -21,7 +21,7 @@ export function emitIndex(
   const imports: ImportedName[] = [
     { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true },
     ...siblings.map((name) => ({
-      specifier: specifierOf(`${folder}/${name}.ts`, folder, ending),
+      specifier: specifierOf(`${folder}/${name}${outputExtension(protocol)}`, folder, ending),
       name,
       local: name,
       typeOnly: false,
@@ -56,7 +56,7 @@ export function emitIndex(
     "};",
   ].join("\n");
   return {
-    path: `${folder}/index.ts`,
+    path: `${folder}/index${outputExtension(protocol)}`,
     text: `${header}${printImports(imports)}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
   };
 }

@@ -2,7 +2,7 @@ import type { Component, Forward, Rewrite } from "../model/component.ts";
 import { findColumn } from "../model/columns.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./emittedFile.ts";
-import { filesOf } from "./outputClasses.ts";
+import { filesOf, outputExtension } from "./outputClasses.ts";
 import type { ForwardShape } from "./forwardShape.ts";
 import { printImports } from "./imports.ts";
 import {
@@ -66,7 +66,7 @@ export function emitRouting(
     `from ${filesOf(protocol)}: which component takes each message, and by what it is partitioned`,
     [],
   );
-  return { path: `${folder}/routing.ts`, text: `${header}${imports}\n${body}\n` };
+  return { path: `${folder}/routing${outputExtension(protocol)}`, text: `${header}${imports}\n${body}\n` };
 }
 
 function printRole(

@@ -1,7 +1,7 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./emittedFile.ts";
-import { filesOf } from "./outputClasses.ts";
+import { filesOf, outputExtension } from "./outputClasses.ts";
 
 /** Emits `schema.ts`. Its initializer is JSON, because the runtime also reads the file as text. */
 export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: string): EmittedFile {
@@ -12,7 +12,7 @@ export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: s
     "// prettier-ignore",
     `export const schema: ProtocolSchema = ${printJson(schema, "", LINE_WIDTH / 2)};`,
   ];
-  return { path: `${folder}/schema.ts`, text: `${header}${lines.join("\n")}\n` };
+  return { path: `${folder}/schema${outputExtension(protocol)}`, text: `${header}${lines.join("\n")}\n` };
 }
 
 /** Prints JSON with every value on one line if it fits in `width` columns. */

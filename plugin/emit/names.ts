@@ -30,9 +30,9 @@ export function componentClass(role: string, component: string): string {
   return role + pascalCase(component);
 }
 
-/** The file of a component, within the output folder: `leader.collector.ts`. */
+/** The file of a component, within the output folder and without its extension: `leader.collector`. */
 export function componentFile(role: string, component: string): string {
-  return `${kebabCase(role)}.${kebabCase(component)}.ts`;
+  return `${kebabCase(role)}.${kebabCase(component)}`;
 }
 
 /** `wanted`, or the first of `wantedComponent`, `wantedComponent2` ... that is not taken. */

@@ -26,9 +26,14 @@ export function outputClasses(protocol: Protocol, rewrite: Rewrite, folder: stri
         role,
         component,
         name: freshName(componentClass(role, component), taken),
-        path: `${folder}/${componentFile(role, component)}`,
+        path: `${folder}/${componentFile(role, component)}${outputExtension(protocol)}`,
       })),
     );
+}
+
+/** Keeps the output an ES module when the roles are: in a CommonJS package, a `.ts` file would not be one. */
+export function outputExtension({ roles }: Protocol): ".ts" | ".mts" {
+  return roles.length > 0 && roles.every(({ file }) => file.endsWith(".mts")) ? ".mts" : ".ts";
 }
 
 /** Whether anything of a role is other than the author wrote it. */

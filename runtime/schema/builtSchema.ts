@@ -12,7 +12,8 @@ const DECLARATION = "export const schema: ProtocolSchema =";
  * @throws Error when the file has been changed.
  */
 export function readBuiltSchema(modulePath: string): ProtocolSchema | undefined {
-  const file = join(dirname(modulePath), "rewritten", "schema.ts");
+  const stem = join(dirname(modulePath), "rewritten", "schema");
+  const file = existsSync(`${stem}.mts`) ? `${stem}.mts` : `${stem}.ts`;
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, "utf8");
   try {

@@ -80,8 +80,10 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
         const isFromOverlay = Object.hasOwn(overlay, importer);
         if (!path.startsWith(".") && !isAbsolute(path)) return undefined;
         const absolute = resolve(isFromOverlay ? dirname(importer) : resolveDir, path);
-        const stem = absolute.replace(/\.[jt]s$/, "");
-        const found = [`${stem}.ts`, join(stem, "index.ts")].find((file) => Object.hasOwn(overlay, file));
+        const stem = absolute.replace(/\.m?[jt]s$/, "");
+        const found = [`${stem}.ts`, `${stem}.mts`, join(stem, "index.ts")].find((file) =>
+          Object.hasOwn(overlay, file),
+        );
         if (found !== undefined) return { path: found };
         return isFromOverlay && !isAbsolute(path) ? builder.resolve(absolute, { kind, resolveDir }) : undefined;
       });

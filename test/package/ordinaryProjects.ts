@@ -41,8 +41,8 @@ export const ordinaryProjects: { readonly [name: string]: Files } = {
     "lib/keys.ts": NORMAL,
     ...storeProtocol({ extension: ".cts", ending: ".cjs", keys: 'import { normal } from "@lib/keys.js";' }),
   },
-  "tsc --init with .mts and top-level await": {
-    "package.json": { type: "module" },
+  "tsc --init in a CommonJS package, with .mts and top-level await": {
+    "package.json": { type: "commonjs" },
     "tsconfig.json": { compilerOptions: TSC_INIT },
     ...storeProtocol({ extension: ".mts", ending: ".mjs", setUp: "await Promise.resolve(import.meta);" }),
   },

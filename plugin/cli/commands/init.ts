@@ -45,7 +45,7 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
     changes.length === 0
       ? "Riven is set up here already; nothing was changed."
       : [dryRun ? "This would be written:" : "Written:", ...lines.map((line) => `  ${line}`)].join("\n");
-  const hasExample = changes.some((change) => change.path.endsWith("/run.ts"));
+  const hasExample = changes.some((change) => /\/run\.m?ts$/.test(change.path));
   const next =
     dryRun || changes.length === 0
       ? ""
@@ -80,7 +80,7 @@ function nextSteps(example: string): string {
 function editorStep(hasPlugins: boolean): string {
   const lines = hasPlugins
     ? [
-        "VS Code shows Riven's diagnostics only when it uses the project's TypeScript. Open a .ts file and choose",
+        "VS Code shows Riven's diagnostics only when it uses the project's TypeScript. Open a source file and choose",
         '"Allow" when it asks, or run "TypeScript: Select TypeScript Version" and choose "Use Workspace Version".',
       ]
     : [

@@ -1,18 +1,20 @@
 /** The protocol that `riven init` leaves in a project: small, with a bottleneck, and a plan that takes it away. */
-import type { ImportEnding } from "../../emit/specifiers.ts";
+import { specifierOf, type ImportEnding } from "../../emit/specifiers.ts";
 
 export interface ExampleFile {
-  readonly name: "protocol.ts" | "riven.plan.ts" | "run.ts";
+  readonly name: string;
   readonly text: string;
+  /** What it is, for people. */
+  readonly what: string;
 }
 
 /** @param ending What relative imports of the project end with. */
-export function exampleFiles(ending: ImportEnding): readonly ExampleFile[] {
-  const protocol = `"./protocol${ending}"`;
+export function exampleFiles(ending: ImportEnding, extension: ".ts" | ".mts" = ".ts"): readonly ExampleFile[] {
+  const protocol = JSON.stringify(specifierOf(`protocol${extension}`, ".", ending));
   return [
-    { name: "protocol.ts", text: PROTOCOL },
-    { name: "riven.plan.ts", text: PLAN.replace("PROTOCOL", protocol) },
-    { name: "run.ts", text: RUN.replace("PROTOCOL", protocol) },
+    { name: `protocol${extension}`, text: PROTOCOL, what: "an example" },
+    { name: `riven.plan${extension}`, text: PLAN.replace("PROTOCOL", protocol), what: "what runs where" },
+    { name: `run${extension}`, text: RUN.replace("PROTOCOL", protocol), what: "a system to try it with" },
   ];
 }
 

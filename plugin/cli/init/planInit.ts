@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { defaultEnding } from "../../emit/specifiers.ts";
 import { folderWith, nearestConfig } from "../../frontend/nearestConfig.ts";
 import { compilerOptionsIn } from "../../frontend/openProject.ts";
-import { installedTypeScript } from "../../frontend/project/compilerOptions.ts";
+import { installedTypeScript, needsMtsInCommonJs } from "../../frontend/project/compilerOptions.ts";
 import { shown } from "../folder.ts";
 import { Mistake } from "../mistake.ts";
 import { isObject, parseObject, withValue } from "./editJson.ts";
@@ -38,12 +38,13 @@ export interface InitOptions {
 export function planInit(folder: string, { example, version }: InitOptions): InitPlan {
   const manifest = readText(folder, "package.json");
   if (manifest === undefined) throw new Mistake("There is no package.json here.", "Run npm init first.");
-  const hasPlugins = takesPlugins(folder, parseObject(manifest, "package.json"));
+  const declared = parseObject(manifest, "package.json");
+  const hasPlugins = takesPlugins(folder, declared);
   const changes = [
     ...addDependency(manifest, version),
     ...configureTypeScript(folder, join(folder, example ?? "src"), hasPlugins),
     ...(hasPlugins ? chooseTypeScript(folder) : []),
-    ...(example === undefined ? [] : addExample(folder, example)),
+    ...(example === undefined ? [] : addExample(folder, example, declared["type"] === "module")),
   ];
   return { changes, hasPlugins };
 }
@@ -118,16 +119,14 @@ function chooseTypeScript(folder: string): readonly Change[] {
   return [{ path, text, what: "VS Code offers to use the project's TypeScript, which loads the plugin" }];
 }
 
-function addExample(folder: string, example: string): readonly Change[] {
+function addExample(folder: string, example: string, isEsm: boolean): readonly Change[] {
   if (existsSync(join(folder, example))) return [];
   const hasConfig = existsSync(join(folder, "tsconfig.json"));
-  const ending = hasConfig ? defaultEnding(compilerOptionsIn(join(folder, example))) : ".ts";
-  const what = { "protocol.ts": "an example", "riven.plan.ts": "what runs where", "run.ts": "a system to try it with" };
-  return exampleFiles(ending).map(({ name, text }) => ({
-    path: `${example}/${name}`,
-    text,
-    what: what[name],
-  }));
+  const options = compilerOptionsIn(join(folder, example));
+  // `npm init -y` followed by `tsc --init` makes such a project.
+  const extension = hasConfig && !isEsm && needsMtsInCommonJs(options) ? ".mts" : ".ts";
+  const files = exampleFiles(hasConfig ? defaultEnding(options) : ".ts", extension);
+  return files.map(({ name, text, what }) => ({ path: `${example}/${name}`, text, what }));
 }
 
 function readText(folder: string, path: string): string | undefined {

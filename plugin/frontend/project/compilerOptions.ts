@@ -59,7 +59,16 @@ function withoutModuleFormats({
     module: ts.ModuleKind.Preserve,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     customConditions: [...customConditions, "node", "require"],
+    [HAS_FORMATS]: true,
   };
+}
+
+/** Records that the project has one of Node's module modes, in which `package.json` decides the format of a `.ts` file. */
+const HAS_FORMATS = "rivenHasModuleFormats";
+
+/** Tells whether `tsc` rejects `import` and `export` in the `.ts` files of a CommonJS package with these options. */
+export function needsMtsInCommonJs(options: CompilerOptions): boolean {
+  return options[HAS_FORMATS] === true && options.verbatimModuleSyntax === true;
 }
 
 /** Where the options of the analysis record the project's own strictness, if that is lower. */

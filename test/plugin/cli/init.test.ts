@@ -137,3 +137,12 @@ test("lists the plugin in the project that a solution-style tsconfig.json refere
   expect(read("tsconfig.json")).toBe(solution);
   expect(JSON.parse(read("tsconfig.app.json"))).toMatchObject({ compilerOptions: { plugins: [{ name: "riven" }] } });
 });
+
+test("writes the example as .mts where tsc would reject imports in .ts, and the output follows", async () => {
+  write("package.json", manifest("5.9.3").replace('"module"', '"commonjs"'));
+  write("tsconfig.json", tsconfig.replace('"types": []', '"allowImportingTsExtensions": false, "types": []'));
+  expect((await inFolder("init")).out).toContain("npx riven build voting");
+  expect(read("voting/run.mts")).toContain('from "./protocol.mjs"');
+  expect(await inFolder("build", "voting")).toMatchObject({ exitCode: 0 });
+  expect(read("voting/rewritten/index.mts")).toContain('from "./leader.main.mjs"');
+});

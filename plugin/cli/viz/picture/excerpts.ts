@@ -23,7 +23,7 @@ export function emittedMethod(
   name: NameOfFile,
 ): Code | null {
   const wanted = componentFile(component.role, component.name);
-  const file = files.find(({ path }) => path.split("/").at(-1) === wanted);
+  const file = files.find(({ path }) => /([^/]*)\.m?ts$/.exec(path)?.[1] === wanted);
   if (file === undefined) return null;
   const place = findMethod(file.text, componentClass(component.role, component.name), method);
   return place === undefined ? null : excerpt(file.text, place, name(file.path));

@@ -12,7 +12,7 @@ interface Entry {
   readonly report: VerificationReport;
 }
 
-const { version } = createRequire(import.meta.url)("../../package.json") as { readonly version: string };
+const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 
 /** Returns the report of an earlier pass, if neither the job nor any file that it loaded has changed since. */
 export function readCachedPass(job: VerificationJob): VerificationReport | undefined {

@@ -116,18 +116,25 @@ function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plug
 const installedPackages = (inputs: Set<string>): Plugin => ({
   name: "installed-packages",
   setup(builder) {
-    builder.onResolve({ filter: /^[^.]/ }, async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
-      if (pluginData === RESOLVING || kind === "entry-point") return undefined;
-      if (namespace === COMMONJS) return { path, external: true };
-      const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
-      if (!isInstalledJavaScript(found.path)) return found;
-      const manifest = manifestIn(dirname(found.path));
-      for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
-      if (kind === "require-call") return { path: found.path, external: true };
-      // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
-      if (!isEsModule(found.path)) return { path: found.path, namespace: COMMONJS };
-      return { path: pathToFileURL(found.path).href, external: true };
-    });
+    builder.onResolve(
+      { filter: /^[^.]|\.[cm]?js$/ },
+      async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
+        if (pluginData === RESOLVING || kind === "entry-point") return undefined;
+        if (namespace === COMMONJS) return { path, external: true };
+        const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
+        if (!isInstalledJavaScript(found.path)) {
+          // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer it.
+          const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
+          return existsSync(source) ? { ...found, path: source } : found;
+        }
+        const manifest = manifestIn(dirname(found.path));
+        for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
+        if (kind === "require-call") return { path: found.path, external: true };
+        // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
+        if (!isEsModule(found.path)) return { path: found.path, namespace: COMMONJS };
+        return { path: pathToFileURL(found.path).href, external: true };
+      },
+    );
     builder.onLoad({ filter: /./, namespace: COMMONJS }, ({ path }) => ({
       contents: `module.exports = require(${JSON.stringify(path)});`,
     }));

@@ -50,11 +50,8 @@ function defaultsOfTypeScript5({ module, target }: CompilerOptions): CompilerOpt
  * Replaces Node's module modes by the mode that accepts ESM and CommonJS alike. ts-morph does not tell TypeScript the
  * format of a file, so every file would count as CommonJS, and could not import a package that is ESM only.
  */
-function withoutModuleFormats({
-  module = ts.ModuleKind.None,
-  customConditions = [],
-}: CompilerOptions): CompilerOptions {
-  if (module < ts.ModuleKind.Node16 || module > ts.ModuleKind.NodeNext) return {};
+function withoutModuleFormats({ module, customConditions = [] }: CompilerOptions): CompilerOptions {
+  if (module === undefined || module < ts.ModuleKind.Node16 || module > ts.ModuleKind.NodeNext) return {};
   return {
     module: ts.ModuleKind.Preserve,
     moduleResolution: ts.ModuleResolutionKind.Bundler,

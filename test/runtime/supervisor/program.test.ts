@@ -67,6 +67,18 @@ describe("the program of a run", () => {
     );
   });
 
+  it("prefers a source to the JavaScript that tsc once left beside it", async () => {
+    write({
+      "tsconfig.json": `{ "compilerOptions": { "paths": { "#lib/*": ["./*"] } } }`,
+      "age.ts": 'export const age = "fresh";',
+      "age.js": 'export const age = "stale";',
+      "system.ts": `import { age } from "./age.js";
+        import { age as aliased } from "#lib/age.js";
+        throw new Error(age + " " + aliased);`,
+    });
+    expect(await complaintOf(join(project, "system.ts"))).toBe("fresh fresh");
+  });
+
   it("says what to do about a module that is found too late to be compiled", async () => {
     write({
       "tsconfig.json": "{}",

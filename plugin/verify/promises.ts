@@ -1,8 +1,9 @@
 /** `@Determines`: what the senders of messages promise about their columns, held against what they sent. */
 import { describeDependencies, type Dependency } from "../../decorators/markers.ts";
 import { decodePayload } from "../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../runtime/codec/payloadEncoder.ts";
+import { printPayload } from "../../runtime/codec/printPayload.ts";
 import type { LogicalMessage, SimulatedRun } from "../../runtime/simulator/index.ts";
+import { printDeterminant } from "../../runtime/workload/assumptions.ts";
 import { describeMessage } from "./describe.ts";
 import type { Problem } from "./verdict.ts";
 
@@ -18,10 +19,18 @@ export function findFalsifiedPromise(run: SimulatedRun): Problem | undefined {
     const { message } = cause;
     for (const dependency of promisesAbout(run, message)) {
       const { from, to } = dependency;
-      const name = [message.to.role, message.to.id, message.handler, from, to, printColumn(message, from)].join("\n");
+      const name = [
+        message.to.role,
+        message.to.id,
+        message.handler,
+        from,
+        to,
+        printDeterminant(columnOf(message, from)),
+      ].join("\n");
       const earlier = first.get(name);
       if (earlier === undefined) first.set(name, message);
-      else if (printColumn(earlier, to) !== printColumn(message, to)) return describe(dependency, earlier, message);
+      else if (printPayload(columnOf(earlier, to)) !== printPayload(columnOf(message, to)))
+        return describe(dependency, earlier, message);
     }
   }
   return undefined;
@@ -32,16 +41,14 @@ function promisesAbout({ deployment }: SimulatedRun, { to, handler }: LogicalMes
   return role === undefined ? [] : describeDependencies(role.roleClass, handler);
 }
 
-/** A column as text that is the same for equal values only. */
-function printColumn({ from, payload }: LogicalMessage, column: string): string {
+function columnOf({ from, payload }: LogicalMessage, column: string): unknown {
   if (column === "from.id") return from.id;
-  const value = column
+  return column
     .split(".")
     .reduce<unknown>(
       (whole, step) => (typeof whole === "object" && whole !== null ? Reflect.get(whole, step) : undefined),
       decodePayload(payload),
     );
-  return Buffer.from(encodePayload(value)).toString("hex");
 }
 
 function describe({ from, to }: Dependency, earlier: LogicalMessage, later: LogicalMessage): Problem {

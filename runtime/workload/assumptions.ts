@@ -25,13 +25,18 @@ export function satisfyAssumptions(
     // A constant is a function of anything, so it satisfies several determinants at once, and cycles.
     const isConstant = determinants.length > 1 || dependents.includes(only);
     if (!isConstant) settle(only, [...dependents, column]);
-    const argument = isConstant ? "" : printPayload(only === SENDER ? sender : read(payload, only.split(".")));
+    const argument = isConstant ? "" : printDeterminant(only === SENDER ? sender : read(payload, only.split(".")));
     const path = column.split(".");
     const parent = read(payload, path.slice(0, -1));
     const value = read(payloadFor(`${column}\n${argument}`), path);
     if (isObject(parent)) parent[path.at(-1) ?? ""] = value;
   };
   for (const { to } of dependencies) settle(to, []);
+}
+
+/** Prints equal texts for determinants that are one key of a `Map`, which 0 and -0 are. */
+export function printDeterminant(value: unknown): string {
+  return printPayload(value === 0 ? 0 : value);
 }
 
 /** Whether a column determines the sender. Generated clients satisfy that by letting only one of them send. */

@@ -39,7 +39,7 @@ export type Choose = (n: number) => number;
  * The behaviour of generated clients.
  *
  * - `generated`: a few distinct keys, literals from the source, and values received earlier
- * - `boundary`: the same, mixed with values such as `""`, `NaN` and `1e300`
+ * - `boundary`: the same, mixed with values such as `""`, `Infinity` and `1e300`
  * - `load`: more keys, and every client waits for replies; for measuring
  */
 export type ClientStyle = "generated" | "boundary" | "load";

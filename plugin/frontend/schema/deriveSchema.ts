@@ -17,7 +17,7 @@ export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
 
 /** Describes every payload type, durable field type and constructor parameter of a protocol. */
 export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSchema {
-  const checker = strictChecker(open.project.getProgram().compilerObject);
+  const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const { describe, definitions } = createTypeDescriber(checker);
   const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
   const senders = permittedSenders(open, protocol);
@@ -58,23 +58,4 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
   });
   return { roles: Object.fromEntries(roles), definitions: definitions() };
-}
-
-/** Returns a checker that keeps `null` in `string | null`, even if the project turns `strictNullChecks` off. */
-function strictChecker(program: ts.Program): ts.TypeChecker {
-  const checker = program.getTypeChecker();
-  if (!checker.isTypeAssignableTo(checker.getNullType(), checker.getStringType())) return checker;
-  const options = { ...program.getCompilerOptions(), strictNullChecks: true };
-  const files = program.getSourceFiles();
-  const libraries = files.filter((file) => program.isSourceFileDefaultLibrary(file));
-  const disk = ts.createCompilerHost(options);
-  const host: ts.CompilerHost = {
-    ...disk,
-    getSourceFile: (name) => program.getSourceFile(name),
-    fileExists: (name) => program.getSourceFile(name) !== undefined || disk.fileExists(name),
-    directoryExists: () => true,
-    getDefaultLibLocation: () => libraries[0]?.fileName.replace(/\/[^/]*$/, "") ?? "",
-  };
-  // The files are shared, so only the checker is new.
-  return ts.createProgram({ rootNames: files.map(({ fileName }) => fileName), options, host }).getTypeChecker();
 }

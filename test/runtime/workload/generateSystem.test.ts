@@ -46,7 +46,7 @@ export class Front {
 
   @On() reset(m: { code: "a" }, from: Ref<Admin>): void {
     this.resets++;
-    if (m.code !== "a") from.alarm({ reason: "unreachable" });
+    if (this.resets < 0) from.alarm({ reason: m.code });
   }
 }
 

@@ -1,17 +1,15 @@
+import { rmSync } from "node:fs";
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
 import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
-import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
+import { deriveSchema, schemaOfFolder } from "../../../../plugin/frontend/schema/deriveSchema.ts";
 import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
+import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 
-function schemaOf(source: string, strict = true): ProtocolSchema {
+function schemaOf(source: string): ProtocolSchema {
   const imports = `import { Durable, GrowMap, MaxReg, On, peer, Role, type Ref } from "riven";\n`;
   const open = openInMemory({ "protocol.ts": imports + source });
-  if (strict) return deriveSchema(open, readProtocol(open));
-  open.project.compilerOptions.set({ strictNullChecks: false, exactOptionalPropertyTypes: false });
-  const schema = deriveSchema(open, readProtocol(open));
-  open.project.compilerOptions.set({ strictNullChecks: true });
-  return schema;
+  return deriveSchema(open, readProtocol(open));
 }
 
 const DECLARATIONS = `
@@ -92,7 +90,11 @@ describe("deriveSchema", () => {
   });
 
   it("keeps null in a project without strictNullChecks", () => {
-    const { roles } = schemaOf(`@Role() export class Hub { @On() put(m: Map<string, string | null>): void {} }`, false);
+    const source = `import { On, Role } from "riven";
+      @Role() export class Hub { @On() put(m: Map<string, string | null>): void {} }`;
+    const root = writeTemporaryProject({ "protocol.ts": source }, { strict: false, exactOptionalPropertyTypes: false });
+    const roles = schemaOfFolder(root)?.roles ?? {};
+    rmSync(root, { recursive: true });
     expect(roles["Hub"]?.handlers["put"]?.payload).toMatchObject({
       value: { kind: "union", members: [{ kind: "null" }, { kind: "string" }] },
     });

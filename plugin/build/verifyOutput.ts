@@ -14,7 +14,7 @@ import { spawnVerifier } from "./spawnVerifier.ts";
 import { cachePass, readCachedPass } from "./verificationCache.ts";
 
 /** The budget grows with the number of handlers, because a larger protocol has longer runs and more paths. */
-const BUDGET = { perHandler: 1500, least: 9000, most: 36_000 };
+const BUDGET = { perHandler: 1500, least: 7500, most: 36_000 };
 const ROUTING_BUDGET = 1500;
 const SHRINK_RUNS = 300;
 

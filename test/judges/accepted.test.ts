@@ -16,7 +16,7 @@ import {
 
 /** Of 270 wrong rewrites all but two are caught within so many runs, most of them by the first (caught.json). */
 const SEEDS = 15;
-/** In steps: enough to notice a false alarm that is common. `RIVEN_BUDGET=9000` spends as much as a build does. */
+/** In steps: enough to notice a false alarm that is common. `RIVEN_BUDGET=7500` spends as much as a build does. */
 const GENERATED_BUDGET = Number(process.env["RIVEN_BUDGET"] ?? 600);
 
 const accepted = readFixtures().filter(({ expectation }) => expectation.kind === "accepted");

@@ -20,6 +20,12 @@ export function initialValuesAt(role: Role, [field = "", ...path]: readonly stri
   );
 }
 
+/** Whether a lookup at a location may find an inherited property, which no handler has written and no size counts. */
+export function inheritsEntries(role: Role, location: readonly string[]): boolean {
+  const containers = location.at(-1) === "*" ? initialValuesAt(role, location.slice(0, -1)) : [];
+  return containers.some((value) => value.kind === "record" && value.spreads.length > 0);
+}
+
 function partsOf(value: Term, step: string): readonly Term[] {
   if (value.kind === "literal") return [];
   if (value.kind !== "record") return [value];

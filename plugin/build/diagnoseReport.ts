@@ -47,7 +47,15 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
         },
       ),
     );
-  const reason = unfinishedRuns > 0 ? "the runs did not become quiescent" : "no run reached it";
+  const hostCalls = caveats
+    .filter(({ kind }) => kind === "host call")
+    .map(({ summary }) => `Runs were discarded, because ${summary}`);
+  const reason =
+    unfinishedRuns > 0
+      ? "the runs did not become quiescent"
+      : caveats.length > 0
+        ? "every run was discarded"
+        : "no run reached it";
   const unverified =
     runs > 0 || errors.length > 0 || report.reach === undefined
       ? []
@@ -55,7 +63,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   return [
     ...errors,
     ...runaways,
-    ...[...skipped, ...unverified].map((message) => createFinding("RVN435", message, plan)),
+    ...[...skipped, ...hostCalls, ...unverified].map((message) => createFinding("RVN435", message, plan)),
   ];
 }
 

@@ -1,5 +1,12 @@
 /** Describes the value that a field starts with, for rules that count it as the field's first write. */
-import { Node, VariableDeclarationKind, type CallExpression, type Expression, type NewExpression } from "ts-morph";
+import {
+  Node,
+  VariableDeclarationKind,
+  type CallExpression,
+  type Expression,
+  type NewExpression,
+  type ObjectLiteralExpression,
+} from "ts-morph";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { isLanguageLibrary } from "./lower/libraries.ts";
@@ -31,7 +38,7 @@ function read(node: Node, reading: Reading): Term {
   if (!Node.isExpression(node) || reading.depth < 0) return reading.unknown;
   const bare = withoutAssertions(node);
   if (Node.isArrayLiteralExpression(bare)) return collectionOf(bare, reading, (element) => read(element, reading));
-  if (Node.isObjectLiteralExpression(bare)) return readObject(bare.getProperties(), reading);
+  if (Node.isObjectLiteralExpression(bare)) return readObject(bare, reading);
   if (Node.isNewExpression(bare)) return readNew(bare, reading);
   if (Node.isCallExpression(bare)) return readCall(bare, reading);
   const written = literalOf(bare);
@@ -45,14 +52,17 @@ function read(node: Node, reading: Reading): Term {
   return value.kind === "literal" ? value : reading.unknown;
 }
 
-function readObject(properties: readonly Node[], reading: Reading): Term {
+function readObject(literal: ObjectLiteralExpression, reading: Reading): Term {
+  const properties: readonly Node[] = literal.getProperties();
   const entries = properties.flatMap((property) => {
     if (!Node.isPropertyAssignment(property) && !Node.isShorthandPropertyAssignment(property)) return [];
     const name = literalName(property.getNameNode());
     return name === undefined ? [] : [[name, follow(property.getInitializer(), reading, 0)] as const];
   });
   if (entries.length < properties.length) return reading.unknown;
-  return { kind: "record", spreads: [], fields: Object.fromEntries(entries) };
+  // A lookup by an arbitrary string also finds what the object inherits, such as `constructor`.
+  const inherits = literal.getContextualType()?.getNonNullableType().getStringIndexType() !== undefined;
+  return { kind: "record", spreads: inherits ? [reading.unknown] : [], fields: Object.fromEntries(entries) };
 }
 
 function readNew(node: NewExpression, reading: Reading): Term {

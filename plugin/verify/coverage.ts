@@ -175,7 +175,7 @@ export function isIdle(run: SimulatedRun): boolean {
 }
 
 /** Whether the role of an instance runs in another form than it was written. */
-function isRewritten(deployment: Deployment, { role }: DeployedInstance): boolean {
+export function isRewritten(deployment: Deployment, { role }: Pick<DeployedInstance, "role">): boolean {
   const deployed = deployment.roles.get(role);
   if (deployed === undefined || deployed.external) return false;
   const { components, roleClass } = deployed;

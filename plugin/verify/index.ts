@@ -1,9 +1,8 @@
 /** Refinement, checked by running: the rewritten system against the original. */
 export { CHOOSERS, type ChooserName } from "./portfolio.ts";
 export { verifySystem, type VerifyOptions } from "./verifySystem.ts";
-export { generateSystem } from "../../runtime/workload/generateSystem.ts";
 export { mergeReach, type Reach, type Rejected } from "./reach.ts";
-export { WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./workloads.ts";
+export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
   replay,

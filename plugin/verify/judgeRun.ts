@@ -2,7 +2,7 @@
 import type { Deployment } from "../../runtime/deployment.ts";
 import {
   HostCallError,
-  RunawayError,
+  isRunaway,
   simulate,
   withHostTraps,
   withWatchdog,
@@ -11,6 +11,7 @@ import {
   type SimulationOptions,
 } from "../../runtime/simulator/index.ts";
 import { allInvariants } from "../../runtime/snapshot.ts";
+import { isRewritten } from "./coverage.ts";
 import { describeActivation } from "./describe.ts";
 import type { DistinctStates } from "./distinctStates.ts";
 import type { JudgeObserver } from "./judgeObserver.ts";
@@ -40,19 +41,27 @@ export function judgeRun(plan: () => SimulationOptions, options: JudgeRunOptions
     return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), options)));
   } catch (error) {
     if (!(error instanceof HostCallError)) throw error;
+    const { site, call } = error;
+    const { deployment } = plan();
+    // A role that runs as written makes the same call in the original, so the rewrite is not at fault.
+    if (site !== undefined && deployment.rewritten && !isRewritten(deployment, site)) {
+      const handler = `${site.role}.${site.handler}`;
+      const summary = `${handler} calls ${call}, which a simulation cannot reproduce.`;
+      return { run: undefined, problem: undefined, caveat: { kind: "host call", handler, summary }, ranAway: false };
+    }
     return { run: undefined, problem: { kind: "crash", summary: error.message, trace: [] }, ranAway: false };
   }
 }
 
 function compare(run: SimulatedRun, { original, observer, states }: JudgeRunOptions): RunOutcome {
-  const inRewritten = run.activations.find(({ fragments }) => fragments.some(isRunaway));
+  const inRewritten = run.activations.find(({ fragments }) => fragments.some(ranAwayIn));
   const ranAway = inRewritten !== undefined;
   if (!run.isAtRest) return { run, problem: undefined, ranAway };
   const inOriginal: Activation[] = [];
   const watching: JudgeObserver = {
     ...forwardTo(observer),
     onStep(activation, step) {
-      if (isRunaway(step)) inOriginal.push(activation);
+      if (ranAwayIn(step)) inOriginal.push(activation);
       observer?.onStep(activation, step);
     },
   };
@@ -73,8 +82,8 @@ function compare(run: SimulatedRun, { original, observer, states }: JudgeRunOpti
   return { run, verdict, problem, ranAway };
 }
 
-function isRunaway({ failure }: { readonly failure: { readonly error: unknown } | undefined }): boolean {
-  return failure?.error instanceof RunawayError;
+function ranAwayIn({ failure }: { readonly failure: { readonly error: unknown } | undefined }): boolean {
+  return isRunaway(failure?.error);
 }
 
 function forwardTo(observer: JudgeObserver | undefined): JudgeObserver {

@@ -35,10 +35,11 @@ export interface Violation {
  * A run that says nothing about the rewrite, because the protocol itself misbehaved.
  *
  * - `runaway`: an activation of the original does not end
+ * - `host call`: a driver, or a role that runs as written, asked the host for the time or a random value
  * - `assumption`: generated clients led to messages that contradict a `@Determines`
  */
 export interface Caveat {
-  readonly kind: "runaway" | "assumption";
+  readonly kind: "runaway" | "assumption" | "host call";
   /** `Role.handler` */
   readonly handler: string;
   readonly seed: number;
@@ -119,6 +120,8 @@ export interface Verification {
   readonly caveats: readonly Caveat[];
   readonly coverage: Coverage;
   readonly reach: Reach;
+  /** Whether the time limit or runaway activations ended the runs before the seeds and the budget did. */
+  readonly isCutShort: boolean;
   /** The verdict of each seed, in order. */
   readonly seeds: readonly { readonly seed: number; readonly verdict: SeedVerdict }[];
 }

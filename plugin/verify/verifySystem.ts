@@ -42,6 +42,10 @@ export interface VerifyOptions {
   readonly countStates?: boolean | undefined;
   /** No further seed is tried once the runs have taken this many steps together. @defaultValue Infinity */
   readonly budget?: number | undefined;
+  /** No further seed is tried after this time. @defaultValue Infinity */
+  readonly milliseconds?: number | undefined;
+  /** No further seed is tried after this many runs with a runaway activation. @defaultValue 3 */
+  readonly mostRunaways?: number | undefined;
   /** Called after each seed. */
   readonly onProgress?: ((progress: VerifyProgress) => void) | undefined;
 }
@@ -87,7 +91,7 @@ export function verifySystem(options: VerifyOptions): Verification {
       !caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler)
     )
       caveats.push({ ...caveat, seed });
-    if (run === undefined) return "violated";
+    if (run === undefined) return problem === undefined ? "idle" : "violated";
     if (!run.isAtRest) {
       counter.addUnfinished(run, chooser);
       return "unfinished";
@@ -98,16 +102,26 @@ export function verifySystem(options: VerifyOptions): Verification {
     return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };
 
-  const { stopAfter = 1, budget = Infinity } = options;
+  const { stopAfter = 1, budget = Infinity, milliseconds = Infinity, mostRunaways = MOST_RUNAWAYS } = options;
+  const deadline = performance.now() + milliseconds;
+  const wantsMore = (): boolean => seeds.length < count && violations.length < stopAfter && steps < budget;
   withHostTraps(() => {
-    while (seeds.length < count && violations.length < stopAfter && steps < budget && runaways < MOST_RUNAWAYS) {
+    while (wantsMore() && runaways < mostRunaways && performance.now() < deadline) {
       const seed = firstSeed + seeds.length;
       seeds.push({ seed, verdict: verifySeed(seed) });
       options.onProgress?.({ done: seeds.length, seeds: count, violations: violations.length });
     }
   });
   const { coverage } = counter;
-  return { verdict: verdictOf(violations, coverage), violations, caveats, coverage, reach: reached.reach, seeds };
+  return {
+    verdict: verdictOf(violations, coverage),
+    violations,
+    caveats,
+    coverage,
+    reach: reached.reach,
+    isCutShort: wantsMore(),
+    seeds,
+  };
 }
 
 function verdictOf(violations: readonly Violation[], { runs, idleRuns, unfinishedRuns }: Coverage): Verdict {

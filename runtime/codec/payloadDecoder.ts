@@ -20,13 +20,14 @@ const REMEMBERED_NAMES = 1024;
 
 // Decoding is synchronous and not reentrant, so its cursor lives here and costs no allocation. The source ends where the
 // payload does.
-const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0 };
+const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0, headroom: 0 };
 
 interface Cursor {
   source: Uint8Array;
   position: number;
   /** How many properties have been read. What keeps the records around it out of {@link lastRead} counts as {@link HEAVY}. */
   weight: number;
+  headroom: number;
 }
 
 const HEAVY = FEW_PROPERTIES + 1;
@@ -44,11 +45,12 @@ const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_N
  * less than any number, so that a largest one, or a threshold, would depend on the order in which messages come. A handler that
  * takes none may rely on the order of numbers, and the compiler does.
  *
+ * @param headroom the number of levels by which the payload must stay below the nesting limit
  * @throws PayloadError when the bytes are not exactly one payload, or hold NaN.
  */
-export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace): unknown {
+export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace, headroom = 0): unknown {
   const before = notANumberCount;
-  const payload = decodePayload(bytes, place);
+  const payload = decodePayload(bytes, place, headroom);
   if (notANumberCount > before) throw notANumber(payload);
   return payload;
 }
@@ -60,12 +62,13 @@ export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace): unknown 
  *   With one, the bytes must stay as they are until others are decoded.
  * @throws PayloadError when the bytes are not exactly one payload.
  */
-export function decodePayload(bytes: Uint8Array, place?: ReadingPlace): unknown {
+export function decodePayload(bytes: Uint8Array, place?: ReadingPlace, headroom = 0): unknown {
+  from.headroom = headroom;
   from.source = bytes;
   from.position = 0;
   from.weight = 0;
   lastRead.begin(bytes);
-  const value = read(0, place);
+  const value = read(headroom, place);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
   return value;
 }
@@ -373,7 +376,7 @@ function take(length: number): Uint8Array {
 }
 
 function enter(depth: number): void {
-  if (depth >= MAX_NESTING) throw malformed(`it is nested more than ${String(MAX_NESTING)} deep`);
+  if (depth >= MAX_NESTING) throw malformed(`it is nested more than ${String(MAX_NESTING - from.headroom)} deep`);
 }
 
 function endsEarly(): PayloadError {

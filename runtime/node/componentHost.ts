@@ -21,6 +21,7 @@ import {
 } from "../routing/address.ts";
 import { initialTrimmer } from "../routing/ownership.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
+import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { Choose, ClientDriver } from "../system.ts";
 import { constructComponent, findMethods, handlersOfTimers, isPromise, type Method } from "./componentObject.ts";
@@ -202,7 +203,12 @@ export class ComponentHost {
     ];
     const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
     const named = [...handlers.map(({ name }) => name), ...here.map(({ handler }) => handler)];
-    const names = deployed.coordinates !== undefined ? [] : role.issuesOperations ? [...named, "request"] : named;
+    const names =
+      deployed.coordinates !== undefined
+        ? []
+        : role.issuesOperations
+          ? [...named, requestMethodOf(role.roleClass)]
+          : named;
     const methods = [...findMethods(object, instance, names), ...(this.coordination?.methods ?? [])];
     this.#handlers = new Map(
       methods.map(([name, method]) => [name, { name, method, decode: this.#decoderOf(name, forwarded.has(name)) }]),
@@ -284,7 +290,7 @@ export class ComponentHost {
 
   /** Has a driver send the messages of its n-th operation. Gives the operation's id, or undefined when that failed. */
   request(n: number, choose?: Choose): string | undefined {
-    const handler = this.#require("request");
+    const handler = this.#require(requestMethodOf(this.#role.roleClass));
     const request = handler.method as ClientDriver["request"];
     const method: Method = choose === undefined ? handler.method : () => request.call(this.#membrane.view, n, choose);
     const operation = this.#activate(handler, method, undefined, n);

@@ -2,8 +2,13 @@
 import { describeHandlers, describeRole, type RoleDescription, type Trigger } from "../../decorators/markers.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 
-/** The method of a driver that issues operations; every other public method takes a message. */
-const REQUEST = "request";
+/** A driver whose external role receives a message called `request` issues its operations with this method instead. */
+export const ISSUE_OPERATION = "issueOperation";
+
+/** Names the method of a driver that issues operations; every other public method takes a message. */
+export function requestMethodOf(driver: RoleClass): string {
+  return ISSUE_OPERATION in driver.prototype ? ISSUE_OPERATION : "request";
+}
 
 /**
  * What `@Role` says about a class.
@@ -23,7 +28,9 @@ export function triggersOf(target: RoleClass): ReadonlyMap<string, Trigger> {
 
 /** Tells whether the class is a driver that issues operations. A driver without `request` only receives. */
 export function issuesOperations(target: RoleClass): boolean {
-  return roleOf(target).external && typeof Reflect.get(target.prototype as object, REQUEST) === "function";
+  return (
+    roleOf(target).external && typeof Reflect.get(target.prototype as object, requestMethodOf(target)) === "function"
+  );
 }
 
 /** Abstract methods do not exist at run time, so these are the methods of the class that extends the external role. */
@@ -35,7 +42,7 @@ function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
     proto = Object.getPrototypeOf(proto)
   ) {
     for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(proto))) {
-      if (typeof value !== "function" || name === "constructor" || name === REQUEST) continue;
+      if (typeof value !== "function" || name === "constructor" || name === requestMethodOf(target)) continue;
       found.set(name, { kind: "message", fifo: false });
     }
   }

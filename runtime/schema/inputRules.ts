@@ -61,7 +61,7 @@ export function createInputRules(
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
       try {
-        const payload = decodeMessage(bytes, shapes.reading);
+        const payload = decodeMessage(bytes, shapes.reading, HEADROOM);
         const mismatch = validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
       } catch (error) {
@@ -71,6 +71,9 @@ export function createInputRules(
     },
   };
 }
+
+/** A forward wraps the payload, and must not exceed the nesting limit where the original handler does not. */
+const HEADROOM = 16;
 
 /** The path of a NaN contains property names, whose length the sender chooses. */
 const LONGEST_PROBLEM = 1_000;

@@ -58,8 +58,11 @@ const DIGITS: Pattern = (text, starts) => {
 };
 
 const SIGN = optional(literal("-"));
-const EXPONENT = optional(literal("e"), optional(oneOf(literal("+"), literal("-"))), DIGITS);
-const FINITE = sequence(DIGITS, optional(literal("."), DIGITS), EXPONENT);
+const EXPONENT = optional(oneOf(literal("e"), literal("E")), optional(oneOf(literal("+"), literal("-"))), DIGITS);
+const FINITE = sequence(
+  oneOf(sequence(DIGITS, optional(literal("."), optional(DIGITS))), sequence(literal("."), DIGITS)),
+  EXPONENT,
+);
 const NUMBER = oneOf(sequence(SIGN, oneOf(FINITE, literal("Infinity"))), literal("NaN"));
 
 function patternOf(schema: Schema): Pattern {

@@ -26,7 +26,7 @@ export type { StateSpaceOptions } from "./explorer/options.ts";
 export type { FaultBudget } from "./explorer/world.ts";
 export type { StateNumber, Transition, TransitionSystem } from "./explorer/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
-export { RunawayError, withWatchdog } from "./host/watchdog.ts";
+export { isRunaway, monitorActivations, withWatchdog } from "./host/watchdog.ts";
 export { Stage, type DurableFields, type Order, type Step } from "./stage.ts";
 export { StageSnapshot } from "./stageSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";

@@ -12,9 +12,10 @@ import type { Choose } from "../system.ts";
 import { changesOf, type Access } from "./access.ts";
 import { Recorder } from "./recorder.ts";
 import type { Flaws } from "./simulate.ts";
+import { HostCallError } from "./host/hostCalls.ts";
 import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
-import { currentGuard, RunawayError } from "./host/watchdog.ts";
+import { currentGuard, isRunaway } from "./host/watchdog.ts";
 
 /** What an instance is to do: handle a message, run a handler, expire a one-shot timer, or (drivers) issue an operation. */
 export type Order =
@@ -83,6 +84,7 @@ export class Stage<Owner> {
   readonly #parts: ReadonlyMap<DeployedInstance, Part<Owner>>;
   readonly #recorder = new Recorder();
   #running: Owner | undefined;
+  #order: Order | undefined;
   #released: Release<Owner>[] = [];
   #deadLetters: DeadLetter[] = [];
   #failure: { readonly error: unknown } | undefined;
@@ -115,14 +117,18 @@ export class Stage<Owner> {
     const sentBefore = life.host.counters.sent;
     if (order.kind === "expire") this.#expire(instance, life.clock, order.timer);
     const firing = this.#recorder.take();
+    this.#order = order;
     const returned = carryOut(life.host, order);
+    this.#order = undefined;
     life.owners.set(life.host.counters.activations, owner);
     this.#running = undefined;
     const { hasty, hastyWhenSlow } = this.#flaws;
     if (hasty === true || (hastyWhenSlow === true && storage.isBusy && !others)) storage.callBack(storage.length);
     const accesses = this.#recorder.take();
     const failure = this.#failure as { readonly error: unknown } | undefined;
-    if (failure?.error instanceof RunawayError) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
+    if (isRunaway(failure?.error)) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
+    if (failure?.error instanceof HostCallError)
+      failure.error.site ??= { role: instance.role, handler: handlerOf(order) };
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
     return {
@@ -299,7 +305,7 @@ export class Stage<Owner> {
       storage: () => storage,
       clock,
       incarnation,
-      guard: currentGuard(),
+      guard: currentGuard(() => this.#order && identify(this.#deployment, instance, this.#order)),
       emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
       onFailure: ({ error }) => (this.#failure = { error }),
       onDeadLetter: (letter) => this.#deadLetters.push(letter),
@@ -332,6 +338,25 @@ function positionOf(
 function journalEntries(record: Uint8Array): readonly JournalEntry[] {
   const decoded = decodeRecord(record);
   return decoded.kind === "changes" ? decoded.journals : [];
+}
+
+function handlerOf(order: Order): string {
+  switch (order.kind) {
+    case "deliver":
+      return order.incoming.handler;
+    case "fire":
+      return order.handler;
+    case "expire":
+      return order.timer.handler;
+    case "repeat":
+    case "request":
+      return order.kind;
+  }
+}
+
+/** Identifies an activation in a way that is the same when a verification is repeated in another process. */
+function identify({ rewritten }: Deployment, { role }: DeployedInstance, order: Order): [string, Uint8Array | string] {
+  return [`${String(rewritten)} ${role}.${handlerOf(order)}`, order.kind === "deliver" ? order.incoming.payload : ""];
 }
 
 function carryOut(host: ComponentHost, order: Order): unknown {

@@ -20,6 +20,8 @@ export interface BundleOptions {
   readonly rewrite?: (path: string, text: string) => Promise<string>;
   /** Texts of TypeScript modules by absolute path, which take the place of the files; the files need not exist. */
   readonly overlay?: { readonly [path: string]: string };
+  /** Whether installed packages other than Riven are bundled too. */
+  readonly withPackages?: boolean;
 }
 
 /**
@@ -48,7 +50,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       write: false,
       define: { "import.meta": PLACE, __dirname: `${PLACE}.dirname`, __filename: `${PLACE}.filename` },
       banner: { js: REQUIRE },
-      plugins: [overlaid(overlay), installedPackages(inputs), sources(options, inputs)],
+      plugins: [overlaid(overlay), installedPackages(inputs, options.withPackages === true), sources(options, inputs)],
       ...(tsconfig !== undefined && { tsconfig }),
     });
     for (const { path, text } of outputFiles) writeFileSync(path, text.replace(NAMES_ALL, NAMES_CLASSES));
@@ -113,7 +115,7 @@ function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plug
 }
 
 /** Packages may load files that lie beside them, and those of Riven must be the ones that the system imports. */
-const installedPackages = (inputs: Set<string>): Plugin => ({
+const installedPackages = (inputs: Set<string>, withPackages: boolean): Plugin => ({
   name: "installed-packages",
   setup(builder) {
     builder.onResolve(
@@ -127,6 +129,8 @@ const installedPackages = (inputs: Set<string>): Plugin => ({
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
           return existsSync(source) ? { ...found, path: source } : found;
         }
+        if (withPackages && !found.path.startsWith(RIVEN) && path !== "riven" && !path.startsWith("riven/"))
+          return found;
         const manifest = manifestIn(dirname(found.path));
         for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
         if (kind === "require-call") return { path: found.path, external: true };

@@ -4,7 +4,7 @@ import { describeDependencies, type Dependency } from "../../decorators/markers.
 import { peers, self, type Peers } from "../../decorators/references.ts";
 import type { NamedSchema, Schema, WorkloadSpec } from "../../decorators/schema.ts";
 import { findNaN } from "../codec/payloadError.ts";
-import { roleOf } from "../routing/roleHandlers.ts";
+import { ISSUE_OPERATION, roleOf } from "../routing/roleHandlers.ts";
 import { createValidator, findMismatch } from "../schema/findMismatch.ts";
 import { withoutUndeclared } from "../schema/withoutUndeclared.ts";
 import type { Choose, ClientStyle, ExternalClients } from "../system.ts";
@@ -112,7 +112,7 @@ export function generateDriver(
   }
 
   const methods = Object.keys(roles[name]?.handlers ?? {}).map((handler) => [handler, receive] as const);
-  for (const [method, value] of [...methods, ...(targets.length > 0 ? [["request", request] as const] : [])])
+  for (const [method, value] of [...methods, [ISSUE_OPERATION, targets.length > 0 ? request : undefined] as const])
     Object.defineProperty(GeneratedClient.prototype, method, { value, configurable: true });
   return GeneratedClient;
 }

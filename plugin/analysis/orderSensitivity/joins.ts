@@ -4,6 +4,7 @@ import type { Handler, Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { conjuncts, type CellMeaning, type Formula } from "./formula.ts";
 import { isOutdated } from "./isOutdated.ts";
+import { inheritsEntries } from "../startingEntries.ts";
 import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from "./locations.ts";
 import { defaultsIn, isKept } from "./maximum.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./normaliseTerms.ts";
@@ -108,7 +109,9 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     const location = locationOf(role, cell);
     // For a property, "absent" may only mean that it does not have this value yet.
     const keepsInitial = operation === "putIfAbsent" || isPutBack || (ifAbsent && location.at(-1) === "*");
-    const replacesInitial = !keepsInitial && initiallyPresent(role, location).some((one) => !sameTerm(one, value));
+    const replacesInitial =
+      !keepsInitial &&
+      (inheritsEntries(role, location) || initiallyPresent(role, location).some((one) => !sameTerm(one, value)));
     if (!isContainerTerm(value)) return is({ kind: "value", value, replacesInitial }, guards);
     if (ifAbsent) return is({ kind: "create", value }, guards);
     // Replacing a container takes away what it held, so a threshold on its contents could become false.

@@ -3,6 +3,7 @@
  * is a message that was slow.
  */
 import type { Role } from "../../model/protocol.ts";
+import { inheritsEntries } from "../startingEntries.ts";
 import { viewComponent } from "./component.ts";
 import { isInside, locationOf, sameLocation } from "./locations.ts";
 import { readsState } from "./normaliseTerms.ts";
@@ -26,6 +27,8 @@ export function findParkings(role: Role, forwarded: readonly string[]): { readon
     const parking = candidates.find((candidate) => {
       const name = nameOfPresence(candidate);
       const entry = locationOf(role, { field: candidate.field, keys: [candidate.key] });
+      // The handler may find an inherited property, where the runtime would wait for ever for an entry.
+      if (inheritsEntries(role, entry)) return false;
       const isMadeElsewhere = component.writes.some(
         (write) => write.handler !== view && sameLocation(locationOf(role, write.effect.cell), entry),
       );

@@ -2,7 +2,6 @@ import { Option, type Command } from "commander";
 import type { RewrittenSystem } from "../../../runtime/system.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
 import type { UnstableRoute } from "../../verify/build/routingStability.ts";
-import { findStartFailure } from "../../verify/build/verifyWithinBudget.ts";
 import {
   CHOOSERS,
   mergeReach,
@@ -175,8 +174,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   // A seed names one run of one workload.
   for (const workload of seed === undefined ? others : []) {
     if (verified.some(({ violations }) => violations.length > 0)) break;
-    // A constructor may refuse the arguments that the boundary workload puts in place of its defaults.
-    if (findStartFailure(workload.system, undefined) === undefined) verified.push(await verifyWith(workload));
+    verified.push(await verifyWith(workload));
   }
   const refuted = verified.find(({ violations }) => violations.length > 0);
   const { verdict, violations, coverage, name: workload, system } = refuted ?? primary;

@@ -23,13 +23,26 @@ export function describeVerification(
     };
   }
   const { reach, runs, unfinishedRuns, workloads, caveats } = report;
-  const verdict = hasGaps(reach) || unfinishedRuns > 0 ? "partly verified" : "verified";
+  const verdict =
+    hasGaps(reach) || unfinishedRuns > 0 || caveats.length > 0 || report.isCutShort === true
+      ? "partly verified"
+      : "verified";
   const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
   const lines = [
-    wrap(`${colours.green(verdict)}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`),
-    ...(unfinishedRuns === 0 ? [] : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
-    // A runaway is a diagnostic of its own.
-    ...renderReach(reach, caveats.filter(({ kind }) => kind !== "runaway")),
+    wrap(
+      `${colours.green(verdict)}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`,
+    ),
+    ...(unfinishedRuns === 0
+      ? []
+      : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
+    ...(report.isCutShort === true
+      ? ["  Slow or runaway activations ended the runs before the budget was spent."]
+      : []),
+    // The other caveats are diagnostics.
+    ...renderReach(
+      reach,
+      caveats.filter(({ kind }) => kind === "assumption"),
+    ),
   ];
   return { text: lines.join("\n"), result: { verdict, cached, ...details } };
 }

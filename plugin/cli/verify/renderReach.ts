@@ -53,6 +53,8 @@ function renderCaveat({ kind, handler, summary }: Caveat): string {
   switch (kind) {
     case "runaway":
       return `warning: ${handler} can run without bound, in the original too. The watchdog stopped it after ${summary}.`;
+    case "host call":
+      return `warning: Runs were discarded, because ${summary}`;
     case "assumption":
       return `Runs were discarded in which generated clients led to this: ${summary}`;
   }

@@ -4,7 +4,7 @@ import type { UnstableRoute } from "../../verify/build/routingStability.ts";
 import type { Coverage, Problem, Verification, Violation, WorkloadName } from "../../verify/index.ts";
 import { hasGaps, renderReach } from "./renderReach.ts";
 
-interface Summary extends Omit<Verification, "seeds"> {
+interface Summary extends Omit<Verification, "seeds" | "isCutShort"> {
   /** The workloads after the first. `reach` and `caveats` include them, and `coverage` does not. */
   readonly further: readonly { readonly name: WorkloadName; readonly coverage: Coverage }[];
 }

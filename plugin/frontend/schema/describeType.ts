@@ -24,8 +24,11 @@ const PRIMITIVES = [
 
 const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
 
-/** A generic type such as `Nest<T> = { inner?: Nest<T[]> }` never repeats, so its description is cut off here. */
-const MAX_EXPANSIONS = 6;
+/**
+ * A generic type such as `Nest<T> = { inner?: Nest<T[]> }` never repeats, so its description is cut off after this many
+ * expansions. A type that also branches is cut off earlier, once the description has become large.
+ */
+const EXPANSIONS = { most: 32, whenLarge: 6, large: 2000 };
 
 export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
   const definitions = new Map<string, Schema>();
@@ -37,7 +40,7 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
     const known = described.get(type);
     if (known !== undefined) return known;
     if (enclosing.includes(type)) return { kind: "reference", name: nameOf(type) };
-    if (expandsForever(type)) return UNKNOWN;
+    if (expandsForever(type)) return { kind: "opaque", type: "a type that is nested too deeply" };
     enclosing.push(type);
     const schema = translate(type);
     enclosing.pop();
@@ -62,7 +65,8 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
   function expandsForever(type: ts.Type): boolean {
     const origin = type.aliasSymbol ?? type.getSymbol();
     if (origin === undefined || (type.aliasSymbol === undefined && globalName(type) !== undefined)) return false;
-    return enclosing.filter((outer) => (outer.aliasSymbol ?? outer.getSymbol()) === origin).length >= MAX_EXPANSIONS;
+    const most = described.size > EXPANSIONS.large ? EXPANSIONS.whenLarge : EXPANSIONS.most;
+    return enclosing.filter((outer) => (outer.aliasSymbol ?? outer.getSymbol()) === origin).length >= most;
   }
 
   function translate(type: ts.Type): Schema {
@@ -87,12 +91,24 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
       const record: Schema = { kind: "object", properties: [], index: { key: { kind: "string" }, value: UNKNOWN } };
       return unionOf([record, { kind: "array", element: UNKNOWN }]);
     }
-    if (type.isIntersection()) {
-      // In a branded type such as `string & { brand: "id" }`, the object exists only for the checker.
-      const carrier = type.types.map(describe).find(({ kind }) => kind !== "object" && kind !== "reference");
-      return carrier ?? objectOf(type);
-    }
+    if (type.isIntersection()) return intersectionOf(type);
     return type.flags & ts.TypeFlags.Object ? translateObject(type) : opaque(type);
+  }
+
+  function intersectionOf(type: ts.IntersectionType): Schema {
+    // `object` adds nothing to another object type.
+    const members = type.types.filter(({ flags }) => (flags & ts.TypeFlags.NonPrimitive) === 0).map(describe);
+    // In a branded type such as `string & { brand: "id" }`, the object exists only for the checker.
+    const carriers = members.filter(({ kind }) => kind !== "object" && kind !== "reference" && kind !== "unknown");
+    const carrier = carriers.find(({ kind }) => kind !== "string" && kind !== "array") ?? carriers[0];
+    if (carrier?.kind !== "array") return carrier ?? objectOf(type);
+    // `T[] & { 0: T }` is an array that is not empty.
+    const elements: Schema[] = [];
+    for (let next; (next = type.getProperty(String(elements.length))) && !(next.flags & ts.SymbolFlags.Optional);)
+      elements.push(describe(checker.getTypeOfSymbol(next)));
+    const element = describe(type.getNumberIndexType() ?? checker.getUnknownType());
+    if (elements.length === 0) return { kind: "array", element };
+    return { kind: "tuple", elements, required: elements.length, rest: { element, trailing: [] } };
   }
 
   function translateObject(type: ts.Type): Schema {

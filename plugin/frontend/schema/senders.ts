@@ -5,12 +5,13 @@ import { createFinding } from "../../diagnostics/createFinding.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
+import { foreignDecorators } from "../foreignDecorators.ts";
 import type { OpenProject } from "../protocolFolder.ts";
 import { searchAnew } from "../syntax/ask.ts";
 import { isRef, refTargets } from "../syntax/rivenTypes.ts";
 import { roleDeclaration, roleDeclarations } from "../syntax/roleDeclarations.ts";
 import { spanOf } from "../syntax/spanOf.ts";
-import { roleCode } from "../validate/roleCode.ts";
+import { decoratorCode, roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
 
 /** A place where the code of one role sends a message. */
@@ -70,8 +71,8 @@ function findSends(
   const typed = roleDeclarations(open.sources)
     .filter(({ name }) => opaque.has(name))
     .flatMap((role) =>
-      roleCode(role, code)
-        .units.flatMap((unit) => code.find(unit, "is a member of a Ref", (node) => messagesOf(node).length > 0))
+      [...roleCode(role, code).units, ...decoratorCode(foreignDecorators(role.node), code)]
+        .flatMap((unit) => code.find(unit, "is a member of a Ref", (node) => messagesOf(node).length > 0))
         .flatMap((node) =>
           messagesOf(node).map((to): Send => ({ sender: role.name, ...to, span: spanOf(node, open.root) })),
         ),

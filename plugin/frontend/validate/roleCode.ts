@@ -1,5 +1,12 @@
 /** The code that a role consists of: its class, the classes that it extends, and what they use of their modules. */
-import { Node, SyntaxKind, type ClassDeclaration, type Identifier, type MethodDeclaration } from "ts-morph";
+import {
+  Node,
+  SyntaxKind,
+  type ClassDeclaration,
+  type Decorator,
+  type Identifier,
+  type MethodDeclaration,
+} from "ts-morph";
 import { isEvaluated, symbolOf } from "../syntax/declarationOf.ts";
 import { rivenDecorators, type RivenDecorator } from "../syntax/decoratorOf.ts";
 import { isInvariant } from "../syntax/isInvariant.ts";
@@ -49,8 +56,15 @@ function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[] {
   });
 }
 
-function reachable(classes: readonly ClassDeclaration[], code: SearchedCode): readonly Node[] {
-  const units = new Set<Node>(classes);
+/** Lists the code of the project that the given decorators may run on behalf of a role. */
+export function decoratorCode(decorators: readonly Decorator[], code: SearchedCode): readonly Node[] {
+  const names = decorators.flatMap((decorator) => decorator.getDescendantsOfKind(SyntaxKind.Identifier));
+  const used = names.filter((name) => rivenName(name) === undefined).flatMap((name) => declarationAtTop(name) ?? []);
+  return reachable([...decorators.map((decorator) => decorator.getExpression()), ...used], code);
+}
+
+function reachable(roots: readonly Node[], code: SearchedCode): readonly Node[] {
+  const units = new Set<Node>(roots);
   // A set is iterated in the order of insertion, including what is inserted meanwhile.
   for (const unit of units) {
     for (const name of code.find(unit, "names code of a module", (node) => moduleDeclaration(node) !== undefined)) {

@@ -20,6 +20,8 @@ export interface VerificationJob {
   readonly budget: number;
   /** The number of runs that may be spent on shrinking a counterexample. */
   readonly shrink: number;
+  /** The activations that have ended earlier processes for this job; see fatalActivations.ts. */
+  readonly fatal?: readonly string[];
 }
 
 export interface VerificationReport {
@@ -29,6 +31,8 @@ export interface VerificationReport {
   readonly steps: number;
   /** The runs that did not become quiescent, and so could not be compared. */
   readonly unfinishedRuns: number;
+  /** Present when slow or runaway activations left some of the budget unspent. */
+  readonly isCutShort?: true;
   /** Absent when no run was made. */
   readonly reach?: Reach;
   readonly caveats: readonly (Caveat & { readonly workload: WorkloadName })[];

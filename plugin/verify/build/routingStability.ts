@@ -68,7 +68,9 @@ export function comparingRoutes(
     return { ...route, key: comparing };
   };
   const roles = Object.entries(table.roles).map(([role, routes]) => {
-    const handlers = Object.entries(routes.handlers).map(([name, route]) => [name, compare(role, name, route)] as const);
+    const handlers = Object.entries(routes.handlers).map(
+      ([name, route]) => [name, compare(role, name, route)] as const,
+    );
     return [role, { ...routes, handlers: Object.fromEntries(handlers) }] as const;
   });
   return { ...table, roles: Object.fromEntries(roles) };

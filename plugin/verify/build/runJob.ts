@@ -1,39 +1,29 @@
 /** Loads a protocol and its unwritten output, and verifies one against the other within a budget of steps. */
-import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { temporaryDirectory } from "../../../runtime/storage/temporaryDirectory.ts";
+import type { RoutingTable } from "../../../runtime/routing/routingTable.ts";
 import { bundleModules } from "../../../runtime/supervisor/bundleModules.ts";
 import { defaultOf } from "../../../runtime/supervisor/childProgram.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system.ts";
-import { workloadsOf, type Workload } from "../workloads.ts";
+import { findStartFailure, messageOf, workloadsOf, type Workload } from "../workloads.ts";
 import type { VerificationJob, VerificationReport } from "./job.ts";
 import { comparingRoutes, loadElsewhere, type UnstableRoute } from "./routingStability.ts";
-import { findStartFailure, messageOf, verifyWithinBudget } from "./verifyWithinBudget.ts";
+import { verifyWithinBudget } from "./verifyWithinBudget.ts";
 
 /** Gives the namespace of a module by its path. Each copy evaluates the author's modules anew. */
 type Loader = (path: string) => Promise<{ readonly default?: unknown }>;
 
-export async function runJob(job: VerificationJob): Promise<VerificationReport> {
-  const directory = temporaryDirectory("riven-verify-");
-  const outfile = join(directory.path, "modules.mjs");
-  try {
-    return await verifyBundled(job, outfile);
-  } finally {
-    directory.release();
-  }
-}
-
-async function verifyBundled(job: VerificationJob, outfile: string): Promise<VerificationReport> {
+/** @param outfile The path at which the modules are bundled. */
+export async function runJob(job: VerificationJob, outfile: string): Promise<VerificationReport> {
   const { spec, roleModules, runModule, rewrittenModule, tsconfig, overlay } = job;
   const skipped: string[] = [];
   const inputs: string[] = [];
   const outputErrors: string[] = [];
   const nothing = { workloads: [], runs: 0, steps: 0, unfinishedRuns: 0, caveats: [], skipped, inputs };
 
-  const bundle = async (paths: readonly string[]): Promise<void> => {
+  const bundle = async (paths: readonly string[], withPackages = false): Promise<void> => {
     const imports = paths.map((path) => `${JSON.stringify(path)}: () => import(${JSON.stringify(path)})`);
     const entry = `const modules = { ${imports.join(", ")} };\nexport default (path) => modules[path]();`;
-    inputs.push(...(await bundleModules({ entry, outfile, tsconfig, overlay })));
+    inputs.push(...(await bundleModules({ entry, outfile, tsconfig, overlay, withPackages })));
   };
   let copies = 0;
   const open = async (): Promise<Loader> =>
@@ -75,14 +65,24 @@ async function verifyBundled(job: VerificationJob, outfile: string): Promise<Ver
   const unstable: UnstableRoute[] = [];
   try {
     const first = await loadRewritten(load);
-    const others = await loadElsewhere(async () => (await loadRewritten(await open())).routing);
+    const reload = (): Promise<readonly RoutingTable[]> =>
+      loadElsewhere(async () => (await loadRewritten(await open())).routing);
+    // Node evaluates an installed package once, so packages are bundled too, unless they do not survive that.
+    const others = await bundle([rewrittenModule], true)
+      .then(reload)
+      .catch(() => bundle([rewrittenModule]).then(reload));
     rewritten = { ...first, routing: comparingRoutes(first.routing, others, (route) => unstable.push(route)) };
   } catch (error) {
     return { ...nothing, brokenOutput: messageOf(error) };
   }
   const verified = verifyWithinBudget(workloads, rewritten, job);
   const [unstableRoute] = unstable;
-  return { ...verified, skipped: [...skipped, ...verified.skipped], inputs, ...(unstableRoute && { unstableRoute }) };
+  return {
+    ...verified,
+    skipped: [...skipped, ...verified.skipped],
+    inputs: [...new Set(inputs)],
+    ...(unstableRoute && { unstableRoute }),
+  };
 }
 
 function isSystem(value: unknown): boolean {

@@ -26,7 +26,7 @@ export function printJestTest(options: JestTestOptions): string {
  *
  * ${comment(problem.summary)}
  */
-import { ${generated === undefined ? "" : "generateSystem, "}replay } from "riven/verify";
+import { ${generated === undefined ? "" : "generateWorkload, "}replay } from "riven/verify";
 import rewritten from ${JSON.stringify(rewrittenModule)};
 ${printSystem(options)}
 
@@ -60,7 +60,7 @@ function printSystem({ system: { generated }, systemModule, roleModules }: JestT
     ...roleModules.map((module, i) => `import * as roles${String(i)} from ${JSON.stringify(module)};`),
     ...(systemModule === undefined ? [] : [`import declared from ${JSON.stringify(systemModule)};`]),
     "",
-    `const system = generateSystem(${JSON.stringify(generated.spec)}, [${names.join(", ")}], "${generated.style}"${declared});`,
+    `const system = generateWorkload(${JSON.stringify(generated.spec)}, [${names.join(", ")}], "${generated.style}"${declared});`,
   ].join("\n");
 }
 

@@ -8,6 +8,8 @@ import { hostFunctions, type HostFunction } from "./hostTraps.ts";
 /** Code of a protocol called something that gives another answer each time, or is seen from outside. */
 export class HostCallError extends Error {
   override readonly name = "HostCallError";
+  /** The handler that made the call; undefined if it caught the error. */
+  site: { readonly role: string; readonly handler: string } | undefined;
 
   constructor(readonly call: string) {
     super(`${call} was called by a handler. Handlers are deterministic: time and chance reach them as inputs.`);

@@ -1,11 +1,12 @@
 /**
- * Ends simulated code that runs without bound. JavaScript allocates only while it runs, so the time limit also bounds memory.
+ * Ends simulated code that runs without bound. The time limit also bounds what a loop can allocate.
  *
  * A limit for each activation would cost more than most activations. A whole run therefore gets one limit first, and only a run
  * that exceeds it is repeated with a limit for each activation. A slow machine thus changes the time that a run takes, and not
  * its verdict.
  */
 import { Script } from "node:vm";
+import { isNativeError } from "node:util/types";
 import { resetEncoder } from "../../codec/payloadEncoder.ts";
 import type { Guard } from "../../node/hostOptions.ts";
 import { restoringTraps } from "./hostCalls.ts";
@@ -15,12 +16,33 @@ const ACTIVATION_LIMIT = 400;
 const MOST_STRETCH = 10;
 
 /** Takes the place of an activation's result when the watchdog has ended it. */
-export class RunawayError extends Error {
+class RunawayError extends Error {
   override readonly name = "RunawayError";
 
   constructor() {
-    super(`The activation did not end within ${String(ACTIVATION_LIMIT)} ms.`);
+    super(`The activation did not end within ${String(ACTIVATION_LIMIT)} ms, or exhausted the memory.`);
   }
+}
+
+/** Whether an activation failed because it ran, allocated or recursed without bound. */
+export function isRunaway(error: unknown): boolean {
+  // The error may come from another realm, and V8 gives a stack overflow no code.
+  return (
+    error instanceof RunawayError || (isNativeError(error) && error.message === "Maximum call stack size exceeded")
+  );
+}
+
+/** Observes the activations of all simulations in this process. */
+export interface ActivationMonitor {
+  /** @returns false if the activation must fail like a runaway, without being run. */
+  begin(description: string, payload: Uint8Array | string): boolean;
+  end(): void;
+}
+
+let monitor: ActivationMonitor | undefined;
+
+export function monitorActivations(observer: ActivationMonitor): void {
+  monitor = observer;
 }
 
 /** The simulator traps this function while it runs. */
@@ -31,9 +53,23 @@ const realGlobal = new Script("globalThis").runInThisContext() as Record<symbol,
 
 let current: Guard | undefined;
 
-/** Returns the guard for hosts that are constructed now; undefined outside {@link withWatchdog}'s second attempt. */
-export function currentGuard(): Guard | undefined {
-  return current;
+/**
+ * Returns the guard for a host that is constructed now, if it needs one.
+ *
+ * @param running Identifies the activation that the host is about to run; undefined while it is constructed.
+ */
+export function currentGuard(running: () => Parameters<ActivationMonitor["begin"]> | undefined): Guard | undefined {
+  const [timed, observer] = [current, monitor];
+  if (observer === undefined) return timed;
+  return (run) => {
+    const activation = running();
+    if (activation !== undefined && !observer.begin(...activation)) throw new RunawayError();
+    try {
+      return timed === undefined ? run() : timed(run);
+    } finally {
+      observer.end();
+    }
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** `riven build`, `verify` and `run` on protocols without a `run.ts`, in projects on disk. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { BuiltProtocols } from "../../../plugin/bundler/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { riven, type Ended } from "../cli/riven.ts";
@@ -60,7 +60,7 @@ it("writes nothing for a counterexample, and says how to inspect it", async () =
   expect(await run(...command.split(/\s+/), ...saving)).toMatchObject({ exitCode: 1, err: "" });
   expect((await run("verify", "--replay", "found.json")).out).toMatch(/^violated cycle/);
   expect(readFileSync(join(root, "found.test.ts"), "utf8")).toMatch(
-    /generateSystem\(\{.*\}, \[roles0\], "generated"\)/,
+    /generateWorkload\(\{.*\}, \[roles0\], "generated"\)/,
   );
 });
 
@@ -105,3 +105,85 @@ it("verifies and runs without a run.ts", async () => {
     expect((JSON.parse(out) as { result: { commands: number } }).result.commands).toBeGreaterThan(0);
   }
 });
+
+describe("a role that is not rewritten", () => {
+  async function buildBeside(other: string, files: { readonly [path: string]: string } = {}): Promise<Ended> {
+    const { root, run } = project(RIGHT);
+    const imports = 'import { On, Role, type Ref } from "riven";\nimport { Visitor } from "./protocol.ts";\n';
+    for (const [path, text] of Object.entries({ "other.ts": imports + other, ...files })) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      writeFileSync(join(root, path), text);
+    }
+    return run("build", "--json");
+  }
+
+  function parse({ out }: Ended): object {
+    return JSON.parse(out) as object;
+  }
+
+  it("may keep an argument as state, refuse other arguments, and talk to a role with a message called request", async () => {
+    const built = await buildBeside(`
+      @Role({ external: true }) export abstract class Worker { abstract request(m: { job: number }): void; }
+      @Role() export class Pool {
+        constructor(private readonly free: number[] = [1, 2, 3], replicas = 3) {
+          if (replicas % 2 === 0) throw new Error("The number of replicas is odd.");
+        }
+        @On() take(_m: {}, from: Ref<Worker | Visitor>): void { this.free.pop(); }
+        @On() idle(_m: {}, from: Ref<Worker>): void { from.request({ job: this.free.pop() ?? 0 }); }
+      }
+      @Role() export class Queue {
+        constructor(private readonly jobs: number[]) {}
+        @On() next(_m: {}, from: Ref<Visitor>): void { from.counted({ n: this.jobs.pop() ?? 0 }); }
+      }`);
+    const verification = { verdict: "verified", workloads: ["generated", "boundary"] };
+    expect(parse(built)).toMatchObject({ exitCode: 0, result: { verification } });
+  });
+
+  it.each([
+    [
+      "recurses",
+      "const down = (n: number): number => (n > 0 ? down(n - 1) + 1 : 0); from.counted({ n: down(m.size) });",
+    ],
+    ["exhausts the memory", "if (m.size === 1e9) from.counted({ n: new Array<number>(m.size).fill(0).length });"],
+  ])("is a warning with the payload when it %s", async (_, body) => {
+    const built = await buildBeside(
+      `@Role() export class Files { @On() create(m: { size: number }, from: Ref<Visitor>): void { ${body} } }`,
+    );
+    expect(parse(built)).toMatchObject({ exitCode: 0, findings: [{ code: "RVN434" }] });
+    expect(built.out).toContain("handled create({ size: ");
+  });
+
+  it("is a warning that names the handler when a package reads the clock for it", async () => {
+    const built = await buildBeside(
+      `import { log } from "logger";
+       @Role() export class Audit { @On() record(m: { id: string }, _from: Ref<Visitor>): void { if (m.id === "b") log(); } }`,
+      packageOf("logger", "export const log = () => void new Date();", "export declare const log: () => void;"),
+    );
+    expect(parse(built)).toMatchObject({ exitCode: 0, findings: [{ code: "RVN435" }] });
+    expect(built.out).toContain("Audit.record calls new Date()");
+  });
+});
+
+it("refuses a key that an installed package salts when it loads", async () => {
+  const plan = `import { plan } from "riven";
+    import { SALT } from "salt";
+    import { Pages } from "./protocol.ts";
+    export const salted = (page: string): string => SALT + page;
+    export default plan(Pages, { main: { by: { visit: (m) => salted(m.page) }, into: 2 } });`;
+  const root = writeTemporaryProject({
+    "protocol.ts": PROTOCOL,
+    "key.ts": RIGHT,
+    "riven.plan.ts": plan,
+    ...packageOf("salt", "export const SALT = String(Math.random());", "export declare const SALT: string;"),
+  });
+  roots.push(root);
+  expect((await riven(["build"], { cwd: root })).out).toMatch(/^error RVN433/);
+});
+
+function packageOf(name: string, code: string, types: string): { readonly [path: string]: string } {
+  return {
+    [`node_modules/${name}/package.json`]: JSON.stringify({ name, type: "module", main: "index.js" }),
+    [`node_modules/${name}/index.js`]: code,
+    [`node_modules/${name}/index.d.ts`]: types,
+  };
+}

@@ -31,8 +31,15 @@ export const verificationCodes = {
       "cannot occur, narrow the payload type, and the runtime will reject that value.",
     example: builtExampleOf({
       plan: BY_PAGE,
-      wrong: { protocol: pages({ above: "const keyOf = injective((page: string) => String(page.length));", key: "keyOf(m.page)" }) },
-      right: { protocol: pages({ above: "const keyOf = injective((page: string) => `/${page}`);", key: "keyOf(m.page)" }) },
+      wrong: {
+        protocol: pages({
+          above: "const keyOf = injective((page: string) => String(page.length));",
+          key: "keyOf(m.page)",
+        }),
+      },
+      right: {
+        protocol: pages({ above: "const keyOf = injective((page: string) => `/${page}`);", key: "keyOf(m.page)" }),
+      },
     }),
   },
   RVN433: {
@@ -44,7 +51,8 @@ export const verificationCodes = {
       "Every process loads the routing table for itself. The build loaded it several times, under different clocks and random " +
       "seeds, and one message got different keys. Two senders would then deliver messages with equal keys to different " +
       "partitions, each of which sees only some of the state.",
-    remedy: "Compute the key from the message and from literals only. Remove load-time readings of the clock or of a random source.",
+    remedy:
+      "Compute the key from the message and from literals only. Remove load-time readings of the clock or of a random source.",
     example: builtExampleOf({
       protocol: pages({}),
       wrong: { plan: ROUTED.replace("VALUE", "Math.random() < 1e-9") },
@@ -73,8 +81,10 @@ export const verificationCodes = {
     title: "The rewrite was not verified, or not with all workloads.",
     explanation:
       "The verifier could not run the original, or none of its runs reached the rewritten roles. The output is written, but only " +
-      "the static checker vouches for it. Without a `run.ts`, constructors get default arguments, which a constructor may refuse.",
-    remedy: "Give constructor parameters default values, or write a `run.ts` that supplies nodes and arguments.",
+      "the static checker vouches for it. Without a `run.ts`, constructors get default arguments, which a constructor may refuse. " +
+      "A run is also discarded when a role or driver reads the clock or a random source, for example through a logger.",
+    remedy:
+      "Give constructor parameters default values, or write a `run.ts` that supplies nodes and arguments. Keep the clock out of handlers.",
     example: builtExampleOf({
       plan: BY_PAGE,
       wrong: { protocol: pages({ member: "constructor(readonly normalize: (page: string) => string) {}" }) },

@@ -16,6 +16,7 @@ const DECLARATIONS = `
   enum Colour { Red, Green = "green" }
   interface Tree { label: string; children: Tree[] }
   interface Nest<T> { value?: T; inner?: Nest<T[]> }
+  type Box<T> = readonly [T];
   interface Row extends Array<number> {}
   namespace Own { export interface Set<T> { only: T } }
   declare const brand: unique symbol;`;
@@ -50,6 +51,10 @@ const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]]
     [{ label: "a", children: [{ label: 1, children: [] }] }],
   ],
   ["Nest<string>", [{ inner: { value: ["a"] } }], [{ inner: { value: "a" } }]],
+  ["{ id: string } & object", [{ id: "a" }], [{ id: 1 }, []]],
+  ["string[] & { 0: string }", [["a"], ["a", "b"]], [[], ["a", 1]]],
+  ["`${number}`", [".5", "1E3", "-2."], ["", "."]],
+  ["Box<Box<Box<Box<Box<Box<Box<1>>>>>>>", [[[[[[[[1]]]]]]]], [[[[[[[null]]]]]]]],
   ["unknown", [1, null, {}], []],
   ["never", [], [undefined]],
 ];
@@ -98,6 +103,19 @@ describe("deriveSchema", () => {
     expect(roles["Hub"]?.handlers["put"]?.payload).toMatchObject({
       value: { kind: "union", members: [{ kind: "null" }, { kind: "string" }] },
     });
+  });
+
+  it("counts a send inside a foreign decorator as one of the decorated role", () => {
+    const { roles } = schemaOf(`@Role({ external: true }) export abstract class Client {}
+      function audited(method: (this: Front, m: {}) => void, _: ClassMethodDecoratorContext) {
+        return function (this: Front, m: {}): void { this.audit.record(m); method.call(this, m); };
+      }
+      @Role() export class Audit { @On() record(m: {}): void {} }
+      @Role() export class Front {
+        readonly audit = peer(() => Audit);
+        @On() @audited erase(m: {}): void {}
+      }`);
+    expect(roles["Audit"]?.handlers["record"]?.senders).toEqual(["Front"]);
   });
 
   it("lists the roles that may send to each handler", () => {

@@ -8,7 +8,8 @@ export type Schema =
   /** `unknown` or `any`: every serializable value. */
   | { readonly kind: "unknown" }
   | { readonly kind: "string" | "number" | "bigint" | "boolean" | "null" | "undefined" }
-  | { readonly kind: "literal"; readonly value: string | number | boolean }
+  /** `member` names the enum member that has this value. */
+  | { readonly kind: "literal"; readonly value: string | number | boolean; readonly member?: string }
   /** A bigint literal, in decimal digits. */
   | { readonly kind: "bigintLiteral"; readonly digits: string }
   /** A template literal type. `texts` has one more element than `spans`, and the two alternate. */

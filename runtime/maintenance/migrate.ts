@@ -129,6 +129,9 @@ async function migrateNode(
     const journals = [...(components.get(component)?.journals ?? []), ...inherited];
     if (wanted[componentName(address)] === undefined && !components.has(component) && journals.length === 0) continue;
     const fields = new Map([...after].filter(([field]) => route.durable?.includes(field)));
+    // A component whose logs were all replaced must still start as it did the first time.
+    const wasEmptied = componentName(address) in exchange.stored.components && !components.has(component);
+    if (wasEmptied && fields.size === 0 && journals.length === 0) continue;
     naming(componentName(address), () => stageComponent(exchange, address, route, { fields, journals }));
   }
   return [{ node: name, fields: [...after.keys()], removed: [...before.keys()].filter((field) => !after.has(field)) }];
@@ -141,9 +144,10 @@ function takeComponents(
   node: LogicalAddress,
 ): ReadonlyMap<string, PartitionState> {
   const { logs, components } = exchange.stored;
-  const firsts = logs
-    .map(addressOfLog)
-    .filter(({ role, id, partition }) => role === node.role && id === node.id && partition === 0);
+  const instances = logs.map(addressOfLog).filter(({ role, id }) => role === node.role && id === node.id);
+  const firsts = instances.filter(
+    (instance) => instance === instances.find(({ component }) => component === instance.component),
+  );
   const coordinators = firsts.map((instance) => components[componentName(instance)]?.coordinator);
   const states = firsts
     .filter(({ component }) => !coordinators.includes(component))

@@ -1,12 +1,12 @@
-/** Gives up logs that are missing or damaged, so that their processes can start again. */
+/** Gives up logs that are missing, damaged or not the recorded ones, so that their processes can start again. */
 import { replayFields } from "../node/durableReplay.ts";
 import { ROUND, roundOf } from "../repartition/endCoordination.ts";
 import { encodePartitionState, readPartitionState } from "../repartition/partitionState.ts";
 import { printInstance, type InstanceAddress } from "../routing/address.ts";
 import { exchangeLogs, type ExchangeOptions, type ExchangeResult } from "../storage/exchange.ts";
 import { readRecords } from "../storage/inspectData.ts";
-import { addressOfLog, instanceDirectory } from "../storage/instanceDirectory.ts";
-import { componentName, type ComponentLayout } from "../storage/layout.ts";
+import { addressOfLog, instanceDirectory, logPath } from "../storage/instanceDirectory.ts";
+import { componentName, type ComponentLayout, type Layout } from "../storage/layout.ts";
 import { DamagedLogError } from "../storage/readLog.ts";
 
 export interface ReplaceOptions extends ExchangeOptions {
@@ -29,7 +29,7 @@ export function replaceLogs(options: ReplaceOptions): Promise<ReplaceResult> {
   return exchangeLogs(options, (exchange) => {
     const known = exchange.stored.logs.map(addressOfLog);
     const replaced = [...new Set(processes)];
-    const lost = replaced.map((name) => requireLost(data, known, name));
+    const lost = replaced.map((name) => requireLost(data, exchange.stored, name));
     if (!acceptDataLoss) {
       throw new Error(
         `Replacing ${replaced.join(", ")} discards durable state, including writes that were acknowledged. ` +
@@ -38,7 +38,7 @@ export function replaceLogs(options: ReplaceOptions): Promise<ReplaceResult> {
     }
     const coordinated = known.flatMap((instance) => {
       const layout = instance.partition === 0 ? exchange.stored.components[componentName(instance)] : undefined;
-      return layout === undefined ? [] : replacementsInGroup(data, instance, layout, replaced);
+      return layout === undefined ? [] : replacementsInGroup(data, exchange.stored, instance, layout, replaced);
     });
     const replacements = [...lost.map(emptyLog), ...coordinated];
     const lastOfEach = new Map(replacements.map((replacement) => [printInstance(replacement[0]), replacement]));
@@ -53,12 +53,13 @@ function emptyLog(instance: InstanceAddress): Replacement {
   return [instance, []];
 }
 
-function requireLost(data: string, known: readonly InstanceAddress[], name: string): InstanceAddress {
+function requireLost(data: string, stored: Layout, name: string): InstanceAddress {
+  const known = stored.logs.map(addressOfLog);
   const instance = known.find((one) => printInstance(one) === name);
   if (instance === undefined) {
     throw new Error(`No process ${name} has a log in ${data}. These do: ${known.map(printInstance).join(", ")}.`);
   }
-  if (readRecords(instanceDirectory(data, instance)) instanceof DamagedLogError) return instance;
+  if (readRecords(data, stored, logPath(instance)) instanceof DamagedLogError) return instance;
   throw new Error(`The log of ${name} is intact, so there is nothing to replace. Nothing was changed.`);
 }
 
@@ -68,6 +69,7 @@ function requireLost(data: string, known: readonly InstanceAddress[], name: stri
  */
 function replacementsInGroup(
   data: string,
+  stored: Layout,
   first: InstanceAddress,
   { partitions, coordinator: coordinatorName, replicates }: ComponentLayout,
   replaced: readonly string[],
@@ -78,7 +80,7 @@ function replacementsInGroup(
   const members = Array.from({ length: partitions }, (_, partition) => ({ ...first, partition }));
   if (![coordinator, ...members].some(isReplaced)) return [];
   const survivors = members.flatMap((instance) => {
-    const records = readRecords(instanceDirectory(data, instance));
+    const records = readRecords(data, stored, logPath(instance));
     return records instanceof DamagedLogError ? [] : [{ instance, fields: replayFields(records) }];
   });
   const [source] = survivors.toSorted((a, b) => roundOf(b) - roundOf(a));

@@ -16,7 +16,8 @@ import { isSameValue, splitField, uniteField } from "./spreadField.ts";
 export function uniteComponent(replicates: readonly string[], parts: readonly PartitionState[]): PartitionState {
   const names = new Set(parts.flatMap(({ fields }) => [...fields.keys()]));
   const united = [...names].map((name) => {
-    const values = parts.map(({ fields }) => fields.get(name));
+    // A replaced partition of a coordinated component has the replicated fields only.
+    const values = parts.filter(({ fields }) => fields.has(name)).map(({ fields }) => fields.get(name));
     return [name, replicates.includes(name) ? theSame(name, values) : uniteField(name, values)] as const;
   });
   return { fields: new Map(united), journals: parts.flatMap(({ journals }) => journals) };

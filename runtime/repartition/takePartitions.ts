@@ -4,13 +4,12 @@ import { addressOfLog, instanceDirectory } from "../storage/instanceDirectory.ts
 import { componentName } from "../storage/layout.ts";
 import { endCoordination } from "./endCoordination.ts";
 import { readPartitionState, type PartitionState } from "./partitionState.ts";
-import { RepartitionRefusal } from "./refusal.ts";
 
 /**
  * Reads the partitions of a component, and has the exchange remove their logs and that of their coordinator.
  *
- * @returns nothing when the component has never run.
- * @throws RepartitionRefusal when the partitions are not quiescent, or only some of them have run.
+ * @returns the partitions that have state. One that was replaced, or has never started, has none.
+ * @throws RepartitionRefusal when the partitions are not quiescent.
  */
 export function takePartitions(
   exchange: LogExchange,
@@ -22,18 +21,12 @@ export function takePartitions(
     return readPartitionState(instanceDirectory(data, instance));
   };
   const name = componentName(component);
-  const { partitions = 0, coordinator } = exchange.stored.components[name] ?? {};
+  const { coordinator } = exchange.stored.components[name] ?? {};
   const parts = exchange.stored.logs
     .map(addressOfLog)
     .filter((instance) => componentName(instance) === name)
     .sort((a, b) => a.partition - b.partition)
     .flatMap((instance) => take(instance) ?? []);
   const decided = coordinator === undefined ? undefined : take({ ...component, component: coordinator, partition: 0 });
-  if (parts.length > 0 && parts.length < partitions) {
-    throw new RepartitionRefusal(
-      `It has ${String(partitions)} partitions, and only ${String(parts.length)} of them have run. ` +
-        "Start the system once with this number of partitions.",
-    );
-  }
   return endCoordination(parts, decided);
 }

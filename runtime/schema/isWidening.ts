@@ -33,6 +33,7 @@ export function isWidening(before: ClosedSchema, after: ClosedSchema): boolean {
 
 function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, widens: Widens): boolean {
   if (b.kind === "unknown") return true;
+  if (a.kind === "literal" && changesEnumMember(a, b)) return false;
   if (a.kind !== "union" && b.kind === "union") return b.members.some((member) => widens(a, member));
   switch (a.kind) {
     case "union":
@@ -67,6 +68,15 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
     case "object":
       return b.kind === a.kind && widensObject(a, b, widens);
   }
+}
+
+/** Says whether the name of an enum member now has another value, or its value another name. */
+function changesEnumMember({ member, value }: Extract<Schema, { kind: "literal" }>, after: Schema): boolean {
+  if (member === undefined) return false;
+  const related = (after.kind === "union" ? after.members : [after])
+    .filter((one) => one.kind === "literal")
+    .filter((one) => one.member !== undefined && (one.member === member || one.value === value));
+  return related.length > 0 && !related.some((one) => one.member === member && one.value === value);
 }
 
 function widensTuple(a: TupleSchema, b: TupleSchema, widens: Widens): boolean {

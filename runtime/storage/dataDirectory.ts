@@ -1,14 +1,15 @@
 /** The directory in which a deployment keeps what has to survive: a log for each instance that stores anything. */
 import type { Server } from "node:net";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Deployment } from "../deployment.ts";
 import { lockDirectory } from "./directoryLock.ts";
 import { finishExchange } from "./exchange.ts";
 import { diskFiles } from "./fileOperations.ts";
 import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
-import { addressOfLog, findLogs, logPath } from "./instanceDirectory.ts";
-import { layoutOf, readLayout, writeLayout } from "./layout.ts";
-import { hasManifest } from "./logManifest.ts";
+import { logPath } from "./instanceDirectory.ts";
+import { layoutOf, readLayout, writeLayout, type Layout } from "./layout.ts";
+import { identifyLog, markLogs } from "./logMark.ts";
+import { DamagedLogError } from "./readLog.ts";
 import type { InstanceAddress } from "../routing/address.ts";
 import { temporaryDirectory } from "./temporaryDirectory.ts";
 
@@ -17,11 +18,15 @@ export interface DataDirectory {
   /** What other processes that write here must hold. A temporary directory has no lock. */
   readonly lock: Server | undefined;
   /**
-   * Records which logs exist, so that a later start notices when one is gone. Must be called after the instances have opened
-   * their logs, and before they handle anything.
+   * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the instances
+   * have opened their logs, and before they handle anything.
    */
   recordLogs(): void;
-  /** @throws Error when one of these instances had a log, and would now start with an empty one. */
+  /**
+   * Must be called before instances open their logs again during a run.
+   *
+   * @throws Error when one of these instances had a log, and would now start with an empty or a different one.
+   */
   requireLogs(instances: readonly InstanceAddress[]): void;
   /** Lets the next run have the directory; a temporary one is removed. */
   release(): void;
@@ -42,30 +47,54 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
   const lock = await lockDirectory(directory);
   try {
     finishExchange(diskFiles, directory);
-    return { path: directory, lock: lock.server, ...claimLayout(deployment, directory), release: () => lock.release() };
+    const { recordEnds, ...claim } = claimLayout(deployment, directory);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) recordEnds();
+      isHeld = false;
+      lock.release();
+    };
+    return { path: directory, lock: lock.server, ...claim, release };
   } catch (error) {
     lock.release();
     throw error;
   }
 }
 
-function claimLayout(deployment: Deployment, directory: string): Pick<DataDirectory, "recordLogs" | "requireLogs"> {
+interface Claim extends Pick<DataDirectory, "recordLogs" | "requireLogs"> {
+  /** Records where each log ends, so that a later start refuses a copy that was made during this run. */
+  readonly recordEnds: () => void;
+}
+
+function claimLayout(deployment: Deployment, directory: string): Claim {
   const stored = readLayout(directory);
   const refusal = stored && describeProblems(inspectData(deployment, directory, stored), deployment, directory);
   if (refusal !== undefined) throw new Error(refusal);
-  let layout = layoutOf(deployment, stored);
-  if (stored === undefined) writeLayout(diskFiles, directory, layout);
+  let layout = stored ?? layoutOf(deployment);
+  const record = (next: Layout): void => {
+    writeLayout(diskFiles, directory, next);
+    layout = next;
+  };
+  // A manifest remembers one earlier id only, so the current ids must be recorded before any log is opened.
+  const announceStart = (): void => record({ ...markLogs(directory, layout), starting: true });
+  announceStart();
   return {
-    recordLogs: () => {
-      layout = { ...layout, logs: [...new Set([...layout.logs, ...findLogs(directory)])].sort() };
-      writeLayout(diskFiles, directory, layout);
-    },
+    recordLogs: () => record({ ...layoutOf(deployment, markLogs(directory, layout)), starting: false }),
     requireLogs: (instances) => {
-      const lost = instances
-        .map(logPath)
-        .filter((log) => layout.logs.includes(log) && !hasManifest(join(directory, log)))
-        .map((log) => ({ instance: addressOfLog(log), text: `${join(directory, log)} is missing or incomplete.` }));
+      const lost = instances.flatMap((instance) => {
+        const path = logPath(instance);
+        const found = layout.logs.includes(path) ? identifyLog(directory, layout, path) : undefined;
+        return found instanceof DamagedLogError ? [{ instance, text: found.message }] : [];
+      });
       if (lost.length > 0) throw new Error(describeLostLogs(lost, directory));
+      announceStart();
+    },
+    recordEnds: () => {
+      try {
+        record(markLogs(directory, layout));
+      } catch {
+        // The earlier marks remain valid, as they do after a crash, and the lock must still be released.
+      }
     },
   };
 }

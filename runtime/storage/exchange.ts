@@ -10,6 +10,7 @@ import { lockDirectory } from "./directoryLock.ts";
 import { diskFiles, replaceFile, type FileOperations } from "./fileOperations.ts";
 import { logPath } from "./instanceDirectory.ts";
 import { LAYOUT_FILE, readLayout, writeLayout, type Layout } from "./layout.ts";
+import { markOf, type LogMark } from "./logMark.ts";
 import { writeWholeLog } from "./wholeLog.ts";
 
 const EXCHANGE_FILE = "exchange.json";
@@ -61,7 +62,7 @@ export interface LogExchange {
 /**
  * Locks a data directory, lets `work` stage changes, and applies them atomically.
  *
- * @param work returns the layout after the changes, whose `logs` are updated here, or none to change nothing
+ * @param work returns the layout after the changes, whose `logs` and `marks` are updated here, or none to change nothing
  * @throws Error when there is no data or a run uses it; whatever `work` throws. Nothing has changed then.
  */
 export async function exchangeLogs<Result>(
@@ -78,7 +79,7 @@ export async function exchangeLogs<Result>(
     const finished = earlier && join(directory, earlier.backup);
     const before = readLayout(directory);
     if (before === undefined) throw new Error(`There is no durable state in ${directory}.`);
-    const [arrivals, removed, arriving] = [join(directory, ARRIVALS), new Set<string>(), new Set<string>()];
+    const [arrivals, removed, arriving] = [join(directory, ARRIVALS), new Set<string>(), new Map<string, LogMark>()];
     if (!dryRun) files.remove(arrivals);
     const exchange: LogExchange = {
       stored: before,
@@ -88,8 +89,7 @@ export async function exchangeLogs<Result>(
         if (dryRun) return undefined;
         const path = logPath(instance);
         removed.add(path);
-        arriving.add(path);
-        writeWholeLog(files, join(arrivals, path), records);
+        arriving.set(path, markOf(writeWholeLog(files, join(arrivals, path), records, [path, before.marks])));
         return join(arrivals, path);
       },
     };
@@ -100,10 +100,19 @@ export async function exchangeLogs<Result>(
         throw error;
       });
     if (dryRun || layout === undefined) return { ...result, backup: undefined, finished };
-    const logs = [...before.logs.filter((path) => !removed.has(path)), ...arriving].sort();
+    const logs = [...before.logs.filter((path) => !removed.has(path)), ...arriving.keys()].sort();
+    const kept = Object.entries(before.marks).filter(([path]) => !removed.has(path));
+    // The logs that stay go on changing, and the backup's layout must still accept them when the command is undone.
+    const backupMarks = { ...before.marks, ...Object.fromEntries(kept.map(([path]) => [path, "any"] as const)) };
     const leaving = [...removed].filter((path) => existsSync(join(directory, path)));
     const backup = freeBackupName(directory);
-    const decided: Exchange = { backup, leaving, arriving: [...arriving], before, after: { ...layout, logs } };
+    const decided: Exchange = {
+      backup,
+      leaving,
+      arriving: [...arriving.keys()],
+      before: { ...before, marks: backupMarks },
+      after: { ...layout, logs, marks: Object.fromEntries([...kept, ...arriving]) },
+    };
     replaceFile(files, directory, EXCHANGE_FILE, `${JSON.stringify(decided, null, 2)}\n`);
     finishExchange(files, directory);
     return { ...result, backup: join(directory, backup), finished };

@@ -1,4 +1,5 @@
 /** The log of one instance, in files of a directory of its own. */
+import { randomUUID, type Hash } from "node:crypto";
 import {
   closeSync,
   existsSync,
@@ -14,7 +15,17 @@ import {
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { diskFiles } from "./fileOperations.ts";
-import { hasManifest, readManifest, segmentName, writeManifest, type ListedSegment } from "./logManifest.ts";
+import {
+  hashSegment,
+  hasManifest,
+  listSegment,
+  printHash,
+  readManifest,
+  segmentName,
+  writeManifest,
+  type ListedSegment,
+  type Manifest,
+} from "./logManifest.ts";
 import { encodeLogRecords } from "./logRecord.ts";
 import {
   beginsWithSnapshot,
@@ -51,14 +62,17 @@ interface Waiter {
   readonly done: () => void;
 }
 
-/** A segment that is being written. */
+/** A segment that is being written. `bytes` and `hash` leave out a write whose sync has not ended. */
 interface OpenSegment {
   readonly file: number;
   readonly first: number;
   bytes: number;
+  readonly hash: Hash;
 }
 
 const SEGMENT_BYTES = 64 * 1024 * 1024;
+/** How long the manifest may lag behind the acknowledged records. Updating it with each would triple the syncs. */
+const MANIFEST_LAG_MILLISECONDS = 1000;
 const SEGMENT_NAME = /^(\d{15})\.log$/;
 const sync = promisify(fdatasync);
 
@@ -71,6 +85,9 @@ export class FileLog implements Storage {
   readonly counters: LogCounters = { records: 0, syncs: 0, bytes: 0 };
   readonly #directory: string;
   readonly #options: FileLogOptions;
+  readonly #identity: Omit<Manifest, "segments">;
+  /** Set while the manifest lags behind. */
+  #manifestTimer: NodeJS.Timeout | undefined;
   #entries: Entry[] = [];
   #waiters: Waiter[] = [];
   #segment: OpenSegment | undefined;
@@ -83,12 +100,15 @@ export class FileLog implements Storage {
   #writing: Promise<void> | undefined;
   #failed = false;
 
-  /** @throws Error when the directory cannot be created. */
+  /** @throws Error when the directory cannot be created, or the manifest is missing or damaged. */
   constructor(directory: string, options: FileLogOptions) {
     this.#directory = directory;
     this.#options = options;
     diskFiles.makeDirectory(directory);
-    if (!hasManifest(directory) && listSegments(directory).length === 0) writeManifest(diskFiles, directory, []);
+    const isNew = !hasManifest(directory) && listSegments(directory).length === 0;
+    const before = isNew ? undefined : readManifest(directory);
+    this.#identity = { id: randomUUID(), previous: before?.id };
+    writeManifest(diskFiles, directory, { ...this.#identity, segments: before?.segments ?? [] });
   }
 
   /**
@@ -130,6 +150,10 @@ export class FileLog implements Storage {
     if (segment === undefined) return;
     this.#segment = undefined;
     closeSync(segment.file);
+    this.#updateManifest(segment);
+  }
+
+  #updateManifest(segment: OpenSegment): void {
     try {
       if (!this.#failed) this.#writeManifest(segment);
     } catch (error) {
@@ -142,9 +166,16 @@ export class FileLog implements Storage {
     this.#options.onFailure(new Error(`The log in ${this.#directory} cannot be written: ${String(error)}`));
   }
 
-  /** Must be called only while all that was written is on stable storage. */
-  #writeManifest({ first, bytes }: OpenSegment): void {
-    writeManifest(diskFiles, this.#directory, [...this.#closed, { first, bytes }]);
+  /** Must be called only when the segment's name is on stable storage. */
+  #writeManifest(segment: OpenSegment): void {
+    this.#cancelManifestTimer();
+    const segments = [...this.#closed, listOpenSegment(segment)];
+    writeManifest(diskFiles, this.#directory, { ...this.#identity, segments });
+  }
+
+  #cancelManifestTimer(): void {
+    clearTimeout(this.#manifestTimer);
+    this.#manifestTimer = undefined;
   }
 
   #take(entry: Entry): void {
@@ -160,8 +191,8 @@ export class FileLog implements Storage {
       } catch (error) {
         // After a failed sync nobody knows what is on the disk, and trying again would not tell: the instance has to end.
         this.#fail(error);
-        return; // and nothing is written any more
       }
+      if (this.#failed) return; // and nothing is written any more
       const waiting = this.#waiters.findIndex(({ sequence }) => sequence > this.#durable);
       const served = this.#waiters.splice(0, waiting < 0 ? this.#waiters.length : waiting);
       for (const { done } of served) done();
@@ -194,12 +225,15 @@ export class FileLog implements Storage {
     const isFull = open === undefined || open.bytes >= (this.#options.segmentBytes ?? SEGMENT_BYTES);
     const segment = isFull || snapshot !== undefined ? this.#begin(durable + 1) : open;
     writeAll(segment.file, bytes); // to the page cache, which is quick; the sync is what takes time
-    segment.bytes += bytes.length;
     await sync(segment.file);
+    segment.bytes += bytes.length;
+    segment.hash.update(bytes);
     if (snapshot?.keepEarlier === false) this.#closed = [];
     if (segment !== open) {
       diskFiles.syncDirectory(this.#directory);
       this.#writeManifest(segment);
+    } else {
+      this.#manifestTimer ??= setTimeout(() => this.#updateManifest(segment), MANIFEST_LAG_MILLISECONDS).unref();
     }
     this.#durable += batch.length;
     this.counters.records += batch.length;
@@ -210,26 +244,27 @@ export class FileLog implements Storage {
 
   /** Begins the segment of which `first` is the first record. */
   #begin(first: number): OpenSegment {
+    this.#cancelManifestTimer();
     const previous = this.#segment;
     this.#segment = undefined;
     if (previous !== undefined) {
       closeSync(previous.file);
-      this.#closed.push({ first: previous.first, bytes: previous.bytes });
+      this.#closed.push(listOpenSegment(previous));
     }
     const file = openSync(join(this.#directory, segmentName(first)), "wx");
     writeAll(file, SEGMENT_HEAD);
-    this.#segment = { file, first, bytes: SEGMENT_HEAD.length };
+    this.#segment = { file, first, bytes: SEGMENT_HEAD.length, hash: hashSegment(SEGMENT_HEAD) };
     return this.#segment;
   }
 
   /** Goes on with a segment, without what follows `end`. */
-  #reopen({ name: path, first }: Segment, end: number): void {
+  #reopen({ name: path, first, bytes }: Segment, end: number): void {
     const file = openSync(path, "r+");
     ftruncateSync(file, end);
     fsyncSync(file);
     closeSync(file);
     diskFiles.syncDirectory(this.#directory);
-    this.#segment = { file: openSync(path, "a"), first, bytes: end };
+    this.#segment = { file: openSync(path, "a"), first, bytes: end, hash: hashSegment(bytes.subarray(0, end)) };
   }
 
   #removeSegments(isRemoved: (first: number) => boolean): void {
@@ -237,6 +272,10 @@ export class FileLog implements Storage {
       rmSync(join(this.#directory, segmentName(first)));
     }
   }
+}
+
+function listOpenSegment({ first, bytes, hash }: OpenSegment): ListedSegment {
+  return { first, bytes, hash: printHash(hash) };
 }
 
 /**
@@ -268,21 +307,24 @@ function readSegments(
   directory: string,
   mode: "needed" | "checkAll" | "all",
 ): { readonly needed: readonly Segment[]; readonly segments: readonly ListedSegment[] } {
-  const listed = readManifest(directory);
+  const listed = readManifest(directory).segments;
   const present = new Set(listSegments(directory));
   const missing = listed.find(({ first }) => !present.has(first));
   if (missing !== undefined) throw new DamagedLogError(`${join(directory, segmentName(missing.first))} is missing.`);
   // A crash can leave segments that the manifest no longer lists, and one that it does not list yet.
   const later = [...present].filter((first) => first > (listed.at(-1)?.first ?? 0));
-  const segments = [...listed, ...later.map((first) => ({ first, bytes: 0 }))];
+  const segments = [...listed, ...later.map((first) => listSegment(first, new Uint8Array()))];
   const needed: Segment[] = [];
   let isComplete = false;
-  for (const [index, { first, bytes }] of [...segments.entries()].reverse()) {
+  for (const [index, { first, bytes, hash }] of [...segments.entries()].reverse()) {
     if (isComplete && mode === "needed") break;
     const name = join(directory, segmentName(first));
     const segment = { name, first, bytes: readFileSync(name) };
     checkDurableBytes(segment, bytes);
-    segments[index] = { first, bytes: segment.bytes.length };
+    const whole = hashSegment(segment.bytes.subarray(0, bytes));
+    if (printHash(whole) !== hash) throw new DamagedLogError(`${name} is not the file that the manifest lists.`);
+    whole.update(segment.bytes.subarray(bytes));
+    segments[index] = { first, bytes: segment.bytes.length, hash: printHash(whole) };
     if (!isComplete) needed.unshift(segment);
     isComplete ||= mode !== "all" && beginsWithSnapshot(segment);
   }

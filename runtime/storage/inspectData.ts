@@ -10,12 +10,13 @@ import { printMismatch } from "../schema/printMismatch.ts";
 import { inspectLog } from "./fileLog.ts";
 import { addressOfLog } from "./instanceDirectory.ts";
 import { compareComponents, compareMembers, componentName, layoutOf, type Layout } from "./layout.ts";
-import { DamagedLogError } from "./readLog.ts";
+import { identifyLog } from "./logMark.ts";
+import { catchDamage, DamagedLogError } from "./readLog.ts";
 
 export type DataProblem =
   /** The data belongs to another system, or to a node that is gone. No command resolves this. */
   | { readonly kind: "foreign"; readonly text: string }
-  /** A log is missing or damaged. `riven cluster replace` gives it up. */
+  /** A log is missing, damaged or not the recorded one. `riven cluster replace` gives it up. */
   | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
   /** The durable fields of a role have changed. `riven migrate` converts them. */
   | { readonly kind: "changed"; readonly text: string; readonly role: string }
@@ -38,7 +39,7 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
   }
   for (const path of stored.logs) {
     const instance = addressOfLog(path);
-    const records = readRecords(join(directory, path));
+    const records = readRecords(directory, stored, path);
     if (records instanceof DamagedLogError) problems.push({ kind: "lost", text: records.message, instance });
     else {
       for (const [field, value] of replayFields(records)) {
@@ -53,13 +54,9 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
 }
 
 /** Returns the records that recovery would read, or why it could not. */
-export function readRecords(logDirectory: string): readonly Uint8Array[] | DamagedLogError {
-  try {
-    return inspectLog(logDirectory);
-  } catch (error) {
-    if (error instanceof DamagedLogError) return error;
-    throw error;
-  }
+export function readRecords(directory: string, stored: Layout, path: string): readonly Uint8Array[] | DamagedLogError {
+  const manifest = identifyLog(directory, stored, path);
+  return manifest instanceof DamagedLogError ? manifest : catchDamage(() => inspectLog(join(directory, path)));
 }
 
 function typeOf({ types }: Layout, role: string, field: string): ClosedSchema | undefined {
@@ -134,11 +131,15 @@ export function describeProblems(
   // One migration must cover every changed field, so all are named.
   const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
   const what = [...new Set(texts.map(({ text }) => text))].join("; ");
-  const misfit = `The data in ${directory} does not fit this run: ${what}. Nothing was changed. Run with what it was written by, or`;
+  const refusal = `The data in ${directory} does not fit this run: ${what}. Nothing was changed.`;
+  const misfit = `${refusal} Run with what it was written by, or`;
   const options = `<folder of the protocol> --data ${quote(directory)}${partitionsOption(deployment)}`;
   switch (first.kind) {
     case "foreign":
-      return `${misfit} give another data directory.`;
+      return (
+        `${refusal} No command renames or removes a system, a role or a node. ` +
+        "Restore the name or the node in the source, or start without the state in an empty directory."
+      );
     case "lost":
       return describeLostLogs(
         problems.filter((problem) => problem.kind === "lost"),
@@ -158,7 +159,7 @@ export function describeLostLogs(
   const names = lost.map(({ instance }) => quote(printInstance(instance))).join(" ");
   return [
     ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
-    "Nothing was changed. Put the files back, or give up what they held: " +
+    "Nothing was changed. Put the right files back, restore the whole directory from a backup, or give up these logs: " +
       `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`,
   ].join("\n");
 }

@@ -12,6 +12,7 @@ import { digest } from "../routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
 import type { DataProblem } from "./inspectData.ts";
 import { findLogs } from "./instanceDirectory.ts";
+import type { LogMark } from "./logMark.ts";
 
 export const LAYOUT_FILE = "layout.json";
 const FORMAT = 3;
@@ -19,11 +20,16 @@ const FORMAT = 3;
 export interface Layout {
   /** The format of the directory. */
   readonly riven: number;
-  readonly system: string;
+  /** Absent for a generated system, whose name is only that of its folder. */
+  readonly system?: string | undefined;
   /** By `Role/id#component`, for components that keep anything. */
   readonly components: Readonly<Record<string, ComponentLayout>>;
   /** The logs that must exist, as paths relative to the directory. */
   readonly logs: readonly string[];
+  /** By path: which log must be there. `any` occurs in a backup, for the logs that the backup does not hold. */
+  readonly marks: Readonly<Record<string, LogMark | "any">>;
+  /** Whether processes may have created or opened logs since the marks were recorded. */
+  readonly starting: boolean;
   /** By role: the types that its durable fields were last written under. Absent while no run has had a schema. */
   readonly types: Readonly<
     Record<string, { readonly fields: RoleSchema["durable"]; readonly definitions: Definitions }>
@@ -69,9 +75,11 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
   const types = Object.entries(roles).map(([role, { durable }]) => [role, { fields: durable, definitions }] as const);
   return {
     riven: FORMAT,
-    system: deployment.system.name,
+    system: deployment.system.generated === undefined ? deployment.system.name : stored?.system,
     components: Object.fromEntries(components),
     logs: stored?.logs ?? [],
+    marks: stored?.marks ?? {},
+    starting: stored?.starting ?? true,
     types: { ...stored?.types, ...Object.fromEntries(types) },
     migrations: stored?.migrations ?? [],
   };
@@ -116,7 +124,8 @@ export function readLayout(directory: string): Layout | undefined {
   const unusable = (state: string): Error =>
     new Error(
       `${file} is ${state}, and the logs cannot be interpreted without it. Nothing was changed. ` +
-        "Put the file back, or give another data directory.",
+        "No command rebuilds the file. Put back a copy made since the last start, restore the whole directory from a " +
+        "backup, or start without the state in an empty directory.",
     );
   if (!existsSync(file)) {
     if (found.length === 0) return undefined;
@@ -142,7 +151,7 @@ export function writeLayout(files: FileOperations, directory: string, layout: La
 
 /** Finds the differences in which components have durable state. */
 export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deployment): readonly DataProblem[] {
-  if (stored.system !== wanted.system) {
+  if (stored.system !== undefined && wanted.system !== undefined && stored.system !== wanted.system) {
     return [{ kind: "foreign", text: `it belongs to the system ${stored.system}, and this is ${wanted.system}` }];
   }
   const only = (layout: Layout, other: Layout, describe: (name: string) => string): readonly DataProblem[] =>
@@ -150,8 +159,10 @@ export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deploy
       .filter((name) => other.components[name] === undefined)
       .map((name) => {
         const role = name.slice(0, name.indexOf("/"));
-        const hasNode = roles.get(role)?.instances.has(name.slice(role.length + 1, name.lastIndexOf("#"))) === true;
-        return hasNode ? { kind: "changed", role, text: describe(name) } : { kind: "foreign", text: describe(name) };
+        const id = name.slice(role.length + 1, name.lastIndexOf("#"));
+        if (roles.get(role)?.instances.has(id) === true) return { kind: "changed", role, text: describe(name) };
+        const absent = roles.has(role) ? `${role} has no node ${id}` : `there is no role class ${role}`;
+        return { kind: "foreign", text: `it has state of ${name}, and ${absent} now` };
       });
   return [
     ...only(stored, wanted, (name) => `it has state of ${name}, and there is no such component with durable state now`),

@@ -28,6 +28,16 @@ export class DamagedLogError extends Error {
   override readonly name = "DamagedLogError";
 }
 
+/** Returns what `read` returns, or the damage that it reports. */
+export function catchDamage<T>(read: () => T): T | DamagedLogError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof DamagedLogError) return error;
+    throw error;
+  }
+}
+
 /** Whether a segment begins with a snapshot: then no earlier one is needed. */
 export function beginsWithSnapshot({ bytes, first }: Segment): boolean {
   const record = hasHead(bytes) ? readLogRecord(bytes, SEGMENT_HEAD.length) : undefined;

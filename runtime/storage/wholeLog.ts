@@ -1,6 +1,7 @@
 import { join } from "node:path";
+import { digest } from "../routing/tableVersion.ts";
 import type { FileOperations } from "./fileOperations.ts";
-import { segmentName, writeManifest } from "./logManifest.ts";
+import { listSegment, segmentName, writeManifest, type Manifest } from "./logManifest.ts";
 import { encodeLogRecords } from "./logRecord.ts";
 import { SEGMENT_HEAD } from "./readLog.ts";
 
@@ -11,8 +12,14 @@ const RECORD_BYTES_PER_SEGMENT = 64 * 1024 * 1024;
  * Writes a sealed log into a new directory.
  *
  * @param payloads a snapshot and the records after it; none for the log of an instance that has never started
+ * @param origin identifies the place and the time of the log, and determines its id together with its content
  */
-export function writeWholeLog(files: FileOperations, directory: string, payloads: readonly Uint8Array[]): void {
+export function writeWholeLog(
+  files: FileOperations,
+  directory: string,
+  payloads: readonly Uint8Array[],
+  origin: unknown,
+): Manifest {
   const segments: { readonly first: number; bytes: number; readonly pieces: Buffer[] }[] = [];
   for (const [index, payload] of payloads.entries()) {
     let segment = segments.at(-1);
@@ -25,7 +32,12 @@ export function writeWholeLog(files: FileOperations, directory: string, payloads
     segment.bytes += record.length;
   }
   files.makeDirectory(directory);
-  for (const { first, pieces } of segments) files.write(join(directory, segmentName(first)), Buffer.concat(pieces));
-  const listed = segments.map(({ first, bytes }) => ({ first, bytes }));
-  writeManifest(files, directory, listed);
+  const listed = segments.map(({ first, pieces }) => {
+    const content = Buffer.concat(pieces);
+    files.write(join(directory, segmentName(first)), content);
+    return listSegment(first, content);
+  });
+  const manifest = { id: digest([origin, listed]), segments: listed };
+  writeManifest(files, directory, manifest);
+  return manifest;
 }

@@ -74,6 +74,8 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
     if (primitive !== undefined) return { kind: primitive[1] };
     if (type.flags & ts.TypeFlags.Never) return { kind: "union", members: [] };
     if (type.isUnion()) return unionOf(type.types.map(describe));
+    if (type.flags & ts.TypeFlags.EnumLiteral && (type.isNumberLiteral() || type.isStringLiteral()))
+      return { kind: "literal", value: type.value, member: type.symbol.name };
     if (type.isLiteral()) return literalOf(type.value);
     if (type.flags & ts.TypeFlags.BooleanLiteral)
       return { kind: "literal", value: checker.isTypeAssignableTo(type, checker.getTrueType()) };

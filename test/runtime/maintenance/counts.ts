@@ -72,9 +72,9 @@ function describeVersion(version: Version): SystemDefinition & { readonly rewrit
 export const LINK_REFERENCE: Schema = { kind: "reference", name: "Link" };
 const LINK: Schema = { kind: "object", properties: [{ name: "previous", schema: LINK_REFERENCE, optional: true }] };
 
-export function deployVersion(version: Version): Deployment {
+export function deployVersion(version: Version, partitions?: number): Deployment {
   const definition = describeVersion(version);
-  return deploy(definition, { rewritten: definition.rewritten });
+  return deploy(definition, { rewritten: definition.rewritten, partitions });
 }
 
 /** Starts a version on a data directory, and stops it cleanly. */

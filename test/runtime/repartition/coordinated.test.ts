@@ -128,6 +128,7 @@ it.each([["main.1"], ["coordinator.0"], ["main.0", "coordinator.0"], ["main.0", 
     await runBeyond(0);
     for (const name of lost) rmSync(join(data, "Register", id, name), { recursive: true });
     await replaceLogs({ data, processes: lost.map((name) => `Register/${id}#${name}`), acceptDataLoss: true });
+    await repartition({ deployment: deploy(register, { rewritten, partitions: 3 }), data, dryRun: true });
     await runBeyond(Number(fieldOf("#round")[0] ?? 0));
     for (const [first, second] of [fieldOf("#round"), fieldOf("epoch")]) expect(first).toBe(second);
     rmSync(data, { recursive: true });

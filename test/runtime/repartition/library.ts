@@ -1,5 +1,6 @@
 /** A component whose state is spread in every way that there is, with a table by hand. */
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
 import { On, peer, Role } from "../../../decorators/index.ts";
 import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/deployment.ts";
@@ -10,7 +11,8 @@ import {
 } from "../../../runtime/repartition/partitionState.ts";
 import type { FileOperations } from "../../../runtime/storage/fileOperations.ts";
 import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
-import { layoutOf, writeLayout } from "../../../runtime/storage/layout.ts";
+import { layoutOf, readLayout, writeLayout } from "../../../runtime/storage/layout.ts";
+import { markOf } from "../../../runtime/storage/logMark.ts";
 import { writeWholeLog } from "../../../runtime/storage/wholeLog.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system.ts";
 
@@ -123,22 +125,26 @@ export function deployLibrary(partitions: number): Deployment {
   return deploy(library, { rewritten: rewrittenLibrary, partitions });
 }
 
-/** Replaces the log in a directory. */
+/** Replaces the log in a directory, and records it in the layout. */
 export function overwrite(path: string, state: PartitionState): void {
   quickFiles.remove(path);
-  writeWholeLog(quickFiles, path, encodePartitionState(state));
+  const data = join(path, "../../..");
+  const log = relative(data, path);
+  const mark = markOf(writeWholeLog(quickFiles, path, encodePartitionState(state), log));
+  const layout = readLayout(data);
+  if (layout !== undefined) writeLayout(quickFiles, data, { ...layout, marks: { ...layout.marks, [log]: mark } });
 }
 
 /** Writes the content of both libraries down, in one partition. */
 export function store(data: string, content: Content): void {
   mkdirSync(data, { recursive: true });
+  writeLayout(quickFiles, data, layoutOf(deployLibrary(1)));
   const { journal, ...fields } = content;
   for (const id of ["east", "west"]) {
     const path = instanceDirectory(data, { role: "Library", id, component: "desk", partition: 0 });
     const journals = journal.map((record) => ({ journal: "ledger", record: encodePayload(record) }));
     overwrite(path, { fields: new Map(Object.entries(fields)), journals });
   }
-  writeLayout(quickFiles, data, layoutOf(deployLibrary(1)));
 }
 
 /** The fields of each partition of a library. */

@@ -11,6 +11,21 @@ const set: Schema = { kind: "set", element: STRING };
 const n = { name: "n", schema: NUMBER };
 const note = { name: "note", schema: STRING, optional: true } as const;
 
+const enumOf = (...names: readonly string[]): Schema =>
+  union(...names.map((member, value): Schema => ({ kind: "literal", value, member })));
+
+it("accepts an appended enum member, and no renumbered one", () => {
+  const before = enumOf("Low", "High");
+  expect([enumOf("Low", "High", "Top"), NUMBER].map((after) => widens(before, after))).toEqual([true, true]);
+  const inserted = enumOf("Low", "Medium", "High");
+  const computed = union({ kind: "literal", value: 2, member: "High" }, NUMBER);
+  expect([inserted, enumOf("High", "Low"), computed].map((after) => widens(before, after))).toEqual([
+    false,
+    false,
+    false,
+  ]);
+});
+
 function widens(before: Schema, after: Schema): boolean {
   return isWidening({ schema: before, definitions: {} }, { schema: after, definitions: {} });
 }

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy } from "../../../runtime/deployment.ts";
+import { deploy, type Deployment } from "../../../runtime/deployment.ts";
 import { takeDataDirectory } from "../../../runtime/storage/dataDirectory.ts";
 import { diskFiles } from "../../../runtime/storage/fileOperations.ts";
 import { readLayout, writeLayout } from "../../../runtime/storage/layout.ts";
@@ -68,6 +68,26 @@ describe("a data directory", () => {
     );
   });
 
+  it("does not compare the name of a generated system, which is that of its folder", async () => {
+    const path = join(folder, "generated");
+    const named = (name: string): Deployment => {
+      const spec = { name, schema: { roles: {}, definitions: {} }, nodes: {}, strings: [], numbers: [] };
+      return deploy({ ...saving, name, generated: { spec, style: "load" } });
+    };
+    await start(named("bank"), path);
+    await start(named("ledger"), path);
+    await start(deployment, path);
+  });
+
+  it("says that no command resolves a renamed node", async () => {
+    const path = join(folder, "renamed");
+    await start(deployment, path);
+    const roles = saving.roles.map((role) => ({ ...role, ids: ["safe"] }));
+    await expect(start(deploy({ ...saving, roles }), path)).rejects.toThrow(
+      /Vault has no node vault now\..*No command renames.*Restore the name or the node in the source/,
+    );
+  });
+
   it("has a place of its own for every instance, whatever its id", () => {
     const place = (id: string): string =>
       instanceDirectory("/data", { role: "Vault", id, component: "main", partition: 2 });
@@ -102,6 +122,9 @@ describe("a data directory after two clean runs", () => {
   const remove = (...paths: readonly string[]): void => {
     for (const path of paths) rmSync(path, { recursive: true });
   };
+  const dropSegments = (file: string): void => {
+    writeFileSync(file, readFileSync(file, "utf8").replace(/\[.*]/, "[]"));
+  };
   const flipLastBit = (file = ""): void => {
     const bytes = readFileSync(file);
     bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
@@ -118,6 +141,8 @@ describe("a data directory after two clean runs", () => {
     ["all segments are gone", ({ segments }) => remove(...segments), /1\.log is missing/],
     ["the last segment is gone", ({ segments }) => remove(...segments.slice(-1)), /\.log is missing/],
     ["the manifest is damaged", ({ log }) => truncateSync(join(log, "manifest.json"), 5), /manifest\.json is damaged/],
+    ["the manifest is an empty list", ({ log }) => writeFileSync(join(log, "manifest.json"), "[]"), /json is damaged/],
+    ["the manifest lists no segments", ({ log }) => dropSegments(join(log, "manifest.json")), /json is damaged/],
     ["the last record is damaged", ({ segments }) => flipLastBit(segments.at(-1)), /\.log is damaged at byte \d+/],
     ["an old journal record is damaged", ({ segments }) => flipLastBit(segments[0]), /01\.log is damaged at byte \d+/],
     ["the last segment is empty", ({ segments }) => truncateSync(segments.at(-1) ?? "", 0), /damaged at byte 0/],

@@ -188,6 +188,37 @@ describe("a log", () => {
     expect(() => open(directory).recover()).toThrow(/01\.log is missing/);
   });
 
+  it("accounts for acknowledged records a second later, without a clean stop", async () => {
+    jest.useFakeTimers({ doNotFake: ["nextTick", "queueMicrotask"] });
+    const directory = folder();
+    const log = open(directory);
+    try {
+      log.recover();
+      for (const record of ["a", "b", "c"]) {
+        log.append(bytes(record));
+        await synced(log);
+      }
+      jest.advanceTimersByTime(1000);
+    } finally {
+      jest.useRealTimers();
+    }
+    const crash = manifestNow(directory);
+    await log.close();
+    crash();
+    const path = join(directory, segmentsIn(directory)[0] ?? "");
+    truncateSync(path, readFileSync(path).length - 1);
+    expect(() => open(directory).recover()).toThrow(/record 3 was on stable storage/);
+  });
+
+  it("refuses an intact file of another log", async () => {
+    const [directory, other] = [folder(), folder()];
+    await write(directory, "a");
+    await write(other, "b");
+    const [name = ""] = segmentsIn(directory);
+    writeFileSync(join(directory, name), readFileSync(join(other, name)));
+    expect(() => open(directory).recover()).toThrow(/is not the file that the manifest lists/);
+  });
+
   it("misses its last file after a crash too", async () => {
     const directory = folder();
     const log = open(directory, { segmentBytes: 1 });

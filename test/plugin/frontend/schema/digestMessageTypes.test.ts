@@ -36,6 +36,12 @@ describe("digestMessageTypes", () => {
     expect(digest(types)).not.toBe(ITEM);
   });
 
+  it("depends on the values of enum members", () => {
+    const item = (members: string): string => digest(`enum Level { ${members} } interface Item { is: Level }`);
+    expect(item("Low, High")).not.toBe(item("High, Low"));
+    expect(item("Low, High")).toBe(item("High = 1, Low = 0"));
+  });
+
   it("ends for types that contain themselves", () => {
     const tree = "interface Item { id: string; parts: Item[] }";
     const growing = "interface Pair<T> { one?: T; more?: Pair<T[]> } type Item = Pair<string>;";

@@ -49,7 +49,7 @@ export function Invariant(): InvariantMarker {
  */
 export function describeInvariants(target: RoleClass): readonly InvariantDescription[] {
   const ancestors = ancestorsOf(target);
-  const names = new Set(ancestors.toReversed().flatMap(({ marks }) => [...marks.invariants]));
+  const names = new Set([...ancestors].reverse().flatMap(({ marks }) => [...marks.invariants]));
   return [...names].flatMap((name) => {
     const isMarked = ({ invariants }: Marks): boolean => invariants.has(name);
     const marks = declaringMarks(target, isMarked, ({ owner }) => Object.hasOwn(owner, name));

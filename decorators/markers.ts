@@ -183,7 +183,8 @@ export function describeHandlers(target: RoleClass): ReadonlyMap<string, Trigger
 /** The durable fields of a class, inherited ones included, those of base classes first. */
 export function describeDurable(target: RoleClass): readonly string[] {
   const fields = ancestorsOf(target)
-    .toReversed()
+    .slice()
+    .reverse()
     .flatMap(({ marks }) => [...marks.durable]);
   return [...new Set(fields)];
 }

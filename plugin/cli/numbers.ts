@@ -18,7 +18,7 @@ export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (tex
 /** As {@link wholeNumber}, for durations in seconds: fractions are fine. */
 export function seconds(text: string): number {
   const value = Number(text);
-  if (!/^\d+(\.\d+)?$/.test(text) || value <= 0 || value > 86_400) {
+  if (!/^\d*\.?\d+$/.test(text) || value <= 0 || value > 86_400) {
     throw new InvalidArgumentError("It has to be a number of seconds, more than 0 and at most a day.");
   }
   return value;

@@ -93,9 +93,11 @@ function emit(
   rewrite: Rewrite,
 ): { readonly files: readonly EmittedFile[]; readonly errors: readonly Finding[] } {
   try {
+    const schema = deriveSchema(open, protocol);
     const files = emitComponents(protocol, rewrite, {
       folder: OUTPUT_FOLDER,
-      messages: digestMessageTypes(deriveSchema(open, protocol)),
+      schema,
+      messages: digestMessageTypes(schema),
     });
     const errors = checkEmitted(open, files).map(({ message, emitted }) => createFinding("RVN430", message, emitted));
     return { files: errors.length > 0 ? [] : files, errors };

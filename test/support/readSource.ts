@@ -6,7 +6,7 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/roleDeclarations.
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import type { RequestedPlan } from "../../plugin/model/requestedPlan.ts";
 
-const IMPORTS = `import { After, Durable, Every, Fifo, On, OnRecover, OnStart, Role, journal, peer, peers, pure, self, timers, type Ref } from "riven";\n`;
+const IMPORTS = `import { After, Durable, Every, Fifo, Invariant, On, OnRecover, OnStart, Role, journal, peer, peers, pure, self, timers, type Ref } from "riven";\n`;
 
 export interface Read {
   readonly protocol: Protocol;

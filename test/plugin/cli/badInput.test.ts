@@ -42,12 +42,12 @@ test.each([
   ],
   [["run", "--transport", "pigeon"], "argument 'pigeon' is invalid. Allowed choices are memory, tcp.\n"],
   [["run", "--base-port", "70000"], "'70000' is invalid. It has to be a whole number, from 1 to 65000.\n"],
-  [["run", "."], "error: There is no run.ts.\n"],
-  [["bench", "."], "error: There is no run.ts.\n"],
+  [["run", "."], "error: There is no run.ts, and no protocol from which to generate a system.\n"],
+  [["bench", "."], "error: There is no run.ts, and no protocol from which to generate a system.\n"],
   [["bench", "--cpu", "0%"], "argument '0%' is invalid. It has to be from 1% to 100% of a core, or none.\n"],
   [["bench", "--partitions", "1,x"], "argument '1,x' is invalid. It has to be a whole number, from 1 to 256.\n"],
   [["bench", "--render", "."], "error: There is no result.json in ..\n"],
-  [["verify", "."], "error: There is no run.ts.\n"],
+  [["verify", "."], "error: There is no run.ts, and no protocol from which to generate a system.\n"],
 ])("riven %s", async (argv, message) => {
   write({ "file.ts": "" });
   const ended = await inFolder(...argv);

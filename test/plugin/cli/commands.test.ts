@@ -83,7 +83,10 @@ test("build, verify, run: one after another", async () => {
   expect((await inFolder("build", "--check")).exitCode).toBe(0);
 
   const verified = await inFolder("verify", "--seeds", "20", "--verbose");
-  expect(verified).toMatchObject({ exitCode: 0, err: "" });
+  expect(verified).toMatchObject({
+    exitCode: 0,
+    err: "loading the routing table again under another clock and seed ...\n",
+  });
   expect(verified.out).toContain("verified echo: 20 runs of the rewritten system");
   expect(json(await inFolder("verify", "--seed", "7", "--json"))).toMatchObject({
     command: "verify",

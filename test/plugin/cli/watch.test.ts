@@ -65,6 +65,7 @@ test("builds again after changes of the protocol, its plan and what it imports, 
 
   // Its own output was no reason to build again: the next that it prints is about the plan.
   edit("echo/riven.plan.ts", "into: 2", "into: 3");
+  expect(await printed.until("\n\n")).toMatch(/^verified: .*\n\n$/);
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/routing.ts\n");
 
   edit("echo/riven.plan.ts", '"id"', '"nothing"');

@@ -115,9 +115,7 @@ test("colour changes nothing but colour", () => {
 
 test("the page of a code", () => {
   const page = renderEntry("RVN401", false);
-  expect(page.startsWith("RVN401 no-tsconfig  error, plan\nNo tsconfig.json applies to the folder.\n\nWhy\n")).toBe(
-    true,
-  );
+  expect(page.startsWith("RVN401 no-tsconfig  error, plan\nThe folder is not inside a project.\n\nWhy\n")).toBe(true);
   expect(page).toContain("\n\nWrong\n  // voting/protocol.ts\n  import { On, ");
   expect(page).toContain("\n\nRight\n  // tsconfig.json\n  {\n");
   expect(withoutColour(renderEntry("RVN401", true))).toBe(page.replaceAll("`", ""));

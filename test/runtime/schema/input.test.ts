@@ -45,6 +45,11 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     ["Names.claim", undefined, "payload is missing, but must be an object"],
     ["Names.claim", { name: { toString: 1 } }, "payload.name is an object"],
     ["Names.claim", { name: "1", rank: NaN }, "payload.rank is NaN"],
+    [
+      "Names.claim",
+      { name: JSON.parse(`${"[".repeat(190)}${"]".repeat(190)}`) as unknown },
+      "nested more than 184 deep",
+    ],
     ["Directory.changed", { name: "1" }, ONLY_NAMES],
     ["Directory.reset", {}, "payload is an object, but must be absent"],
   ])("%s rejects %j before any activation", (target, payload, problem) => {

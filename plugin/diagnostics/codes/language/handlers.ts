@@ -18,15 +18,15 @@ export const handlerCodes = {
     example: exampleOf({
       wrong: {
         members: ts`
-          @On() voted(m: { id: string }, from: Ref<Participant>, round: number): void {
-            from.vote({ id: m.id + round });
+          @On() voted(m: { id: string }, from: Ref<Client>, round: number): void {
+            from.decided({ id: m.id + round });
           }
         `,
       },
       right: {
         members: ts`
-          @On() voted(m: { id: string; round: number }, from: Ref<Participant>): void {
-            from.vote({ id: m.id + m.round });
+          @On() voted(m: { id: string; round: number }, from: Ref<Client>): void {
+            from.decided({ id: m.id + m.round });
           }
         `,
       },
@@ -161,15 +161,15 @@ export const handlerCodes = {
     example: exampleOf({
       wrong: {
         members: ts`
-          @On() private voted(m: { id: string }, from: Ref<Participant>): void {
-            from.vote(m);
+          @On() private voted(m: { id: string }, from: Ref<Client>): void {
+            from.decided(m);
           }
         `,
       },
       right: {
         members: ts`
-          @On() voted(m: { id: string }, from: Ref<Participant>): void {
-            from.vote(m);
+          @On() voted(m: { id: string }, from: Ref<Client>): void {
+            from.decided(m);
           }
         `,
       },

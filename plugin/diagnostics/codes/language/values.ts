@@ -99,19 +99,19 @@ export const valueCodes = {
     example: exampleOf({
       wrong: {
         members: ts`
-          private readonly leader = peer(() => Participant);
+          private readonly owner = peer(() => Client);
 
-          @On() voted(m: { id: string }, from: Ref<Participant>): void {
-            if (from === this.leader) from.vote(m);
+          @On() voted(m: { id: string }, from: Ref<Client>): void {
+            if (from === this.owner) from.decided(m);
           }
         `,
       },
       right: {
         members: ts`
-          private readonly leader = peer(() => Participant);
+          private readonly owner = peer(() => Client);
 
-          @On() voted(m: { id: string }, from: Ref<Participant>): void {
-            if (from.id === this.leader.id) from.vote(m);
+          @On() voted(m: { id: string }, from: Ref<Client>): void {
+            if (from.id === this.owner.id) from.decided(m);
           }
         `,
       },

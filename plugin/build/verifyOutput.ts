@@ -11,7 +11,7 @@ import type { VerificationJob, VerificationReport } from "../verify/build/job.ts
 import type { UnstableRoute } from "../verify/build/routingStability.ts";
 import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
 import { spawnVerifier } from "./spawnVerifier.ts";
-import { cachePass, readCachedPass } from "./verificationCache.ts";
+import { openCacheEntry } from "./verificationCache.ts";
 
 /** The budget grows with the number of handlers, because a larger protocol has longer runs and more paths. */
 const BUDGET = { perHandler: 1500, least: 7500, most: 36_000 };
@@ -42,14 +42,15 @@ export function verifyOutput(compiled: CompileResult, onStart?: () => void): Ver
     budget: buildBudget(protocol),
     shrink: SHRINK_RUNS,
   };
-  const known = readCachedPass(job);
+  const entry = openCacheEntry(folder, job);
+  const known = entry.pass;
   if (known === undefined) onStart?.();
   const report = known ?? spawnVerifier(job);
   if (typeof report === "string") return { findings: [diagnoseFailure(report, compiled)], cached: false };
   const findings = diagnoseReport(report, compiled);
   // What could not be loaded is missing from the inputs, so its repair would go unnoticed.
   const isPass = report.skipped.length === 0 && findings.every(({ severity }) => severity !== "error");
-  if (known === undefined && isPass) cachePass(job, report);
+  if (known === undefined && isPass) entry.store(report);
   return { findings, report, cached: known !== undefined };
 }
 

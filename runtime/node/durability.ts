@@ -5,6 +5,7 @@
  */
 import type { Storage } from "../storage/storage.ts";
 import type { Description, Rank } from "./description.ts";
+import { decodeRecord } from "./durableRecord.ts";
 import { DurableState } from "./durableState.ts";
 import { FieldDependencies } from "./fieldDependencies.ts";
 import type { Journals } from "./journals.ts";
@@ -30,6 +31,7 @@ export class Durability {
   /** Of the running activation. */
   #record: Uint8Array | undefined;
   #wrote = false;
+  #keepsEarlier = false;
   /** Of the last activation: the record that what it did, or failed at, depends on. */
   #dependsOn = 0;
   /** What is pending is state as well: what follows from a timer follows from the activation that set it. */
@@ -68,6 +70,9 @@ export class Durability {
   recover(trim?: (field: string, initial: unknown) => boolean): boolean {
     const records = this.#storage.recover();
     this.state.restore(records, trim);
+    // The journal may have moved to another component, or have been removed from the class. Its records stay.
+    this.#keepsEarlier =
+      this.#journals.exist || [...(this.#storage.earlier?.() ?? []), ...records.slice(1)].some(hasJournalEntries);
     this.#takeSnapshot();
     return records.length > 0;
   }
@@ -152,7 +157,7 @@ export class Durability {
 
   #takeSnapshot(): void {
     const snapshot = this.state.encodeSnapshot();
-    this.#storage.snapshot(snapshot, { keepEarlier: this.#journals.exist });
+    this.#storage.snapshot(snapshot, { keepEarlier: this.#keepsEarlier });
     this.#snapshotBytes = snapshot.length;
     this.#bytesSince = 0;
     this.#advance();
@@ -172,6 +177,11 @@ export class Durability {
     });
     return position;
   }
+}
+
+function hasJournalEntries(bytes: Uint8Array): boolean {
+  const record = decodeRecord(bytes);
+  return record.kind === "changes" && record.journals.length > 0;
 }
 
 /** The snapshot that each life begins with. */

@@ -128,6 +128,14 @@ export class FileLog implements Storage {
     return records.map(({ payload }) => payload);
   }
 
+  /** Returns the records before the last snapshot. Call it after {@link recover}. */
+  earlier(): readonly Uint8Array[] {
+    if (this.#closed.length === 0) return [];
+    const { records } = readLog(readSegments(this.#directory, "all").needed);
+    const snapshot = records.findLastIndex(({ isSnapshot }) => isSnapshot);
+    return records.slice(0, Math.max(0, snapshot)).map(({ payload }) => payload);
+  }
+
   append(payload: Uint8Array): void {
     this.#take({ payload });
   }
@@ -223,13 +231,15 @@ export class FileLog implements Storage {
     const snapshot = batch[0]?.snapshot;
     const open = this.#segment;
     const isFull = open === undefined || open.bytes >= (this.#options.segmentBytes ?? SEGMENT_BYTES);
-    const segment = isFull || snapshot !== undefined ? this.#begin(durable + 1) : open;
+    const begins = isFull || snapshot !== undefined;
+    // A crash may have torn the first record of the open segment, which then has the name that a new one would get.
+    const segment = open !== undefined && (!begins || open.first === durable + 1) ? open : this.#begin(durable + 1);
     writeAll(segment.file, bytes); // to the page cache, which is quick; the sync is what takes time
     await sync(segment.file);
     segment.bytes += bytes.length;
     segment.hash.update(bytes);
     if (snapshot?.keepEarlier === false) this.#closed = [];
-    if (segment !== open) {
+    if (begins) {
       diskFiles.syncDirectory(this.#directory);
       this.#writeManifest(segment);
     } else {

@@ -11,6 +11,8 @@ export interface Storage {
    * @throws Error when what is stored is damaged.
    */
   recover(): readonly Uint8Array[];
+  /** Returns the records that snapshots have kept before those of `recover`, if the storage keeps any. */
+  earlier?(): readonly Uint8Array[];
 
   /** Takes a record. The bytes are not changed afterwards. */
   append(record: Uint8Array): void;

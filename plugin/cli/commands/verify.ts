@@ -75,7 +75,12 @@ export function declareVerify(program: Command, run: Run): void {
       "[folder]",
       "the folder of the protocol; unless said, the working directory, or what the --replay file says",
     )
-    .option("--seeds <n>", "how many runs of each workload", wholeNumber(1), 1000)
+    .option(
+      "--seeds <n>",
+      "how many runs of the first workload; each other one gets a quarter as many",
+      wholeNumber(1),
+      1000,
+    )
     .addOption(
       new Option(
         "--workload <name>",
@@ -162,7 +167,9 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
         system,
         countStates: name === first.name,
         ...(name !== first.name && { maxSteps: FURTHER_STEPS }),
-        ...(seed === undefined ? { seeds: options.seeds } : { seeds: 1, firstSeed: seed }),
+        ...(seed === undefined
+          ? { seeds: name === first.name ? options.seeds : Math.ceil(options.seeds / 4) }
+          : { seeds: 1, firstSeed: seed }),
         onProgress: ({ done, seeds }) => {
           if (done % PROGRESS_STEP === 0) progress(`${String(done)} of ${String(seeds)} runs (${name} workload) ...`);
         },

@@ -1,6 +1,8 @@
 /** `riven build`, `verify` and `run` on protocols without a `run.ts`, in projects on disk. */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { openCacheEntry, type CacheEntry } from "../../../plugin/build/verificationCache.ts";
+import type { VerificationJob, VerificationReport } from "../../../plugin/verify/build/job.ts";
 import { BuiltProtocols } from "../../../plugin/bundler/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { riven, type Ended } from "../cli/riven.ts";
@@ -74,6 +76,32 @@ it("caches a pass for builds and bundlers, until a file that the protocol loads 
   // The output is the same as before, so only the cache's list of inputs can notice this.
   writeFileSync(join(root, "key.ts"), WRONG);
   expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: false, findings: [{ code: "RVN432" }] });
+});
+
+it("does not reuse a pass for a file that was saved meanwhile, or for an import that now resolves elsewhere", () => {
+  const { root } = project(RIGHT);
+  const [input, base] = [join(root, "key.ts"), join(root, "base.json")];
+  const aliasTo = (file: string): void =>
+    writeFileSync(base, JSON.stringify({ compilerOptions: { paths: { key: [file] } } }));
+  aliasTo("./key.ts");
+  writeFileSync(join(root, "tsconfig.json"), '{ "extends": "./base.json" }');
+  writeFileSync(join(root, "protocol.ts"), PROTOCOL.replace("./key.ts", "key"));
+  const job = { rewrittenModule: join(root, "rewritten/index.ts") } as VerificationJob;
+  const report = { inputs: [input] } as Partial<VerificationReport> as VerificationReport;
+  const openAt = (time: number): CacheEntry => {
+    const clock = jest.spyOn(Date, "now").mockReturnValue(time);
+    const entry = openCacheEntry(root, job);
+    clock.mockRestore();
+    return entry;
+  };
+  const saved = statSync(input).ctimeMs;
+
+  openAt(saved - 1).store(report);
+  expect(openAt(saved + 1).pass).toBeUndefined();
+  openAt(saved + 1).store(report);
+  expect(openAt(saved + 1).pass).toEqual(report);
+  aliasTo("./other.ts");
+  expect(openAt(saved + 1).pass).toBeUndefined();
 });
 
 it("falls back to default nodes when run.ts is broken, and warns", async () => {

@@ -353,6 +353,12 @@ describe("after a crash at any byte", () => {
         const path = join(directory, segmentsIn(directory).sort().at(-1) ?? "");
         truncateSync(path, cut % readFileSync(path).length);
         expect(await recovered(directory)).toEqual(texts(all));
+        // Every start takes a snapshot, which needs the name of the torn segment.
+        const next = open(directory);
+        next.recover();
+        next.snapshot(bytes("the next one"), { keepEarlier: false });
+        await next.close();
+        expect(await recovered(directory)).toEqual(["the next one"]);
       }),
       { numRuns: 30 },
     );

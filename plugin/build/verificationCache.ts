@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { replaceFiles } from "../emit/replaceFiles.ts";
 import { hashFiles, readImportedFiles, readInputFiles } from "../frontend/inputFiles.ts";
 import { folderWith } from "../frontend/nearestConfig.ts";
+import { compilerOptionsIn } from "../frontend/openProject.ts";
 import type { VerificationJob, VerificationReport } from "../verify/build/job.ts";
 
 interface Entry {
@@ -30,7 +31,7 @@ export function openCacheEntry(folder: string, job: VerificationJob): CacheEntry
   const outside = sources.map(
     (files) => new Map([...files].filter(([path]) => dirname(path) !== dirname(job.rewrittenModule))),
   );
-  const key = [version, process.versions.node, job, outside.map(hashFiles)];
+  const key = [version, process.versions.node, job, compilerOptionsIn(folder), outside.map(hashFiles)];
   const digestOf = ({ inputs }: VerificationReport): string =>
     hash(JSON.stringify([key, inputs.map((file) => hash(readFileSync(file)))]));
   const read = (): VerificationReport | undefined => {

@@ -121,7 +121,8 @@ function isSelfContained({ project, sources }: EditableProject): boolean {
   const program = project.getProgram().compilerObject;
   const reachesPackage = program.getSourceFiles().some((file) => {
     const isLibrary = program.isSourceFileDefaultLibrary(file);
-    return !isLibrary && /\/node_modules\/(?!riven\/)/.test(file.fileName);
+    // Riven's decorators import reflect-metadata, whose types need no others.
+    return !isLibrary && /\/node_modules\/(?!riven\/|reflect-metadata\/)/.test(file.fileName);
   });
   if (reachesPackage) return false;
   return sources.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);

@@ -85,7 +85,7 @@ describe("a template literal type", () => {
     const schema: Schema = { kind: "template", texts: ["", "-", "."], spans: [STRING, NUMBER] };
     const text = fc.string({ unit: fc.constantFrom("-", ".", "1", "e", "x"), maxLength: 7 });
     fc.assert(
-      fc.property(text, (one) => matchesText(schema, one) === /^.*--?\d+(\.\d+)?(e[+-]?\d+)?\.$/.test(one)),
+      fc.property(text, (one) => matchesText(schema, one) === /^.*--?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\.$/.test(one)),
       { numRuns: 3000, examples: [["a-b--1.5e-3."]] },
     );
   });

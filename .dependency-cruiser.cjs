@@ -1,104 +1,160 @@
-/** The forbidden imports: an arrow in the folders of this project only ever points down. */
+/** The import rules. ARCHITECTURE.md explains them; `npm run lint` enforces them, for types as well as values. */
 
-const entryPoints = [
+/** The files behind the package's `exports`, which are all that a sample may import. */
+const publicEntries = [
   "decorators/index.ts",
-  "runtime/index.ts",
-  "runtime/simulator/index.ts",
-  "runtime/linearizability/index.ts",
-  "plugin/verify/index.ts",
   "plugin/index.ts",
+  "tools/cluster/index.ts",
+  "tools/linearizability/index.ts",
+  "tools/simulator/index.ts",
+  "tools/verify/index.ts",
 ];
+
+/** The files through which one product imports another. */
+const entries = {
+  plugin: [
+    "plugin/index.ts",
+    "plugin/internal.ts",
+    "plugin/diagnostics/index.ts",
+    "plugin/model/index.ts",
+    "plugin/editor/index.ts",
+    // `riven lsp` loads this file alone, because the server keeps the compiler in another thread.
+    "plugin/editor/lsp/serveStandardStreams.ts",
+  ],
+  runtime: ["runtime/index.ts"],
+};
+
+/** The subfolders of a folder, lowest layer first. A layer may import only the layers before it. */
+const layers = {
+  plugin: ["model", "analysis", "diagnostics", "frontend", "rules", "emit", "fixes", "planner", "describe", "editor"],
+  "plugin/frontend": ["syntax", "config", "lower", "incremental", "project", "disabling", "read", "validate", "schema"],
+  "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "slicing"],
+  "plugin/rules": ["decoupling", "composition", "partitioning"],
+  "plugin/emit": ["text", "component", "output", "routing"],
+  runtime: [
+    "routing",
+    "wire",
+    "state",
+    "schema",
+    "system",
+    "coordination",
+    "storage",
+    "transport",
+    "durability",
+    "channels",
+    "host",
+    "relay",
+  ],
+  tools: [
+    "simulator",
+    "linearizability",
+    "repartition",
+    "workload",
+    "cluster",
+    "maintenance",
+    "bench",
+    "verify",
+    "build",
+    "viz",
+    "bundler",
+    "cli",
+  ],
+  "tools/verify": ["durability", "refinement", "campaign", "counterexample", "exhaustive", "worker"],
+  "tools/simulator": ["host", "modelcheck", "trace", "schedulers", "faults"],
+};
+
 const exactly = (paths) => paths.map((path) => `^${path.replaceAll(".", "\\.")}$`);
-const engine = ["^node_modules/(ts-morph|@ts-morph|typescript)/"];
+const typescript = ["^node_modules/(ts-morph|@ts-morph|typescript)/"];
+const forbid = (name, comment, from, to) => ({ name, comment, severity: "error", from, to });
+
+const layerRules = Object.entries(layers).flatMap(([parent, folders]) =>
+  folders.map((folder, index) =>
+    forbid(
+      "imports-point-down",
+      `${parent}/${folder} may import only the layers of ${parent} that are listed before it.`,
+      { path: `^${parent}/${folder}/` },
+      { path: `^${parent}/[^/]+/`, pathNot: `^${parent}/(${folders.slice(0, index + 1).join("|")})/` },
+    ),
+  ),
+);
 
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
   forbidden: [
+    ...layerRules,
     {
-      name: "no-cycles",
-      comment: "Modules that need each other are one module in two files. Types may refer to each other.",
-      severity: "error",
-      from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
+      ...forbid("no-folder-cycles", "Move what both folders need into a lower one.", {}, { circular: true }),
+      scope: "folder",
+      from: { path: "^(decorators|plugin|runtime|tools)/" },
     },
-    {
-      name: "resolvable",
-      comment: "An import that leads nowhere.",
-      severity: "error",
-      from: {},
-      to: { couldNotResolve: true },
-    },
-    {
-      name: "decorators-import-nothing",
-      comment:
-        "What protocol authors import stays inert and tiny. Its only dependency stores legacy decorator metadata.",
-      severity: "error",
-      from: { path: "^decorators/" },
-      to: { pathNot: ["^decorators/", "^node_modules/reflect-metadata/"] },
-    },
-    {
-      name: "runtime-without-compiler",
-      comment: "A protocol in production carries no compiler.",
-      severity: "error",
-      from: { path: "^runtime/" },
-      to: { path: ["^(plugin|samples|test|bench|scripts)/", ...engine] },
-    },
-    {
-      name: "model-is-plain-data",
-      comment: "The model is what every stage shares, so it knows none of them.",
-      severity: "error",
-      from: { path: "^plugin/model/" },
-      to: { pathNot: "^plugin/model/" },
-    },
-    {
-      name: "rules-and-analysis-work-on-the-model",
-      comment:
-        "The frontend must be replaceable, and a rule must be readable without knowing how code is read or written.",
-      severity: "error",
-      from: { path: "^plugin/(rules|analysis)/" },
-      to: { path: ["^plugin/(frontend|emit|cli|editor|bundler|verify)/", "^(runtime|samples|test|bench)/", ...engine] },
-    },
-    {
-      name: "only-the-ends-know-syntax-trees",
-      comment: "ts-morph may not follow the native compiler: it stays behind the frontend, emission and the editors.",
-      severity: "error",
-      from: {
-        path: "^(plugin|samples|bench|scripts)/",
-        pathNot: "^(plugin/(frontend|emit|editor)|bench/editorLatency)/",
-      },
-      to: { path: engine },
-    },
-    {
-      name: "nothing-imports-the-command-line",
-      comment: "The command line is a door, not a room.",
-      severity: "error",
-      from: { pathNot: "^(plugin/cli|scripts|test)/" },
-      to: { path: "^plugin/cli/" },
-    },
-    {
-      name: "product-without-tests",
-      severity: "error",
-      from: { pathNot: "^test/" },
-      to: { path: "^test/" },
-    },
-    {
-      name: "samples-use-the-package",
-      comment: "A sample is what a user would write: it imports the package's entry points and its own files.",
-      severity: "error",
-      from: { path: "^samples/([^/]+)/" },
-      to: { pathNot: ["^samples/$1/", ...exactly(entryPoints), "^[a-z_]+(/promises)?$"] },
-    },
-    {
-      name: "samples-use-the-package-by-name",
-      comment: 'A sample imports "riven", not a path into this repository.',
-      severity: "error",
-      from: { path: "^samples/" },
-      to: { path: exactly(entryPoints), dependencyTypesNot: ["aliased"] },
-    },
+    forbid(
+      "no-module-cycles",
+      "Modules of one folder may refer to each other's types, but not to each other's values.",
+      {},
+      { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
+    ),
+    forbid("resolvable", "Every import must resolve.", {}, { couldNotResolve: true }),
+    forbid(
+      "decorators-import-nothing",
+      "The decorators stay inert and small. Their only dependency stores legacy decorator metadata.",
+      { path: "^decorators/" },
+      { pathNot: ["^decorators/", "^node_modules/reflect-metadata/"] },
+    ),
+    forbid(
+      "runtime-stands-alone",
+      "A deployed node loads neither the compiler nor a tool.",
+      { path: "^runtime/" },
+      { path: ["^(plugin|tools|samples|bench|scripts)/", ...typescript] },
+    ),
+    forbid(
+      "compiler-stands-alone",
+      "The compiler runs no protocol, so it needs neither the runtime nor a tool.",
+      { path: "^plugin/" },
+      { path: "^(runtime|tools|samples|bench|scripts)/" },
+    ),
+    forbid(
+      "verifier-is-independent",
+      "The verifier checks the compiler, so it must not share the compiler's code, even indirectly.",
+      { path: "^tools/(verify|simulator)/" },
+      { path: "^plugin/", reachable: true },
+    ),
+    ...Object.entries(entries).map(([product, files]) =>
+      forbid(
+        "entry-files-only",
+        `Tools import ${product} through its entry files.`,
+        { path: "^tools/" },
+        { path: `^${product}/`, pathNot: exactly(files) },
+      ),
+    ),
+    forbid(
+      "rules-and-analyses-read-the-model",
+      "The frontend is replaceable, and a rule can be read without knowing how code is parsed or printed.",
+      { path: "^plugin/(rules|analysis|planner)/" },
+      { path: "^plugin/(frontend|emit)/" },
+    ),
+    forbid(
+      "syntax-trees-stay-at-the-ends",
+      "ts-morph may not follow the native TypeScript compiler, so only three folders depend on it.",
+      { path: "^(plugin|tools|samples|bench)/", pathNot: "^(plugin/(frontend|emit|editor)|bench/editorLatency)/" },
+      { path: typescript },
+    ),
+    forbid("product-without-tests", "Only tests import tests.", { pathNot: "^test/" }, { path: "^test/" }),
+    forbid(
+      "samples-use-the-package",
+      "A sample is user code: it imports the package's entry points and its own files.",
+      { path: "^samples/([^/]+)/" },
+      { pathNot: ["^samples/$1/", ...exactly(publicEntries), "^[a-z_]+(/promises)?$"] },
+    ),
+    forbid(
+      "samples-use-the-package-by-name",
+      'A sample imports "riven", not a path into this repository.',
+      { path: "^samples/" },
+      { path: exactly(publicEntries), dependencyTypesNot: ["aliased"] },
+    ),
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    exclude: { path: "^test/fixtures/" },
+    exclude: { path: "^(test/fixtures|plugin/editor/vscode)/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: {

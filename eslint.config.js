@@ -9,7 +9,7 @@ export default defineConfig(
       "coverage/",
       ".stryker-tmp/",
       "test/fixtures/",
-      "editors/",
+      "plugin/editor/vscode/",
       "test/.tmp/",
       "samples/**/rewritten/",
     ],
@@ -19,7 +19,7 @@ export default defineConfig(
     extends: [tseslint.configs.strictTypeChecked],
     languageOptions: {
       parserOptions: {
-        project: ["./tsconfig.json", "./plugin/cli/viz/page/tsconfig.json"],
+        project: ["./tsconfig.json", "./tools/viz/page/tsconfig.json"],
         tsconfigRootDir: import.meta.dirname,
       },
     },

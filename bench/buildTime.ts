@@ -7,8 +7,8 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const FOLDER = "samples/voting";
 const RUNS = Number(process.env["BENCH_ROUNDS"] ?? 7);

@@ -6,8 +6,8 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const SAMPLES = ["samples/voting", "samples/paxos"];
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
@@ -30,7 +30,7 @@ writeFileSync(join(project, "package.json"), JSON.stringify({ type: "module" }))
 
 function millisecondsOf(sample: string, ...options: readonly string[]): number {
   const start = performance.now();
-  execFileSync(process.execPath, ["dist/plugin/cli/riven.js", "build", join(project, sample), ...options]);
+  execFileSync(process.execPath, ["dist/tools/cli/riven.js", "build", join(project, sample), ...options]);
   return Math.round(performance.now() - start);
 }
 

@@ -14,8 +14,8 @@ import { setTimeout as elapse } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { FromEnd, Reading, ToEnd } from "./channelHop/end.ts";
 import { WAYS, type Way } from "./channelHop/hopSystem.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "1,64,512").split(",").map(Number);
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 7);

@@ -5,10 +5,10 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { Encoder } from "cbor-x";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
-import { decodeMessage, ReadingPlace } from "../runtime/codec/payloadDecoder.ts";
-import { encodePayload, WritingPlace } from "../runtime/codec/payloadEncoder.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
+import { decodeMessage, ReadingPlace } from "../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload, WritingPlace } from "../runtime/wire/codec/payloadEncoder.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 15);
 const MESSAGES = 20_000;

@@ -9,12 +9,12 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { runInMemory } from "../runtime/runInMemory.ts";
-import type { RunResult } from "../runtime/runResult.ts";
-import { launch } from "../runtime/supervisor/launch.ts";
+import { runInMemory } from "../tools/cluster/runInMemory.ts";
+import type { RunResult } from "../tools/cluster/runResult.ts";
+import { launch } from "../tools/cluster/supervisor/launch.ts";
 import { createSystem, rewrittenRegister } from "./coordinationCost/register.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const PARTITIONS = (process.env["BENCH_PARTITIONS"] ?? "1,2,3,5,8").split(",").map(Number);
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);

@@ -11,7 +11,7 @@ import type { Checker } from "./editorLatency/checker.ts";
 import { generateProject } from "./editorLatency/generateProject.ts";
 import { LanguageServer } from "./editorLatency/languageServer.ts";
 import { PlainTypeScript } from "./editorLatency/plainTypeScript.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
 
 const EDITS = Number(process.env["BENCH_ROUNDS"] ?? 40);
 /** The first edits compile the code of the compiler itself. */
@@ -93,7 +93,7 @@ try {
     allowImportingTsExtensions: true,
     noEmit: true,
     skipLibCheck: true,
-    paths: { riven: [resolve("decorators/index.ts")], "riven/runtime": [resolve("runtime/index.ts")] },
+    paths: { riven: [resolve("decorators/index.ts")], "riven/runtime": [resolve("tools/cluster/index.ts")] },
   };
   writeFileSync(join(generated, "tsconfig.json"), JSON.stringify({ compilerOptions }));
   writeFileSync(join(generated, "package.json"), `{ "type": "module" }`);

@@ -10,8 +10,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect, type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { measureCpu } from "../plugin/measure/cpuTime.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
+import { measureCpu } from "../tools/bench/cpuTime.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
 
 const DATA = process.env["BENCH_DATA"] ?? "/dev/shm";
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 5);

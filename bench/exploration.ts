@@ -7,16 +7,16 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { explore, type Exploration, type ExploreOptions } from "../runtime/simulator/index.ts";
-import type { SystemDefinition } from "../runtime/system.ts";
+import { explore, type Exploration, type ExploreOptions } from "../tools/simulator/index.ts";
+import type { SystemDefinition } from "../runtime/system/system.ts";
 import { paxosRegister } from "../test/fixtures/explorer/paxosRegister.ts";
 import { linearizabilityTester } from "../test/fixtures/explorer/registerClient.ts";
 import { sharedRegister } from "../test/fixtures/explorer/sharedRegister.ts";
 import { twoPhaseCommit } from "../test/fixtures/explorer/twoPhaseCommit.ts";
 import { rewrittenVoting, voting } from "../test/fixtures/verify/voting.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
 
-/** As Stateright counts; see test/runtime/simulator/explorer/counts.test.ts. */
+/** As Stateright counts; see test/tools/simulator/modelcheck/counts.test.ts. */
 const PUBLISHED: ExploreOptions = {
   operations: 2,
   issue: "at once",

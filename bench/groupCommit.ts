@@ -15,8 +15,8 @@ import { RuntimeContender } from "./groupCommit/runtimeContender.ts";
 import { store } from "./groupCommit/store.ts";
 import { twoPhaseCommit } from "./groupCommit/twoPhaseCommit.ts";
 import type { Workload } from "./groupCommit/workload.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "1,4,16,64,256,1024").split(",").map(Number);
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);

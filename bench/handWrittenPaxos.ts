@@ -7,12 +7,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { setTimeout as elapse } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { measureCpu } from "../plugin/measure/cpuTime.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
-import { warmUp } from "../plugin/measure/warmUp.ts";
-import type { ProfileEntry } from "../runtime/supervisor/profile.ts";
-import { RunningSystem } from "../runtime/supervisor/runningSystem.ts";
+import { measureCpu } from "../tools/bench/cpuTime.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
+import { warmUp } from "../tools/bench/warmUp.ts";
+import type { ProfileEntry } from "../tools/cluster/supervisor/profile.ts";
+import { RunningSystem } from "../tools/cluster/supervisor/runningSystem.ts";
 import system from "../samples/paxos/bench.ts";
 import rewritten from "../samples/paxos/rewritten/index.ts";
 import { Cluster } from "./handWrittenPaxos/cluster.ts";

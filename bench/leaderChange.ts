@@ -5,10 +5,10 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
-import { launch } from "../runtime/supervisor/launch.ts";
-import type { RunningSystem } from "../runtime/supervisor/runningSystem.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
+import { launch } from "../tools/cluster/supervisor/launch.ts";
+import type { RunningSystem } from "../tools/cluster/supervisor/runningSystem.ts";
 import system from "./leaderChange/paxos.run.ts";
 import rewritten from "../samples/paxos/rewritten/index.ts";
 

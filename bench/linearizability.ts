@@ -5,10 +5,10 @@
  * `npm run bench:linearizability` prints the table and writes bench/results/linearizability.json.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { checkLinearizability, register } from "../runtime/linearizability/index.ts";
+import { checkLinearizability, register } from "../tools/linearizability/index.ts";
 import { registerHistory } from "./linearizability/registerHistory.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 /** Each size is checked until so many operations have been. */
 const OPERATIONS = Number(process.env["BENCH_OPERATIONS"] ?? 100_000);

@@ -10,10 +10,10 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { setTimeout as elapse } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { describeMachine } from "../plugin/measure/machine.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
 import type { FromPlayer, Reading, ToPlayer } from "./messageCost/player.ts";
 import type { SideKind } from "./messageCost/side.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "1,8,64,512").split(",").map(Number);
 const KINDS: readonly SideKind[] = ["runtime", "bare"];

@@ -1,7 +1,7 @@
 /** `npm run bench:report`: makes the pages about results again, from the result files. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { renderResult } from "../plugin/measure/resultFiles.ts";
+import { renderResult } from "../tools/bench/resultFiles.ts";
 import { writeReport } from "./scaleOut/report.ts";
 import { SUITE } from "./scaleOut/suite.ts";
 

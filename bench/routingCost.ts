@@ -7,12 +7,12 @@
  * ratio is that of neighbouring windows, with a key over without.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { encodePayload } from "../runtime/codec/payloadEncoder.ts";
-import { deploy } from "../runtime/deployment.ts";
-import { ComponentHost } from "../runtime/node/componentHost.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
+import { encodePayload } from "../runtime/wire/codec/payloadEncoder.ts";
+import { deploy } from "../runtime/system/deployment.ts";
+import { ComponentHost } from "../runtime/host/componentHost.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
 import { createParcel, rewrittenRouted, routedSystem, Sender, WAYS, type Way } from "./routingCost/routedSystem.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 21);
 const MESSAGES = 40_000;

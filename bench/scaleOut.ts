@@ -8,9 +8,9 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { compare } from "../plugin/measure/compare.ts";
-import { renderSummary } from "../plugin/measure/renderSummary.ts";
-import { renderResult, writeResult } from "../plugin/measure/resultFiles.ts";
+import { compare } from "../tools/bench/compare.ts";
+import { renderSummary } from "../tools/bench/renderSummary.ts";
+import { renderResult, writeResult } from "../tools/bench/resultFiles.ts";
 import { prepare, removeGenerated } from "./scaleOut/prepare.ts";
 import { writeReport } from "./scaleOut/report.ts";
 import { SUITE, type Entry } from "./scaleOut/suite.ts";

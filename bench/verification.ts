@@ -6,12 +6,12 @@
  * of them; times are CPU of the one process, medians of windows with the quartiles beside them.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { planRuns } from "../plugin/verify/plannedRun.ts";
-import type { VerifyOptions } from "../plugin/verify/verifySystem.ts";
-import { verifyRun } from "../plugin/verify/verifyRun.ts";
-import { simulate, type SimulatedRun } from "../runtime/simulator/index.ts";
-import { allInvariants } from "../runtime/snapshot.ts";
-import { instances, type RewrittenSystem, type SystemDefinition } from "../runtime/system.ts";
+import { planRuns } from "../tools/verify/campaign/plannedRun.ts";
+import type { VerifyOptions } from "../tools/verify/campaign/verifySystem.ts";
+import { verifyRun } from "../tools/verify/refinement/verifyRun.ts";
+import { simulate, type SimulatedRun } from "../tools/simulator/index.ts";
+import { allInvariants } from "../runtime/system/snapshot.ts";
+import { instances, type RewrittenSystem, type SystemDefinition } from "../runtime/system/system.ts";
 import lockServerRewritten from "../samples/lock-server/rewritten/index.ts";
 import lockServer from "../samples/lock-server/run.ts";
 import paxosRewritten from "../samples/paxos/rewritten/index.ts";
@@ -21,8 +21,8 @@ import twopc from "../samples/twopc/run.ts";
 import { Leader, Participant } from "../samples/voting/protocol.ts";
 import votingRewritten from "../samples/voting/rewritten/index.ts";
 import voting from "../samples/voting/run.ts";
-import { describeMachine } from "../plugin/measure/machine.ts";
-import { median } from "../plugin/measure/statistics.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { median } from "../tools/bench/statistics.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 9);
 const RUNS_IN_A_WINDOW = 12;

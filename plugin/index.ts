@@ -13,8 +13,8 @@ export {
 } from "./pipeline.ts";
 export { diagnostics, type Code } from "./diagnostics/codes.ts";
 export type { DiagnosticEntry } from "./diagnostics/entry.ts";
-export type { Finding, Fix, Related, Severity } from "./diagnostics/finding.ts";
-export type { EmittedFile } from "./emit/emittedFile.ts";
+export type { Finding, Fix, Related, Severity } from "./diagnostics/diagnostic.ts";
+export type { EmittedFile } from "./emit/text/emittedFile.ts";
 export type { Component, Forward, Partitioning, Proof, Rewrite, RewrittenRole } from "./model/component.ts";
 export type { Handler, Protocol, Role } from "./model/protocol.ts";
 export type { Span } from "./model/span.ts";

@@ -1,26 +1,101 @@
-/** Running systems: what `run.ts` of a protocol imports, and what tools build on. */
-export { system, instances } from "./system.ts";
-export type {
-  ClientDriver,
-  ExternalClients,
-  ExternalEvent,
-  Invariant,
-  NodeClass,
-  RewrittenSystem,
-  RoleInstances,
-  SystemDefinition,
-} from "./system.ts";
-export { invariantsOf, type NodeSnapshot, type Snapshot, type SnapshotInvariant } from "./snapshot.ts";
-export type { Bound, KeyFunction, KeyValue, RoutingTable } from "./routing/routingTable.ts";
-export type { ProtocolSchema } from "../decorators/schema.ts";
-export { InputError } from "./schema/inputRules.ts";
+/** The entry file of the runtime. Tools import the runtime only through this file. */
+export type { HostCoordination } from "./coordination/hostCoordination.ts";
+export { mergePayloads } from "./coordination/mergePayloads.ts";
+export { type DataDirectory, takeDataDirectory } from "./durability/dataDirectory.ts";
+export { decodeRecord, encodeRecord } from "./durability/durableRecord.ts";
+export { DurableReplay, replayFields } from "./durability/durableReplay.ts";
+export { DurableState } from "./durability/durableState.ts";
+export { describeProblems, inspectData, readRecords } from "./durability/inspectData.ts";
+export type { JournalEntry } from "./durability/journals.ts";
+export { readJournal } from "./durability/readJournal.ts";
+export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
+export type { Guard } from "./host/hostOptions.ts";
+export { NodeRuntime } from "./host/nodeRuntime.ts";
+export type { TimerClock } from "./host/oneShotTimers.ts";
+export { Relay } from "./relay/relay.ts";
 export { partitionOf } from "./routing/partitionOf.ts";
-export { runInMemory, type RunOptions } from "./runInMemory.ts";
-export { runWhenExecuted } from "./runWhenExecuted.ts";
-export { printRunResult } from "./printRunResult.ts";
-export type { RunResult, ProcessResult, ComponentCount } from "./runResult.ts";
-export type { LatencySummary } from "./clients/loadMeter.ts";
-export { launch, type LaunchOptions } from "./supervisor/launch.ts";
-export { readJournal } from "./node/readJournal.ts";
-export type { InstanceAddress } from "./routing/address.ts";
-export { RunningSystem } from "./supervisor/runningSystem.ts";
+export { ISSUE_OPERATION, roleOf, triggersOf } from "./routing/roleHandlers.ts";
+export type {
+  Bound,
+  ComponentRoute,
+  HandlerRoute,
+  KeyFunction,
+  KeyValue,
+  ReplicatedRoute,
+  RoleRoutes,
+  RoutingTable,
+  SealedColumn,
+} from "./routing/routingTable.ts";
+export { digest } from "./routing/tableVersion.ts";
+export { readBuiltSchema } from "./schema/builtSchema.ts";
+export { createValidator, findMismatch } from "./schema/findMismatch.ts";
+export { InputError, roleSchemaOf } from "./schema/inputRules.ts";
+export { printMismatch } from "./schema/printMismatch.ts";
+export { withoutUndeclared } from "./schema/withoutUndeclared.ts";
+export { FieldSlot } from "./state/membraneFields.ts";
+export type { CellAspect, CellPath, CellStep, StateObserver } from "./state/stateObserver.ts";
+export { holdLock } from "./storage/directoryLock.ts";
+export { type ExchangeOptions, type ExchangeResult, type LogExchange, exchangeLogs } from "./storage/exchange.ts";
+export { readWholeLog } from "./storage/fileLog.ts";
+export { addressOfLog, instanceDirectory, logPath } from "./storage/instanceDirectory.ts";
+export { type ComponentLayout, type Layout, componentName, layoutOf } from "./storage/layout.ts";
+export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./storage/logRecord.ts";
+export { DamagedLogError, SEGMENT_HEAD, type Segment, beginsWithSnapshot, readLog } from "./storage/readLog.ts";
+export type { Storage } from "./storage/storage.ts";
+export { type TemporaryDirectory, temporaryDirectory } from "./storage/temporaryDirectory.ts";
+export {
+  type DeployedRole,
+  type Deployment,
+  type DeploymentOptions,
+  deploy,
+  issuingInstances,
+} from "./system/deployment.ts";
+export { type OwnedEntry, type Owner, entriesOf, isContainer, listEntries } from "./system/ownership.ts";
+export {
+  type NodeSnapshot,
+  type Snapshot,
+  type SnapshotInvariant,
+  allInvariants,
+  historyInvariants,
+  invariantsOf,
+  snapshotInvariants,
+} from "./system/snapshot.ts";
+export {
+  type Choose,
+  type ClientDriver,
+  type ClientStyle,
+  type ExternalClients,
+  type ExternalEvent,
+  type Invariant,
+  type NodeClass,
+  type RewrittenSystem,
+  type RoleInstances,
+  type SystemDefinition,
+  defaultIds,
+  externalClientsOf,
+  instances,
+  system,
+} from "./system/system.ts";
+export { BackPressure } from "./transport/backPressure.ts";
+export { FIRST_LIFE, type Life } from "./transport/handshake.ts";
+export { MemoryTransport } from "./transport/memoryTransport.ts";
+export { type ProcessAddress, TcpTransport } from "./transport/tcpTransport.ts";
+export type { Log } from "./transport/transport.ts";
+export { UnreachableError } from "./transport/unreachableError.ts";
+export {
+  type DeployedInstance,
+  type DeployedNode,
+  type InstanceAddress,
+  type LogicalAddress,
+  printInstance,
+  printLogical,
+} from "./wire/address.ts";
+export { decodePayload } from "./wire/codec/payloadDecoder.ts";
+export { resetEncoder } from "./wire/codec/payloadEncoder.ts";
+export { findNaN } from "./wire/codec/payloadError.ts";
+export { kindOf } from "./wire/codec/plainData.ts";
+export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
+export { describeMessage } from "./wire/description.ts";
+export type { Incoming, Outgoing } from "./wire/message.ts";
+export { coordinationKind } from "./wire/reservedHandlers.ts";
+export type { Acknowledgement, Stamp } from "./wire/stamp.ts";

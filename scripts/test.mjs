@@ -21,7 +21,7 @@ const checks = [
   { name: "types", run: [tool("typescript", "bin", "tsc"), "-p", "tsconfig.json"] },
   {
     name: "page types",
-    run: [tool("typescript", "bin", "tsc"), "-p", join("plugin", "cli", "viz", "page", "tsconfig.json")],
+    run: [tool("typescript", "bin", "tsc"), "-p", join("tools", "viz", "page", "tsconfig.json")],
   },
   { name: "format", run: [tool("prettier", "bin", "prettier.cjs"), "--check", "--log-level", "warn", "."] },
   { name: "imports", run: [tool("dependency-cruiser", "bin", "dependency-cruise.mjs"), ...foldersToCruise()] },
@@ -33,7 +33,7 @@ const unitTests = {
 };
 
 function foldersToCruise() {
-  return ["decorators", "runtime", "plugin", "samples", "scripts", "bench", "test"];
+  return ["decorators", "runtime", "plugin", "tools", "samples", "scripts", "bench", "test"];
 }
 
 /** Runs one check; what it printed goes to the terminal in one piece, and only when it failed. */

@@ -1,7 +1,7 @@
 /** The program of the two processes: the front with what stays of the node, the back with everything else. */
-import { encodePayload } from "../../runtime/codec/payloadEncoder.ts";
-import { deploy } from "../../runtime/deployment.ts";
-import { NodeRuntime } from "../../runtime/node/nodeRuntime.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy } from "../../runtime/system/deployment.ts";
+import { NodeRuntime } from "../../runtime/host/nodeRuntime.ts";
 import { TcpTransport } from "../../runtime/transport/tcpTransport.ts";
 import { createBall, hopSystem, rewrittenHop, type Way } from "./hopSystem.ts";
 

@@ -17,7 +17,7 @@ export class LanguageServer implements Checker {
 
   private constructor(file: string) {
     this.#uri = pathToFileURL(file).href;
-    this.#process = spawn(process.execPath, ["dist/plugin/cli/riven.js", "lsp", "--stdio"], {
+    this.#process = spawn(process.execPath, ["dist/tools/cli/riven.js", "lsp", "--stdio"], {
       stdio: ["pipe", "pipe", "inherit"],
     });
     const { stdin, stdout } = this.#process;

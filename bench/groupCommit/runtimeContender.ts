@@ -1,9 +1,9 @@
-import { ClientPool } from "../../runtime/clients/clientPool.ts";
-import { deploy } from "../../runtime/deployment.ts";
-import { NodeRuntime } from "../../runtime/node/nodeRuntime.ts";
+import { ClientPool } from "../../tools/cluster/clients/clientPool.ts";
+import { deploy } from "../../runtime/system/deployment.ts";
+import { NodeRuntime } from "../../runtime/host/nodeRuntime.ts";
 import { MemoryTransport } from "../../runtime/transport/memoryTransport.ts";
 import type { Contender } from "./contender.ts";
-import type { SystemDefinition } from "../../runtime/system.ts";
+import type { SystemDefinition } from "../../runtime/system/system.ts";
 
 /** A system on the runtime, all of it in this process, driven by one client: every node has a log of its own. */
 export class RuntimeContender implements Contender {

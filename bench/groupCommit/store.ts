@@ -1,7 +1,7 @@
 /** The smallest durable workload: a transaction is one write to a durable field, acknowledged. */
 import { Durable, On, peer, Role, type Ref } from "riven";
 import { instances, system } from "riven/runtime";
-import { encodePayload } from "../../runtime/codec/payloadEncoder.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
 import type { Workload } from "./workload.ts";
 
 interface Transaction {

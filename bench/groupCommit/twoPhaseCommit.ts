@@ -1,7 +1,7 @@
 /** samples/twopc as written, with three participants that have room: every transaction commits. */
 import { peer, peers } from "riven";
 import { instances, system } from "riven/runtime";
-import { encodePayload } from "../../runtime/codec/payloadEncoder.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { Client, Coordinator, Participant } from "../../samples/twopc/protocol.ts";
 import type { BareLog } from "./bareLog.ts";
 import type { Workload } from "./workload.ts";

@@ -1,4 +1,4 @@
-import type { SystemDefinition } from "../../runtime/system.ts";
+import type { SystemDefinition } from "../../runtime/system/system.ts";
 import type { BareTransaction } from "./bareContender.ts";
 
 /** Durable work that is done twice: by roles on the runtime, and by hand. */

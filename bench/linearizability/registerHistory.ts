@@ -1,7 +1,7 @@
 /** Histories that a register has produced. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import type { Operation, RegisterInput, RegisterOutput } from "../../runtime/linearizability/index.ts";
+import type { Operation, RegisterInput, RegisterOutput } from "../../tools/linearizability/index.ts";
 
 export type OnRegister = Operation<RegisterInput<number>, RegisterOutput<number>>;
 

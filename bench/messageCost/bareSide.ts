@@ -3,8 +3,8 @@
  * event loop sends in one write. No roles, no routing, no activations, no limits.
  */
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { decodePayload, ReadingPlace } from "../../runtime/codec/payloadDecoder.ts";
-import { encodePayload, WritingPlace } from "../../runtime/codec/payloadEncoder.ts";
+import { decodePayload, ReadingPlace } from "../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload, WritingPlace } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { createBall, type Ball } from "./echoSystem.ts";
 import type { Side } from "./side.ts";
 

@@ -1,7 +1,7 @@
 /** The echo system on the runtime: one role in each of the two processes. */
-import { encodePayload } from "../../runtime/codec/payloadEncoder.ts";
-import { deploy } from "../../runtime/deployment.ts";
-import { NodeRuntime } from "../../runtime/node/nodeRuntime.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy } from "../../runtime/system/deployment.ts";
+import { NodeRuntime } from "../../runtime/host/nodeRuntime.ts";
 import { TcpTransport } from "../../runtime/transport/tcpTransport.ts";
 import { createBall, echoSystem } from "./echoSystem.ts";
 import type { Side } from "./side.ts";

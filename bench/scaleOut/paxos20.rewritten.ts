@@ -3,7 +3,7 @@
  * acceptors with their coordinators, four replicas.
  */
 import rewritten from "../../samples/paxos/rewritten/index.ts";
-import type { RewrittenSystem } from "../../runtime/system.ts";
+import type { RewrittenSystem } from "../../runtime/system/system.ts";
 import { withPartitions } from "../../runtime/routing/withPartitions.ts";
 
 const { Proposer: one, ...roles } = withPartitions(rewritten.routing, 1).roles;

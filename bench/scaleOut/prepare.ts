@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { baseAndRewritten, type Contender } from "../../plugin/measure/contenders.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { baseAndRewritten, type Contender } from "../../tools/bench/contenders.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import type { Entry } from "./suite.ts";
 
 const repository = fileURLToPath(new URL("../../", import.meta.url));
@@ -38,7 +38,7 @@ function build({ name, folder }: Entry, plan: string): string {
     copyFileSync(join(repository, folder, file), join(copy, file));
   }
   writeFileSync(join(copy, "riven.plan.ts"), plan);
-  execFileSync(process.execPath, ["--import", "tsx", "plugin/cli/riven.ts", "build", copy, "--no-verify"], {
+  execFileSync(process.execPath, ["--import", "tsx", "tools/cli/riven.ts", "build", copy, "--no-verify"], {
     cwd: repository,
   });
   return copy;

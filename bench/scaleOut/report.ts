@@ -2,10 +2,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { printSpread, renderMarkdown } from "../../plugin/measure/renderSummary.ts";
-import type { Comparison } from "../../plugin/measure/result.ts";
-import { readResult } from "../../plugin/measure/resultFiles.ts";
-import { summarise, type Row } from "../../plugin/measure/summary.ts";
+import { printSpread, renderMarkdown } from "../../tools/bench/renderSummary.ts";
+import type { Comparison } from "../../tools/bench/result.ts";
+import { readResult } from "../../tools/bench/resultFiles.ts";
+import { summarise, type Row } from "../../tools/bench/summary.ts";
 import { SUITE } from "./suite.ts";
 
 const results = fileURLToPath(new URL("../results/", import.meta.url));

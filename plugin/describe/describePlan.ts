@@ -1,6 +1,6 @@
 /** What the plan made of the roles, and why that is safe, as plain JSON. */
 import type { Component, Forward, Rewrite, RoutingKey } from "../model/component.ts";
-import { printKeyPart } from "../model/printKeyPart.ts";
+import { printKeyPart } from "../model/printKeySegment.ts";
 
 export type PlannedRole = { readonly role: string; readonly components: readonly PlannedComponent[] };
 

@@ -1,6 +1,6 @@
 /** What could be rewritten, plan or no plan, and what could not and why, as plain JSON. */
 import type { KeyOptions, RoleRewrites } from "../planner/inferRewrites.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import { printPlace } from "../model/span.ts";
 
 export type Possibilities = {

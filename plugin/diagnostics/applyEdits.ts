@@ -1,6 +1,6 @@
 /** Text edits: what they make of a text, and where things come to stand. */
 import type { Span } from "../model/span.ts";
-import type { Edit, Fix } from "./finding.ts";
+import type { Edit, Fix } from "./diagnostic.ts";
 
 /** The text of one file with its edits, which do not overlap. Edits at one place apply in the order given. */
 export function applyEdits(text: string, edits: readonly Edit[]): string {

@@ -1,5 +1,5 @@
 import type { Example } from "./examples/example.ts";
-import type { Severity } from "./finding.ts";
+import type { Severity } from "./diagnostic.ts";
 import type { Scenario } from "./scenario.ts";
 
 export type Group = "language" | "decoupling" | "partitioning" | "plan";

@@ -3,7 +3,7 @@ import { codeFrameColumns } from "@babel/code-frame";
 import { printPlace, type Span } from "../model/span.ts";
 import { diagnostics } from "./codes.ts";
 import type { DiagnosticEntry } from "./entry.ts";
-import type { Finding, Severity } from "./finding.ts";
+import type { Finding, Severity } from "./diagnostic.ts";
 import { coloursFor, count, indented, wrap, type Colours } from "./renderText.ts";
 import type { Sources } from "./sources.ts";
 

@@ -1,7 +1,7 @@
 /** Findings for programs. The keys are public and documented in docs/reference/cli.md: add to them, never rename. */
 import type { Span } from "../model/span.ts";
 import { diagnostics } from "./codes.ts";
-import type { Finding } from "./finding.ts";
+import type { Finding } from "./diagnostic.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 

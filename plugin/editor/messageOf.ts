@@ -1,5 +1,5 @@
 import { diagnostics } from "../diagnostics/codes.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 
 /** What, what would go wrong, and what to do: as the command line says it, without the pictures. */
 export function messageOf({ code, message, scenario, advice }: Finding): string {

@@ -5,11 +5,11 @@
 import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { asDeclared } from "../frontend/project/compilerOptions.ts";
-import type { OpenProject } from "../frontend/protocolFolder.ts";
-import { withTexts } from "../frontend/withTexts.ts";
+import { asDeclared } from "../frontend/config/compilerOptions.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { withTexts } from "../frontend/project/withTexts.ts";
 import type { Span } from "../model/span.ts";
-import type { EmittedFile } from "./emittedFile.ts";
+import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface EmittedError {
   /** TypeScript's number: 2339 for TS2339. */

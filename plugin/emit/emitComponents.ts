@@ -1,17 +1,17 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
-import { readClassParts } from "./classParts.ts";
-import { emitComponent } from "./emitComponent.ts";
-import type { EmittedFile } from "./emittedFile.ts";
+import { readClassParts } from "./component/classParts.ts";
+import { emitComponent } from "./component/emitComponent.ts";
+import type { EmittedFile } from "./text/emittedFile.ts";
 import { emitIndex } from "./emitIndex.ts";
-import { emitRouting } from "./emitRouting.ts";
+import { emitRouting } from "./routing/emitRouting.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
-import { selectCode } from "./selectCode.ts";
-import { gatherRoleText } from "./roleText.ts";
-import { importEnding, type ImportEnding } from "./specifiers.ts";
+import { selectCode } from "./component/selectCode.ts";
+import { gatherRoleText } from "./component/roleText.ts";
+import { importEnding, type ImportEnding } from "./text/specifiers.ts";
 
 /**
  * Writes a rewritten protocol out as TypeScript: a class with its source map for every component of the roles that a

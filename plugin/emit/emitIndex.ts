@@ -1,10 +1,10 @@
 import type { Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
-import { LINE_WIDTH, printHeader, type EmittedFile } from "./emittedFile.ts";
-import { printImports, type ImportedName } from "./imports.ts";
-import { printPropertyName } from "./names.ts";
+import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
+import { printImports, type ImportedName } from "./text/imports.ts";
+import { printPropertyName } from "./text/names.ts";
 import { filesOf, originalRole, outputExtension, type OutputClass } from "./outputClasses.ts";
-import { specifierOf, type ImportEnding } from "./specifiers.ts";
+import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
 /** `index.ts`: the classes of every component, and the table that routes to them. */
 export function emitIndex(

@@ -1,6 +1,6 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Protocol } from "../model/protocol.ts";
-import { LINE_WIDTH, printHeader, type EmittedFile } from "./emittedFile.ts";
+import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { filesOf, outputExtension } from "./outputClasses.ts";
 
 /** Emits `schema.ts`. Its initializer is JSON, because the runtime also reads the file as text. */

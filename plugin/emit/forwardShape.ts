@@ -10,8 +10,8 @@ import type { LocalUse, Region } from "../model/effect.ts";
 import type { Handler } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
-import { printAccess, printPropertyName } from "./names.ts";
-import { propertiesOf } from "./typeLiteral.ts";
+import { printAccess, printPropertyName } from "./text/names.ts";
+import { propertiesOf } from "./text/typeLiteral.ts";
 
 /** A local name whose value travels. */
 export interface Travelling {

@@ -4,13 +4,13 @@
  */
 import type { ModuleDeclaration, ModuleSource, Protocol } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
-import { splitAtCommas } from "./brackets.ts";
-import type { ImportedName } from "./imports.ts";
-import { endWithComment, startWithComments, trimRange } from "./layout.ts";
+import { splitAtCommas } from "./text/brackets.ts";
+import type { ImportedName } from "./text/imports.ts";
+import { endWithComment, startWithComments, trimRange } from "./text/layout.ts";
 import { originalRole } from "./outputClasses.ts";
-import type { Edit } from "./pieceWriter.ts";
-import { freeNames, type Range, type SourceText } from "./sourceText.ts";
-import { rebaseSpecifier, specifierOf, type ImportEnding } from "./specifiers.ts";
+import type { Edit } from "./text/pieceWriter.ts";
+import { freeNames, type Range, type SourceText } from "./text/sourceText.ts";
+import { rebaseSpecifier, specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
 export interface ResolvedNames {
   readonly imports: readonly ImportedName[];

@@ -2,9 +2,9 @@
 import type { Component, RewrittenRole, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
-import type { ImportedName } from "./imports.ts";
-import { componentClass, componentFile, freshName } from "./names.ts";
-import { specifierOf, type ImportEnding } from "./specifiers.ts";
+import type { ImportedName } from "./text/imports.ts";
+import { componentClass, componentFile, freshName } from "./text/names.ts";
+import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
 /** The class that a component becomes. */
 export interface OutputClass {

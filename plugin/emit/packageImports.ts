@@ -4,9 +4,9 @@
  */
 import { ts } from "ts-morph";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
-import type { OpenProject } from "../frontend/protocolFolder.ts";
-import type { ImportedName } from "./imports.ts";
-import { isRelative, specifierOf } from "./specifiers.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
+import type { ImportedName } from "./text/imports.ts";
+import { isRelative, specifierOf } from "./text/specifiers.ts";
 
 /** Returns the import of the same declaration through its package, or the given import if there is none. */
 export type ViaPackage = (imported: ImportedName) => ImportedName;

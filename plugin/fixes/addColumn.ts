@@ -2,16 +2,16 @@
  * A message that cannot be routed carries one column more, and so do those that lead to it, from where the value is known;
  * and what it is about is kept under that column.
  */
-import { inferFootprint } from "../analysis/inferFootprints.ts";
-import { inferMessageFlow, sendersOf } from "../analysis/inferMessageFlow.ts";
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import { names } from "../analysis/quote.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/finding.ts";
+import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
 import { findHandler, findRole, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import { subterms, type Term } from "../model/term.ts";
 import { componentsConcerned, indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
-import { keepUnder } from "./keepUnder.ts";
+import { keepUnder } from "./storeUnderKey.ts";
 
 /** Through so many messages a column is passed on; what comes from farther away is not what one fix should change. */
 const MOST_HOPS = 5;

@@ -1,5 +1,5 @@
 /** A candidate: a change that may mend a finding. Whether it does is found out by compiling it, not by arguing here. */
-import type { Edit, Finding, Fix } from "../diagnostics/finding.ts";
+import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";

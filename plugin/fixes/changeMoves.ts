@@ -2,9 +2,9 @@
  * Handlers that cannot be told apart may be right in one component: the plan takes more along, or less. And where a handler
  * needs state that stays, what it sends may leave alone, with the values that it needs.
  */
-import { inferFootprint } from "../analysis/inferFootprints.ts";
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { names as quoted } from "../analysis/quote.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/finding.ts";
+import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedMove } from "../model/requestedPlan.ts";

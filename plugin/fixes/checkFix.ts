@@ -1,8 +1,8 @@
 /** Whether a change mends a finding: the changed protocol is compiled, and what that says is all that counts. */
 import { applyEdits, overlap, placeAfter } from "../diagnostics/applyEdits.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/finding.ts";
-import type { OpenProject } from "../frontend/protocolFolder.ts";
-import { textsOf, typeErrorsOf, withEdits } from "../frontend/withEdits.ts";
+import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
 
 /** What there is to say about an opened protocol, without fixes. */
 export type Compile = (open: OpenProject) => readonly Finding[];

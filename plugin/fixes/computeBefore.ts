@@ -1,6 +1,6 @@
 /** The value that a statement needs is computed before it, where the state is, and travels with the message. */
-import { freshName, operandName, visibleNames } from "../analysis/freshNames.ts";
-import type { Finding, Fix } from "../diagnostics/finding.ts";
+import { freshName, operandName, visibleNames } from "../analysis/slicing/freshNames.ts";
+import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
 import type { Access, HandlerBody, Region } from "../model/effect.ts";
 import type { Handler } from "../model/protocol.ts";
 import { contains, type Span } from "../model/span.ts";

@@ -2,8 +2,8 @@
  * A number of messages becomes a set of those who sent them: what comes twice counts once. That is what a quorum means, and
  * it is not what a sum means; so it is offered where the number is only compared.
  */
-import { inferMessageFlow, sendersOf } from "../analysis/inferMessageFlow.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/finding.ts";
+import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
+import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { contains, type Span } from "../model/span.ts";
 import { insertAt, textOf, type FixContext } from "./candidate.ts";

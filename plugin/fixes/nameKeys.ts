@@ -1,6 +1,6 @@
 /** A message that has the key under another name than the others: the plan may say which column it is, for each handler. */
-import { inferFootprint } from "../analysis/inferFootprints.ts";
-import type { Finding, Fix } from "../diagnostics/finding.ts";
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { componentsConcerned, type FixContext } from "./candidate.ts";

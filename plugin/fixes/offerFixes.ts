@@ -1,8 +1,8 @@
 /** Attaches to findings the changes that mend them. Costs a compilation for each change that is tried. */
 import { withLineEndings } from "../diagnostics/applyEdits.ts";
-import type { Finding, Fix } from "../diagnostics/finding.ts";
-import type { OpenProject } from "../frontend/protocolFolder.ts";
-import { textsOf, typeErrorsOf } from "../frontend/withEdits.ts";
+import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { textsOf, typeErrorsOf } from "../frontend/project/withEdits.ts";
 import type { FixContext } from "./candidate.ts";
 import { checkFix, type Before, type Compile } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";

@@ -1,15 +1,15 @@
 /** Which changes may mend which finding. */
 import type { Code } from "../diagnostics/codes.ts";
-import type { Finding, Fix } from "../diagnostics/finding.ts";
+import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
 import type { FixContext, Proposer } from "./candidate.ts";
 import { addColumn } from "./addColumn.ts";
 import { changeMoves } from "./changeMoves.ts";
 import { computeBefore } from "./computeBefore.ts";
 import { countSenders } from "./countSenders.ts";
-import { doOnce } from "./doOnce.ts";
-import { holdBack } from "./holdBack.ts";
+import { doOnce } from "./deduplicate.ts";
+import { holdBack } from "./delayOutputs.ts";
 import { nameKeys } from "./nameKeys.ts";
-import { promiseColumn } from "./promiseColumn.ts";
+import { promiseColumn } from "./assumeDependency.ts";
 
 /** By the code of the finding: what leaves the protocol as it is comes before what changes what it does. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {

@@ -1,9 +1,9 @@
 import { Node } from "ts-morph";
 import type { Code } from "../diagnostics/codes.ts";
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding, Fix } from "../diagnostics/finding.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
 import type { Span } from "../model/span.ts";
-import { spanOf } from "./syntax/spanOf.ts";
+import { spanOf } from "./syntax/source/spanOf.ts";
 
 /** What a finding may have beside its message; related places and edits are given by their nodes. */
 export interface MoreToSay {

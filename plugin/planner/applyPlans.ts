@@ -2,20 +2,20 @@
  * From what is asked to which code runs where: resolves the names of the plans, lets the rules decide each step, and puts
  * together the components. A plan says what, never why it is safe.
  */
-import { freshName } from "../analysis/freshNames.ts";
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import { freshName } from "../analysis/slicing/freshNames.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { movingDraft, nameForwards, stayingDraft, type Draft } from "./draft.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
-import { refuseSequenceChains } from "./sequenceChains.ts";
-import { refuseSequenceSpread } from "./sequenceSpread.ts";
-import { NOT_SPREAD, spreadOut } from "./spreadOut.ts";
-import { refuseStartsApart } from "./startsApart.ts";
-import { takeOut } from "./takeOut.ts";
+import { refuseSequenceChains } from "../rules/composition/sequenceChains.ts";
+import { refuseSequenceSpread } from "../rules/composition/partitionedSequence.ts";
+import { NOT_SPREAD, spreadOut } from "./partitionComponent.ts";
+import { refuseStartsApart } from "../rules/composition/startupDurability.ts";
+import { takeOut } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
 
 export interface ApplyOptions {

@@ -1,5 +1,5 @@
 /** Lets the rules decide a step: each thing that has to be proved of it, by the first rule that can. */
-import type { Finding } from "../diagnostics/finding.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import type { Proof } from "../model/component.ts";
 import type { Decoupling, Obligation, Separation, Verdict } from "../rules/rule.ts";
 import { decouplingRules } from "../rules/rules.ts";

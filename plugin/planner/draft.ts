@@ -1,7 +1,7 @@
 /** Components while the plan is being applied. */
-import { forwardName, freshName } from "../analysis/freshNames.ts";
-import type { Cut } from "../analysis/inferCuts.ts";
-import type { PlacedCut } from "../analysis/projectComponent.ts";
+import { forwardName, freshName } from "../analysis/slicing/freshNames.ts";
+import type { Cut } from "../analysis/slicing/inferSlices.ts";
+import type { PlacedCut } from "../analysis/slicing/projectComponent.ts";
 import type { Forward, Proof, Waiting } from "../model/component.ts";
 import type { Effect } from "../model/effect.ts";
 import { findHandler, type Role } from "../model/protocol.ts";

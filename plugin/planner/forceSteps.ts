@@ -2,14 +2,14 @@
  * What the naive compiler would do: code runs where it is asked to run, with a copy of every field that it uses. Only for
  * tests of the verifier, which has to catch what the rules refuse.
  */
-import { inferCuts, smallestStatements, type Cut, type Cuts } from "../analysis/inferCuts.ts";
-import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/inferFootprints.ts";
+import { inferCuts, smallestStatements, type Cut, type Cuts } from "../analysis/slicing/inferSlices.ts";
+import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { columnFlaw, toKeyPart, toKeyTerm } from "../analysis/keys/keyTerms.ts";
-import { travelOf } from "../analysis/travel.ts";
+import { travelOf } from "../analysis/slicing/travel.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
-import { forceReplication } from "../rules/partialPartitioning.ts";
+import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
 import { statefulParts, type Decoupling, type HandlerCut, type MovedPart, type Spreading } from "../rules/rule.ts";
 
 /** What has state is told in any order, and waits for nothing. */

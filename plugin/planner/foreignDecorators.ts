@@ -3,8 +3,8 @@
  * handlers and on the initial state, and such a decorator can change both without the analysis seeing it.
  */
 import { quote } from "../analysis/quote.ts";
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 

@@ -2,7 +2,7 @@
  * What could be done with each role, plan or no plan: the legal cuts and keys, found by asking the rules, and for each one
  * that is not legal the refusal. This is what `riven explain` shows.
  */
-import type { Finding } from "../diagnostics/finding.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, Replication } from "../model/component.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
@@ -13,9 +13,9 @@ import { decouplingRules, partitioningRules } from "../rules/rules.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { stayingDraft } from "./draft.ts";
 import { resolveMoves } from "./resolveMoves.ts";
-import { takeOut } from "./takeOut.ts";
+import { takeOut } from "./decoupleComponent.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
-import { inferFootprint, stateFields } from "../analysis/inferFootprints.ts";
+import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 

@@ -3,8 +3,8 @@
  * of them: to the new component, and then the effects on it leave the handlers that stay; or to what stays, and then the
  * effects on it go back. Which of the ways is right is for the rules to say; here they are put in the order in which they are tried.
  */
-import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/inferFootprints.ts";
-import { projectComponent, type PlacedCut } from "../analysis/projectComponent.ts";
+import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import { projectComponent, type PlacedCut } from "../analysis/slicing/projectComponent.ts";
 import type { Effect } from "../model/effect.ts";
 import type { Handler, Protocol, Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";

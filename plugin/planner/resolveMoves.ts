@@ -1,8 +1,8 @@
 /** What the names in a plan stand for: whole handlers, and effects out of handlers. */
-import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Field, type Handler, type Role } from "../model/protocol.ts";

@@ -1,7 +1,7 @@
 /** Whether the columns and handlers that a key names are there at all. */
 import { names } from "../analysis/quote.ts";
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
 import { findColumn } from "../model/columns.ts";
 import type { Forward } from "../model/component.ts";

@@ -1,6 +1,6 @@
 /** What a plan asks for and cannot have, whatever the rules say. That its parts are well formed is checked where it is read. */
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 

@@ -2,9 +2,9 @@
  * What a rewrite rule is. Rules live one per file, each with its precondition, its mechanism, and the argument why it is
  * safe; nothing else in the compiler knows a rule by name. A rule works on the model alone and fails closed.
  */
-import type { Cut } from "../analysis/inferCuts.ts";
-import type { ForwardedCut, PlacedCut } from "../analysis/projectComponent.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import type { Cut } from "../analysis/slicing/inferSlices.ts";
+import type { ForwardedCut, PlacedCut } from "../analysis/slicing/projectComponent.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import type { Channel, Forward, Partitioning, Proof, Waiting } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";

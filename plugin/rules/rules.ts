@@ -1,13 +1,13 @@
 /** All rules. This list is the only place that knows them together. */
-import { asymmetric } from "./asymmetric.ts";
-import { coHashing } from "./coHashing.ts";
-import { dependencies } from "./dependencies.ts";
-import { functional } from "./functional.ts";
-import { monotonic } from "./monotonic.ts";
-import { mutuallyIndependent } from "./mutuallyIndependent.ts";
-import { partialPartitioning } from "./partialPartitioning.ts";
+import { asymmetric } from "./decoupling/asymmetric.ts";
+import { coHashing } from "./partitioning/coHashing.ts";
+import { dependencies } from "./partitioning/dependencies.ts";
+import { functional } from "./decoupling/functional.ts";
+import { monotonic } from "./decoupling/monotonic.ts";
+import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
+import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import type { DecouplingRule, PartitioningRule } from "./rule.ts";
-import { stateMachine } from "./stateMachine.ts";
+import { stateMachine } from "./decoupling/stateMachine.ts";
 
 /** Rules that are about the same thing are tried in this order: the first that proves its part of a step is used. */
 export const decouplingRules: readonly DecouplingRule[] = [

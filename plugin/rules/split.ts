@@ -1,6 +1,6 @@
 /** A split of a role: the code that two components would have, and what travels between them. */
-import type { Cut } from "../analysis/inferCuts.ts";
-import type { ForwardedCut } from "../analysis/projectComponent.ts";
+import type { Cut } from "../analysis/slicing/inferSlices.ts";
+import type { ForwardedCut } from "../analysis/slicing/projectComponent.ts";
 import type { Role } from "../model/protocol.ts";
 import type { MovedPart } from "./rule.ts";
 

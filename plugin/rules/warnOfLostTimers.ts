@@ -1,6 +1,6 @@
-import { findLostTimers } from "../analysis/lostTimers.ts";
-import { createFinding } from "../diagnostics/createFinding.ts";
-import type { Finding } from "../diagnostics/finding.ts";
+import { findLostTimers } from "../analysis/footprints/lostTimers.ts";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
 import type { Protocol } from "../model/protocol.ts";
 
 /** Reports RVN165: a restart loses a pending timer, and keeps the durable state that the timer was to change. */

@@ -2,10 +2,10 @@
  * The receiving side of the stateful channels of one instance: what to apply now, in which order, and what to say about
  * it. It knows no clock and no network.
  */
-import { describeMessage, type Description } from "../node/description.ts";
-import type { Incoming } from "../node/message.ts";
+import { describeMessage, type Description } from "../wire/description.ts";
+import type { Incoming } from "../wire/message.ts";
 import { Contiguous } from "./contiguous.ts";
-import type { Acknowledgement, Stamp } from "./stamp.ts";
+import type { Acknowledgement, Stamp } from "../wire/stamp.ts";
 
 /**
  * How many forwards of one stream may wait for an earlier one. One that comes when there are so many is dropped: it has

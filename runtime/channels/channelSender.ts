@@ -4,13 +4,13 @@
  *
  * It knows no clock and no network. Who runs the instance decides when to send again.
  */
-import { describeMessage, type Description, type Rank } from "../node/description.ts";
-import type { Outgoing } from "../node/message.ts";
-import type { Emit } from "../node/outputGate.ts";
+import { describeMessage, type Description, type Rank } from "../wire/description.ts";
+import type { Outgoing } from "../wire/message.ts";
+import type { Emit } from "../durability/outputGate.ts";
 import type { Bound, InternalChannel } from "../routing/routingTable.ts";
 import { copyBound } from "./bound.ts";
 import { SendingStream, type Overdue, type Unacknowledged } from "./sendingStream.ts";
-import type { Acknowledgement } from "./stamp.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
 
 /**
  * How many forwards of one instance may be without acknowledgement before it takes no more messages. None can be given up:

@@ -1,4 +1,4 @@
-import type { Description } from "../node/description.ts";
+import type { Description } from "../wire/description.ts";
 
 /** Numbers from 1 on that come in some order, and how far they are complete. */
 export class Contiguous {

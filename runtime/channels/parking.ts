@@ -1,5 +1,5 @@
 /** Messages that wait, at one instance, for an entry that another component feeds. It knows no clock and no network. */
-import type { Description } from "../node/description.ts";
+import type { Description } from "../wire/description.ts";
 import type { KeyValue } from "../routing/routingTable.ts";
 
 /** How many messages may wait at one instance. One more, and the oldest is dropped: an omission. */

@@ -1,5 +1,5 @@
-import { describeMessage, type Description, type Rank } from "../node/description.ts";
-import type { Outgoing } from "../node/message.ts";
+import { describeMessage, type Description, type Rank } from "../wire/description.ts";
+import type { Outgoing } from "../wire/message.ts";
 import type { Bound, InternalChannel } from "../routing/routingTable.ts";
 import { exceeds } from "./bound.ts";
 

@@ -6,7 +6,7 @@
  * it is told next; so when all have, all of them stand still, and the input is decided. Partitions hear of numbers, and
  * vote, in order, so inputs are decided in the order of their numbers, although many may be under way.
  */
-import type { Description } from "../node/description.ts";
+import type { Description } from "../wire/description.ts";
 
 export interface Decided<Input> {
   readonly round: number;

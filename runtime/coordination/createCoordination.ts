@@ -1,6 +1,6 @@
-import type { CoordinationContext, CoordinationPart } from "./coordinationPart.ts";
-import { CoordinatorPart } from "./coordinatorPart.ts";
-import { PartitionPart } from "./partitionPart.ts";
+import type { CoordinationContext, CoordinationPart } from "./participant.ts";
+import { CoordinatorPart } from "./coordinatorParticipant.ts";
+import { PartitionPart } from "./partitionParticipant.ts";
 
 /**
  * The part that an instance has in coordination; undefined when it has none.

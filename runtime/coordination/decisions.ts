@@ -1,4 +1,4 @@
-import type { Description } from "../node/description.ts";
+import type { Description } from "../wire/description.ts";
 
 /** What was decided, until every partition is known to have it on stable storage. Knows no network and no storage. */
 export class Decisions<Input> {

@@ -1,9 +1,9 @@
 /** Where the messages that an instance receives in parts are put together. */
-import { MAX_PAYLOAD_BYTES } from "../codec/frame.ts";
-import type { DeployedRole } from "../deployment.ts";
-import { describeMessage, type Description } from "../node/description.ts";
-import type { Incoming } from "../node/message.ts";
-import { printInstance, printLogical, type DeployedInstance } from "../routing/address.ts";
+import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
+import type { DeployedRole } from "../system/deployment.ts";
+import { describeMessage, type Description } from "../wire/description.ts";
+import type { Incoming } from "../wire/message.ts";
+import { printInstance, printLogical, type DeployedInstance } from "../wire/address.ts";
 import type { SealedColumn } from "../routing/routingTable.ts";
 import { Fragments } from "./fragments.ts";
 import { mergePayloads } from "./mergePayloads.ts";

@@ -2,9 +2,9 @@
  * Collects the parts of messages until they are complete, at the instance that receives them. Knows no network, and not
  * what messages look like.
  */
-import type { Description } from "../node/description.ts";
-import type { LogicalAddress } from "../routing/address.ts";
-import type { Fragment } from "./fragment.ts";
+import type { Description } from "../wire/description.ts";
+import type { LogicalAddress } from "../wire/address.ts";
+import type { Fragment } from "../wire/fragment.ts";
 
 /** How many messages may be incomplete at one instance. One more, and the oldest is dropped: an omission. */
 const INCOMPLETE_LIMIT = 4_096;

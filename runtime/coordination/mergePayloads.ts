@@ -1,7 +1,7 @@
 /** One payload out of the parts that partitions have sent. */
-import { decodePayload } from "../codec/payloadDecoder.ts";
-import { encodePayload } from "../codec/payloadEncoder.ts";
-import { kindOf } from "../codec/plainData.ts";
+import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
 import type { SealedColumn } from "../routing/routingTable.ts";
 
 /**

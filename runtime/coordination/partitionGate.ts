@@ -7,7 +7,7 @@
  * otherwise in its turn: so replicated messages that come without end do not keep others waiting without end.
  */
 
-import type { Description } from "../node/description.ts";
+import type { Description } from "../wire/description.ts";
 
 /** How many messages may wait at one partition. One more, and the oldest that may be lost is: an omission. */
 const STOPPED_LIMIT = 65_536;

@@ -1,8 +1,8 @@
 /** The lines between a client and a relay: what they mean, and what is wrong with them. */
-import type { Deployment } from "../deployment.ts";
-import type { LogicalAddress } from "../routing/address.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { LogicalAddress } from "../wire/address.ts";
 import type { ClientMessage } from "./relayDriver.ts";
-import { fromTaggedJson, TaggedJsonError } from "../codec/taggedJson.ts";
+import { fromTaggedJson, TaggedJsonError } from "../wire/codec/taggedJson.ts";
 
 /** The version of the protocol, which a client may insist on. */
 export const RELAY_VERSION = 1;

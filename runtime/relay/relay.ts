@@ -3,15 +3,15 @@
  * logical ids, by the routing table, which they need not know. To the system it is a process of clients.
  */
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import { MAX_FRAME_BYTES } from "../codec/frame.ts";
-import type { Deployment } from "../deployment.ts";
-import type { ComponentHost } from "../node/componentHost.ts";
-import { printLogical, type LogicalAddress } from "../routing/address.ts";
+import { MAX_FRAME_BYTES } from "../wire/codec/frame.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { ComponentHost } from "../host/componentHost.ts";
+import { printLogical, type LogicalAddress } from "../wire/address.ts";
 import type { BackPressure } from "../transport/backPressure.ts";
 import { BadLine } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
 import { deployRelay, type ClientMessage } from "./relayDriver.ts";
-import { toTaggedJson } from "../codec/taggedJson.ts";
+import { toTaggedJson } from "../wire/codec/taggedJson.ts";
 
 export interface RelayLimits {
   /** A longer line is not read. Bytes. */

@@ -1,7 +1,7 @@
 /** A client of a relay, from its hello to its end. */
 import type { Socket } from "node:net";
-import type { Deployment } from "../deployment.ts";
-import type { LogicalAddress } from "../routing/address.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { LogicalAddress } from "../wire/address.ts";
 import { LineReader } from "./lineReader.ts";
 import { BadLine, readHello, readMessage, RELAY_VERSION } from "./protocol.ts";
 import type { ClientMessage } from "./relayDriver.ts";

@@ -3,11 +3,11 @@
  * where the driver of a closed-loop client stands, so its messages are routed, stamped and put together like theirs.
  */
 import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
-import type { DeployedRole, Deployment } from "../deployment.ts";
-import { NodeReference } from "../node/references.ts";
-import type { LogicalAddress } from "../routing/address.ts";
+import type { DeployedRole, Deployment } from "../system/deployment.ts";
+import { NodeReference } from "../system/references.ts";
+import type { LogicalAddress } from "../wire/address.ts";
 import { InputError } from "../schema/inputRules.ts";
-import type { NodeClass } from "../system.ts";
+import type { NodeClass } from "../system/system.ts";
 
 /** A message from a client that has been checked: there are such a node and such a handler. */
 export interface ClientMessage {

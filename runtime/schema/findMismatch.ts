@@ -3,7 +3,7 @@
  * value for a given schema, whatever the value is.
  */
 import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
-import { kindOf, MAX_NESTING, type ObjectKind } from "../codec/plainData.ts";
+import { kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
 
 /** The first place where a value departs from its schema. */

@@ -6,9 +6,9 @@
  * statement. A receiver applies them again to messages from another process of an external role, which it cannot trust.
  */
 import type { HandlerSchema, ProtocolSchema, RoleSchema, Schema } from "../../decorators/schema.ts";
-import { decodeMessage } from "../codec/payloadDecoder.ts";
-import { PayloadError } from "../codec/payloadError.ts";
-import type { MessageShapes } from "../codec/messageShapes.ts";
+import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
+import { PayloadError } from "../wire/codec/payloadError.ts";
+import type { MessageShapes } from "../wire/codec/messageShapes.ts";
 import { createValidator } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";

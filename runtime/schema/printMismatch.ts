@@ -1,6 +1,6 @@
 /** Describes mismatches in one line each. The text stays short, because the value may be hostile. */
 import type { Schema } from "../../decorators/schema.ts";
-import { kindOf } from "../codec/plainData.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
 import type { Mismatch } from "./findMismatch.ts";
 
 const LONGEST_STRING = 40;

@@ -1,5 +1,5 @@
 import type { Definitions, Schema } from "../../decorators/schema.ts";
-import { kindOf } from "../codec/plainData.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
 import { findMismatch } from "./findMismatch.ts";
 
 /**

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { InstanceAddress } from "../routing/address.ts";
+import type { InstanceAddress } from "../wire/address.ts";
 import { lockDirectory } from "./directoryLock.ts";
 import { diskFiles, replaceFile, type FileOperations } from "./fileOperations.ts";
 import { logPath } from "./instanceDirectory.ts";

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { InstanceAddress } from "../routing/address.ts";
+import type { InstanceAddress } from "../wire/address.ts";
 import { MANIFEST_FILE } from "./logManifest.ts";
 
 /** The directory of an instance's log. */

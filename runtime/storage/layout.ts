@@ -6,11 +6,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Definitions, RoleSchema } from "../../decorators/schema.ts";
-import type { Deployment, DeployedComponent, DeployedRole } from "../deployment.ts";
-import type { InstanceAddress } from "../routing/address.ts";
+import type { DeployedComponent, DeployedRole, Deployment } from "../system/deployment.ts";
+import type { InstanceAddress } from "../wire/address.ts";
 import { digest } from "../routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
-import type { DataProblem } from "./inspectData.ts";
 import { findLogs } from "./instanceDirectory.ts";
 import type { LogMark } from "./logMark.ts";
 
@@ -200,3 +199,13 @@ function list(names: readonly string[]): string {
 export function count(partitions: number): string {
   return partitions === 1 ? "one partition" : `${String(partitions)} partitions`;
 }
+
+export type DataProblem =
+  /** The data belongs to another system, or to a node that is gone. No command resolves this. */
+  | { readonly kind: "foreign"; readonly text: string }
+  /** A log is missing, damaged or not the recorded one. `riven cluster replace` gives it up. */
+  | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
+  /** The durable fields of a role have changed. `riven migrate` converts them. */
+  | { readonly kind: "changed"; readonly text: string; readonly role: string }
+  /** State is not on the partitions that own it. `riven repartition` moves it. */
+  | { readonly kind: "misplaced"; readonly text: string; readonly component: string };

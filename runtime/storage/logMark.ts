@@ -5,7 +5,7 @@
  * A mark is always recorded after the manifest that it describes, so no crash leaves a log behind its mark.
  */
 import { join } from "node:path";
-import { printInstance } from "../routing/address.ts";
+import { printInstance } from "../wire/address.ts";
 import { diskFiles } from "./fileOperations.ts";
 import { addressOfLog, findLogs } from "./instanceDirectory.ts";
 import type { Layout } from "./layout.ts";

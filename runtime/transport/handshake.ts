@@ -2,10 +2,10 @@
  * The first frame in each direction of a connection. Two ends that disagree about the protocol, the routing table or
  * the membership must not exchange a single message: half a system would be served by one table, half by another.
  */
-import { decodePayload } from "../codec/payloadDecoder.ts";
-import { encodePayload } from "../codec/payloadEncoder.ts";
-import type { Deployment } from "../deployment.ts";
-import { printInstance, type DeployedInstance } from "../routing/address.ts";
+import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import type { Deployment } from "../system/deployment.ts";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
 
 /** Changes with the format of frames or of payloads. */
 export const PROTOCOL_VERSION = 5;

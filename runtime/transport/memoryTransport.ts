@@ -1,5 +1,5 @@
-import type { Acknowledgement } from "../channels/stamp.ts";
-import type { Outgoing } from "../node/message.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
+import type { Outgoing } from "../wire/message.ts";
 import { deliveryOf, type ChannelEvents, type Delivery, type Transport, type TransportCounters } from "./transport.ts";
 
 /** All instances in one process. Payloads are encoded and decoded as on any other transport. */

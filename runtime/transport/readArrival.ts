@@ -1,9 +1,15 @@
 /** What a frame means in this deployment, and whether the process at the other end may say so. */
-import type { Acknowledgement } from "../channels/stamp.ts";
-import { FrameError, MAX_PAYLOAD_BYTES, type Frame, type FrameFragment, type MessageFrame } from "../codec/frame.ts";
-import { fromWire } from "../codec/readablePayload.ts";
-import type { Fragment } from "../coordination/fragment.ts";
-import type { Deployment } from "../deployment.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
+import {
+  FrameError,
+  MAX_PAYLOAD_BYTES,
+  type Frame,
+  type FrameFragment,
+  type MessageFrame,
+} from "../wire/codec/frame.ts";
+import { fromWire } from "../wire/codec/readablePayload.ts";
+import type { Fragment } from "../wire/fragment.ts";
+import type { Deployment } from "../system/deployment.ts";
 import type { Peer } from "./handshake.ts";
 import type { Delivery } from "./transport.ts";
 

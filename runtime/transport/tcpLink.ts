@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import type { Acknowledgement, Stamp } from "../channels/stamp.ts";
-import { FrameBuffer, type FrameFragment } from "../codec/frame.ts";
+import type { Acknowledgement, Stamp } from "../wire/stamp.ts";
+import { FrameBuffer, type FrameFragment } from "../wire/codec/frame.ts";
 import type { BackPressure } from "./backPressure.ts";
 import type { Peer } from "./handshake.ts";
 import type { Log, TransportCounters } from "./transport.ts";

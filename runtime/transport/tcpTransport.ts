@@ -8,14 +8,14 @@ import {
   MAX_HANDLERS,
   readFrame,
   type Frame,
-} from "../codec/frame.ts";
-import { toWire } from "../codec/readablePayload.ts";
-import type { Acknowledgement } from "../channels/stamp.ts";
-import type { Deployment } from "../deployment.ts";
-import type { Outgoing } from "../node/message.ts";
-import type { DeployedInstance, LogicalAddress } from "../routing/address.ts";
+} from "../wire/codec/frame.ts";
+import { toWire } from "../wire/codec/readablePayload.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { Outgoing } from "../wire/message.ts";
+import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import { BackPressure } from "./backPressure.ts";
-import { Dialling, RefusedError } from "./dialling.ts";
+import { Dialling, RefusedError } from "./dialer.ts";
 import {
   encodeHello,
   encodeRefusal,
@@ -25,7 +25,7 @@ import {
   type Life,
   type Peer,
 } from "./handshake.ts";
-import { HOST, listenOn } from "./listenOn.ts";
+import { HOST, listenOn } from "./listen.ts";
 import { readAcknowledgement, readDelivery } from "./readArrival.ts";
 import { TcpLink, type TcpLimits } from "./tcpLink.ts";
 import { UnreachableError } from "./unreachableError.ts";

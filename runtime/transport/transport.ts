@@ -1,7 +1,7 @@
 /** How messages leave a process and arrive in it. One interface; in-process queues and sockets behind it. */
-import type { Acknowledgement } from "../channels/stamp.ts";
-import type { Incoming, Outgoing } from "../node/message.ts";
-import type { LogicalAddress } from "../routing/address.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { LogicalAddress } from "../wire/address.ts";
 
 /** A message that has arrived for one of the instances of this process. */
 export interface Delivery extends Incoming {

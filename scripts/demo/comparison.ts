@@ -1,6 +1,6 @@
 /** Two runs of one protocol side by side: as written, and rewritten. */
 import { renderTable } from "../../plugin/diagnostics/renderTable.ts";
-import type { RunResult } from "../../runtime/runResult.ts";
+import type { RunResult } from "../../tools/cluster/runResult.ts";
 
 export function renderComparison(base: RunResult, rewritten: RunResult): string {
   const row = (title: string, print: (run: RunResult) => string): readonly string[] => [

@@ -6,10 +6,10 @@ import { createRequire } from "node:module";
 import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import type { Io } from "../../plugin/cli/io.ts";
-import { main } from "../../plugin/cli/main.ts";
+import type { Io } from "../../tools/cli/io.ts";
+import { main } from "../../tools/cli/main.ts";
 import { coloursFor, wrap } from "../../plugin/diagnostics/renderText.ts";
-import type { RunResult } from "../../runtime/runResult.ts";
+import type { RunResult } from "../../tools/cluster/runResult.ts";
 import { reliefOfBusiest, renderComparison } from "./comparison.ts";
 
 const SAMPLE = "samples/voting";

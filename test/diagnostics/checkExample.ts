@@ -2,13 +2,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { verifyOutput } from "../../plugin/build/verifyOutput.ts";
+import { verifyOutput } from "../../tools/build/verifyOutput.ts";
 import type { Code } from "../../plugin/diagnostics/codes.ts";
 import { BUILD, TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import { renderFinding } from "../../plugin/diagnostics/render.ts";
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
-import { openProject } from "../../plugin/frontend/openProject.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { compile, compileProject } from "../../plugin/pipeline.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { diagnostics, type Code } from "../../plugin/diagnostics/codes.ts";
 import type { DiagnosticEntry } from "../../plugin/diagnostics/entry.ts";
 import type { ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import { scenarios } from "../../plugin/diagnostics/scenarios.ts";
 import { checkExample, printFinding } from "./checkExample.ts";

@@ -1,7 +1,7 @@
 /** Makes a scenario of a run that the verifier has caught: who sent what to whom, and what was found there. */
 import type { Scenario, ScenarioStep } from "../../plugin/diagnostics/scenario.ts";
-import type { Lifeline, Panel, Row } from "../../plugin/verify/counterexample/diagram/diagram.ts";
-import type { Diagram, Problem } from "../../plugin/verify/index.ts";
+import type { Lifeline, Panel, Row } from "../../tools/verify/counterexample/diagram/diagram.ts";
+import type { Diagram, Problem } from "../../tools/verify/index.ts";
 
 export function tellRun({ rewritten, original }: Diagram, { kind }: Problem): Scenario {
   const names = namesOf(rewritten.lifelines);

@@ -24,7 +24,7 @@ import type { ExampleRun } from "../../plugin/diagnostics/examples/example.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import type { Scenario } from "../../plugin/diagnostics/scenario.ts";
 import { scenarios } from "../../plugin/diagnostics/scenarios.ts";
-import { showAgain, shrinkViolation, verifySystem } from "../../plugin/verify/index.ts";
+import { showAgain, shrinkViolation, verifySystem } from "../../tools/verify/index.ts";
 import { clearWorkshop } from "../support/judges.ts";
 import { checkExample, printFinding } from "./checkExample.ts";
 import { renderIndex, renderPage } from "./renderPage.ts";

@@ -1,8 +1,8 @@
 /** What the fuzzer has found once: the compiler refuses it, or builds what no run tells from the original. */
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
-import { verifySystem } from "../../plugin/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import { FIXTURES, readFuzzFixtures } from "./fixtures.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 

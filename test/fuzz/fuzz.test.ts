@@ -1,6 +1,6 @@
 /** The fuzzer itself: what it makes up is worth compiling, and it finds what there is to be found. */
-import { typeErrorsOf } from "../../plugin/frontend/withEdits.ts";
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
+import { typeErrorsOf } from "../../plugin/frontend/project/withEdits.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { runCampaign, type CampaignOptions } from "./campaign.ts";
 import { Workbench, type Compile } from "./examine.ts";
 import { generateProtocol } from "./generate/generateProtocol.ts";

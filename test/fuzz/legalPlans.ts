@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
-import { PLAN_FILE } from "../../plugin/frontend/protocolFolder.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
-import { verifySystem } from "../../plugin/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import { Dice } from "./generate/dice.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";

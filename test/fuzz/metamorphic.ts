@@ -1,6 +1,6 @@
 /** Changes to a protocol that change nothing: what is legal must not depend on them. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { columnsOf, exploreText } from "./examine.ts";
 import { optionsOf, printPlan, type Option } from "./plans.ts";

@@ -1,5 +1,5 @@
 /** What a campaign has tried, so that one sees that it was worth something. */
-import type { Coverage } from "../../plugin/verify/index.ts";
+import type { Coverage } from "../../tools/verify/index.ts";
 import type { Compiled, Examined } from "./examine.ts";
 import type { FuzzedPlan } from "./plans.ts";
 

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 

@@ -13,7 +13,7 @@ import { hashOf, LIST, readOutcomes } from "./survivors.ts";
 
 const HELP = `Changes the rules and the analysis in one place after another, and asks each time whether a test notices.
 
-    npm run mutate -- plugin/rules/functional.ts plugin/analysis/keys
+    npm run mutate -- plugin/rules/decoupling/functional.ts plugin/analysis/keys
 
 Without files or folders: all of plugin/rules, then all of plugin/analysis.
 

@@ -6,8 +6,8 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import type { EmittedFile } from "../../plugin/emit/emittedFile.ts";
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Read } from "../support/readSource.ts";
 import type { ExpectedFinding } from "../support/surprises.ts";
 

@@ -3,10 +3,10 @@ import { cpSync } from "node:fs";
 import { resolve } from "node:path";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 
-const SERVER = resolve("editors/vscode/dist/extension/server/plugin/editor/engine/server.cjs");
+const SERVER = resolve("plugin/editor/vscode/dist/extension/server/plugin/editor/engine/server.cjs");
 
 const workspace = new Workspace();
-cpSync(resolve("editors/vscode/demo"), workspace.at("demo"), { recursive: true });
+cpSync(resolve("plugin/editor/vscode/demo"), workspace.at("demo"), { recursive: true });
 const editor = await Editor.start(workspace, [SERVER]);
 try {
   await editor.type("demo/protocol.ts");

@@ -46,10 +46,7 @@ function node(...args: readonly string[]): string {
 /** Builds the package in a folder, and packs it there. Returns the path of the tarball. */
 function pack(staging: string): string {
   execFileSync(process.execPath, [tsc, "-p", join(root, "tsconfig.build.json"), "--outDir", join(staging, "dist")]);
-  execFileSync(process.execPath, [
-    join(root, "plugin/cli/viz/page/build.mjs"),
-    join(staging, "dist/plugin/cli/viz/page"),
-  ]);
+  execFileSync(process.execPath, [join(root, "tools/viz/page/build.mjs"), join(staging, "dist/tools/viz/page")]);
   execFileSync(process.execPath, [join(root, "plugin/editor/bundle.mjs"), join(staging, packageJson.main)]);
   for (const file of ["package.json", ...packageJson.files].filter(
     (name) => name !== "dist" && existsSync(join(root, name)),

@@ -1,9 +1,9 @@
 /** What the samples say of all their nodes at every moment: it holds (samples.test.ts), and a mistake in the protocol breaks it. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { verifySystem } from "../../plugin/verify/index.ts";
-import { snapshotInvariants } from "../../runtime/snapshot.ts";
-import type { SystemDefinition } from "../../runtime/system.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
+import { snapshotInvariants } from "../../runtime/system/snapshot.ts";
+import type { SystemDefinition } from "../../runtime/system/system.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 
 interface Mistake {

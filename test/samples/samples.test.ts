@@ -1,12 +1,12 @@
 /** The samples: what is committed is what Riven makes of them, and it is what they say, also when things break. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { builtPage } from "../../plugin/cli/viz/builtPage.ts";
-import { computeLayout } from "../../plugin/cli/viz/layout/computeLayout.ts";
-import { describePicture } from "../../plugin/cli/viz/picture/describePicture.ts";
+import { builtPage } from "../../tools/viz/builtPage.ts";
+import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
+import { describePicture } from "../../tools/viz/picture/describePicture.ts";
 import type { Component } from "../../plugin/model/component.ts";
 import { compile, type CompileResult } from "../../plugin/pipeline.ts";
-import { verifySystem } from "../../plugin/verify/index.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
 import { applySource } from "../support/protocolInMemory.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 

@@ -2,16 +2,10 @@
  * What clients are told must not depend on the number of partitions. Where one operation ends before the next one begins, the workload
  * alone determines most answers; then they are compared, word by word, and the verifier is not asked.
  */
-import { printInOrder } from "../../plugin/verify/printPayload.ts";
-import { deploy, type Deployment } from "../../runtime/deployment.ts";
-import {
-  randomChooser,
-  simulate,
-  withHostTraps,
-  type Alternative,
-  type Chooser,
-} from "../../runtime/simulator/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { printInOrder } from "../../tools/verify/printPayload.ts";
+import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
+import { randomChooser, simulate, withHostTraps, type Alternative, type Chooser } from "../../tools/simulator/index.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 
 export type AnswersByPartitions =
   /** The original itself gives several answers to one workload. */

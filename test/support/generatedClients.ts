@@ -1,10 +1,10 @@
 /** Verifies a fixture as `riven build` does without a `run.ts`, but in this process. */
 import { join } from "node:path";
 import { deriveWorkload } from "../../plugin/frontend/schema/deriveWorkload.ts";
-import type { VerificationReport } from "../../plugin/verify/build/job.ts";
-import { verifyWithinBudget } from "../../plugin/verify/build/verifyWithinBudget.ts";
-import { workloadsOf, type Workload } from "../../plugin/verify/index.ts";
-import type { RewrittenSystem } from "../../runtime/system.ts";
+import type { VerificationReport } from "../../tools/verify/worker/job.ts";
+import { verifyWithinBudget } from "../../tools/verify/worker/verifyWithinBudget.ts";
+import { workloadsOf, type Workload } from "../../tools/verify/index.ts";
+import type { RewrittenSystem } from "../../runtime/system/system.ts";
 import { writeToWorkshop, type Fixture, type Judged } from "./judges.ts";
 
 type Sources = Pick<Fixture, "name" | "files">;

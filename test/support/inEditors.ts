@@ -1,6 +1,6 @@
 /** Whether the doors of Riven say the same. */
 import { TextDocument } from "vscode-languageserver-textdocument";
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import { diagnosticOf } from "../../plugin/editor/lsp/convert.ts";
 
 /** Findings that the language server would show elsewhere than the command line, or as something else. */

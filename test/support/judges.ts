@@ -12,13 +12,13 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
-import type { EmittedFile } from "../../plugin/emit/emittedFile.ts";
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
-import { verifySystem, type Verification, type VerifyOptions } from "../../plugin/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system.ts";
+import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import type { ExpectedFinding } from "./surprises.ts";
 
 const PROTOCOLS = join(process.cwd(), "test/fixtures/protocols");

@@ -1,5 +1,5 @@
 /** Protocols in real TypeScript, read by the frontend, for tests of what comes after it. */
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../../plugin/model/component.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../plugin/model/protocol.ts";
 import { applyPlans, type ApplyOptions } from "../../plugin/planner/applyPlans.ts";

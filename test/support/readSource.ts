@@ -1,8 +1,8 @@
 /** What the frontend makes of protocols in the text of a test. The only thing in those tests that needs TypeScript. */
-import { openInMemory } from "../../plugin/frontend/openInMemory.ts";
-import { readPlans } from "../../plugin/frontend/readPlans.ts";
-import { readProtocol } from "../../plugin/frontend/readProtocol.ts";
-import { roleDeclarations } from "../../plugin/frontend/syntax/roleDeclarations.ts";
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { readPlans } from "../../plugin/frontend/read/readPlans.ts";
+import { readProtocol } from "../../plugin/frontend/read/readProtocol.ts";
+import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import type { RequestedPlan } from "../../plugin/model/requestedPlan.ts";
 

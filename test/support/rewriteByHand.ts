@@ -1,5 +1,5 @@
 /** A rewrite as a planner would make it, for tests of emission: pieces of handlers are named by their text. */
-import { joinRegions } from "../../plugin/analysis/cutRun.ts";
+import { joinRegions } from "../../plugin/analysis/slicing/sliceStatements.ts";
 import type { Component, Forward, Partitioning, Proof, Rewrite } from "../../plugin/model/component.ts";
 import type { Region } from "../../plugin/model/effect.ts";
 import { findHandler, findRole, type Protocol, type Role } from "../../plugin/model/protocol.ts";

@@ -1,5 +1,5 @@
 /** What the static judge found, held against what was expected of it. Knows no TypeScript. */
-import type { Finding } from "../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { textAt } from "./textAt.ts";
 

@@ -5,7 +5,7 @@
  */
 import { withBinding, type NodeBinding, type RoleClass } from "../../decorators/binding.ts";
 import type { RoutingTable } from "../../runtime/routing/routingTable.ts";
-import type { NodeClass, RewrittenSystem } from "../../runtime/system.ts";
+import type { NodeClass, RewrittenSystem } from "../../runtime/system/system.ts";
 
 interface Address {
   readonly role: string;

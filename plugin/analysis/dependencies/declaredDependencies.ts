@@ -12,9 +12,9 @@
 import type { Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Term } from "../../model/term.ts";
-import { inferMessageFlow, type FlowEdge } from "../inferMessageFlow.ts";
-import { inferEffectFootprint, inferFootprint, stateFields } from "../inferFootprints.ts";
-import { findPath, type Causes } from "../inferStaleReads.ts";
+import { inferMessageFlow, type FlowEdge } from "../footprints/inferMessageFlow.ts";
+import { inferEffectFootprint, inferFootprint, stateFields } from "../footprints/inferFootprints.ts";
+import { findPath, type Causes } from "../footprints/inferStaleReads.ts";
 import type { Equation } from "./equations.ts";
 
 export interface DeclaredEquation extends Equation {

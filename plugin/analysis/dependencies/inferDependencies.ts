@@ -13,7 +13,7 @@ import type { SendEffect } from "../../model/effect.ts";
 import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
-import { inferMessageFlow, sendersOf, type Sender } from "../inferMessageFlow.ts";
+import { inferMessageFlow, sendersOf, type Sender } from "../footprints/inferMessageFlow.ts";
 import { areEqual, formsOf, leavesOf, type Equation } from "./equations.ts";
 
 /** A statement that sends a message, or somebody of whom no statement is known. */

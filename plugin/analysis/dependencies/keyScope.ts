@@ -1,6 +1,6 @@
 /** What is known of the columns of each message that a component handles. */
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
-import type { FlowEdge, Sender } from "../inferMessageFlow.ts";
+import type { FlowEdge, Sender } from "../footprints/inferMessageFlow.ts";
 import { declaredDependencies, restsOn } from "./declaredDependencies.ts";
 import { inferDependencies, messageName, type Dependencies } from "./inferDependencies.ts";
 import type { Equation } from "./equations.ts";

@@ -11,7 +11,7 @@ import { formsOf, leavesOf, replaceTerm, type Equation } from "./equations.ts";
 import { KEY } from "./key.ts";
 import { primitiveOfTerm } from "./primitives.ts";
 import { ignoresSignOfZero } from "./signOfZero.ts";
-import { takenApart } from "./takeApart.ts";
+import { takenApart } from "./decomposeKey.ts";
 
 export interface Ownership {
   /** Which part is taken of what is put together; parts of parts follow. */

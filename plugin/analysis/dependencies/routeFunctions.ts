@@ -10,7 +10,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { isPrintable } from "../keys/printableKey.ts";
+import { isPrintable } from "./printableKey.ts";
 import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 
 type Applied = Extract<Term, { readonly kind: "pure" }>;

@@ -8,10 +8,10 @@
  */
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { NotUnderstood } from "../../model/effect.ts";
-import { stateFields, type StateAccess } from "../inferFootprints.ts";
+import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { columnFlaw, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { keyProblem, type KeyProblem } from "./keyProblem.ts";
-import { explainMismatch, keylessObstacle, type KeyObstacle } from "./keyObstacles.ts";
+import { explainMismatch, keylessObstacle, type KeyObstacle } from "./keyBlockers.ts";
 import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace } from "./keyPlaces.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
 import { isItself, printOwnership, type Ownership } from "../dependencies/ownership.ts";

@@ -10,7 +10,7 @@ import {
   partsOf,
   type Ownership,
 } from "../dependencies/ownership.ts";
-import type { StateAccess } from "../inferFootprints.ts";
+import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { columnFlaw, hasKeysAt, isColumn, isKeyTerm, simplify, type KeyTerm } from "./keyTerms.ts";
 

@@ -1,6 +1,6 @@
 /** What the search for keys works on. */
 import type { Handler, Role } from "../../model/protocol.ts";
-import { inferFootprint, type Footprint } from "../inferFootprints.ts";
+import { inferFootprint, type Footprint } from "../footprints/inferFootprints.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
 
 /** The handlers of a component, and everything that they touch. */

@@ -1,7 +1,7 @@
 /** The values that messages can be routed by: a column, the sender, or what a function makes of these. */
 import { findColumn, mayBeMissing } from "../../model/columns.ts";
 import type { KeyPart } from "../../model/component.ts";
-import { printKeyPart } from "../../model/printKeyPart.ts";
+import { printKeyPart } from "../../model/printKeySegment.ts";
 import type { Field, Handler, Role, Shape } from "../../model/protocol.ts";
 import type { RequestedKeyPart } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
@@ -9,7 +9,7 @@ import { printTerm, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isRouteFunction, thrownByFunctions } from "../dependencies/routeFunctions.ts";
-import { unexportedIn } from "./printableKey.ts";
+import { unexportedIn } from "../dependencies/printableKey.ts";
 
 /**
  * A term that is known where an activation is put on a partition: what the sender of a message can evaluate, without the

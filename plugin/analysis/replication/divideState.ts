@@ -1,9 +1,9 @@
 /** Which part of a component's state could have a copy on every partition, and what runs everywhere then. */
 import type { Handler, Role } from "../../model/protocol.ts";
 import { findHandler, findTimer } from "../../model/protocol.ts";
-import { inferFootprint, stateFields, type Footprint } from "../inferFootprints.ts";
+import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
 import { isKeyed } from "./replicatedHandler.ts";
-import { shapeOf, type SpreadState } from "./spreadState.ts";
+import { shapeOf, type SpreadState } from "./partitionedState.ts";
 
 export interface Division {
   /** Fields of which every partition has a copy. */

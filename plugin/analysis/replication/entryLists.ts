@@ -3,7 +3,7 @@
  * Such a list is the union of the lists that the partitions have, if each of its elements comes from one entry.
  */
 import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
-import { columnOf, identifyingColumns, isWhole, lacksColumn, shapeOf, type SpreadState } from "./spreadState.ts";
+import { columnOf, identifyingColumns, isWhole, lacksColumn, shapeOf, type SpreadState } from "./partitionedState.ts";
 
 /** What is iterated over, once for each entry of a field. */
 export interface EntryList {

@@ -7,10 +7,10 @@ import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/eff
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
-import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { entryList, foreignPart, isOwnKey, type EntryList } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
-import { dependsOnSpread, isEmpty, isWhole, type SpreadState } from "./spreadState.ts";
+import { dependsOnSpread, isEmpty, isWhole, type SpreadState } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
 export interface ReplicationObstacle {

@@ -12,9 +12,9 @@ import type { Effect } from "../../model/effect.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, subterms, type Term } from "../../model/term.ts";
-import { inferEffectFootprint, inferFootprint, termsOf } from "../inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import type { Seal } from "./seals.ts";
-import { shapeOf } from "./spreadState.ts";
+import { shapeOf } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
 export interface OrderSeen {

@@ -5,7 +5,7 @@
 import type { SealedColumn } from "../../model/component.ts";
 import { subterms, type Cell, type Term } from "../../model/term.ts";
 import { entryList, isKeyAt, pathFrom } from "./entryLists.ts";
-import { dependsOnSpread, isWhole, shapeOf, type SpreadState } from "./spreadState.ts";
+import { dependsOnSpread, isWhole, shapeOf, type SpreadState } from "./partitionedState.ts";
 
 export interface Seal {
   readonly column: SealedColumn;

@@ -1,5 +1,5 @@
 import type { Span } from "../../model/span.ts";
-import type { Edit } from "../finding.ts";
+import type { Edit } from "../diagnostic.ts";
 
 /** A comment in a source that begins with `riven-`, as it stands there: nothing of it need make sense. */
 export interface DisablingComment {

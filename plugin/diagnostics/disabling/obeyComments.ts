@@ -3,9 +3,9 @@
  * disabled: a rewrite that is not safe does not become so by being asked for.
  */
 import { diagnostics, type Code } from "../codes.ts";
-import { createFinding } from "../createFinding.ts";
+import { createFinding } from "../createDiagnostic.ts";
 import type { DiagnosticEntry } from "../entry.ts";
-import type { Finding, Fix } from "../finding.ts";
+import type { Finding, Fix } from "../diagnostic.ts";
 import { nearestName } from "../nearestName.ts";
 import type { DisablingComment, Word } from "./disablingComment.ts";
 

@@ -3,14 +3,14 @@
  * offsets in its text.
  */
 import { isAbsolute, join } from "node:path";
-import type { Edit, Finding, Fix } from "../../diagnostics/finding.ts";
-import { mend } from "../../fixes/mend.ts";
+import type { Edit, Finding, Fix } from "../../diagnostics/diagnostic.ts";
+import { mend } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { inferRewritesOf, type RoleRewrites } from "../../planner/inferRewrites.ts";
-import { relativePath } from "../../frontend/syntax/relativePath.ts";
+import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { describeAt, type Described } from "./describeAt.ts";
 import { Engine } from "./engine.ts";
 import { LastReadable, type Shown } from "./lastReadable.ts";

@@ -1,7 +1,7 @@
 /** What is known of a role, a handler or a field, for who points at its name. Markdown. */
 import { describeField, describeHandler } from "../../describe/describeRoles.ts";
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
-import type { Finding } from "../../diagnostics/finding.ts";
+import type { Finding } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";

@@ -5,7 +5,7 @@
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
 import { compileProject, nothing, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
-import type { OpenProject } from "../../frontend/protocolFolder.ts";
+import type { OpenProject } from "../../frontend/project/project.ts";
 import { findProtocol } from "./findProtocol.ts";
 import { filesReached } from "./filesReached.ts";
 import { SharedPrograms } from "./sharedPrograms.ts";

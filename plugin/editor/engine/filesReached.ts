@@ -1,5 +1,5 @@
 import { ts, type SourceFile } from "ts-morph";
-import type { OpenProject } from "../../frontend/protocolFolder.ts";
+import type { OpenProject } from "../../frontend/project/project.ts";
 
 /**
  * The files whose text can change what is said of a protocol: its own and all that they import, directly or not. Undefined

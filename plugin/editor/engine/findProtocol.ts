@@ -1,7 +1,13 @@
 /** Which protocol a file belongs to, as `riven check` would be told its folder. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
-import { findModule, isNamed, isProtocolFile, isProtocolFolder, PLAN_FILE } from "../../frontend/protocolFolder.ts";
+import {
+  findModule,
+  isNamed,
+  isProtocolFile,
+  isProtocolFolder,
+  PLAN_FILE,
+} from "../../frontend/config/protocolFolder.ts";
 
 /** The texts that are not saved, by absolute path. */
 export type UnsavedTexts = ReadonlyMap<string, string>;

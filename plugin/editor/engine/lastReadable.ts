@@ -4,8 +4,8 @@
  */
 import { resolve } from "node:path";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
-import type { Finding } from "../../diagnostics/finding.ts";
-import { placeIn } from "../../frontend/syntax/spanOf.ts";
+import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
 

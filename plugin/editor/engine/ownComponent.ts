@@ -1,5 +1,5 @@
 /** Whether a handler can be a component of its own, as far as the rules were asked. */
-import type { Finding } from "../../diagnostics/finding.ts";
+import type { Finding } from "../../diagnostics/diagnostic.ts";
 import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
 
 export type OwnComponent =

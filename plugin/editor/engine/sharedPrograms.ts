@@ -6,16 +6,17 @@ import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
-import { KeptReadings } from "../../frontend/incremental/keptReadings.ts";
-import { openProgram } from "../../frontend/openForeign.ts";
+import { KeptReadings } from "../../frontend/incremental/cachedReadings.ts";
+import { openProgram } from "../../frontend/project/openForeign.ts";
 import {
   locateProtocol,
   refuseWithoutRole,
   type LocatedProtocol,
   type OpenResult,
-} from "../../frontend/openProject.ts";
-import { findModule, isProtocolFile, PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
-import { relativePath } from "../../frontend/syntax/relativePath.ts";
+} from "../../frontend/project/openProject.ts";
+import { findModule, isProtocolFile, PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
+import type { OpenProject } from "../../frontend/project/project.ts";
+import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { findProtocol, type UnsavedTexts } from "./findProtocol.ts";
 import { withTypesOfRiven } from "./typesOfRiven.ts";
 

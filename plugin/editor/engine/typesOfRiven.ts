@@ -2,7 +2,7 @@
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ts, type CompilerOptions } from "ts-morph";
-import { RIVEN } from "../../frontend/syntax/rivenName.ts";
+import { RIVEN } from "../../frontend/syntax/riven/rivenName.ts";
 
 /**
  * Compiler options that lead imports of `riven` to the declarations of this very package where they would lead nowhere.

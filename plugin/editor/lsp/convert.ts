@@ -9,7 +9,7 @@ import {
   type Range,
   type WorkspaceEdit,
 } from "vscode-languageserver";
-import type { Edit, Finding, Fix, Severity } from "../../diagnostics/finding.ts";
+import type { Edit, Finding, Fix, Severity } from "../../diagnostics/diagnostic.ts";
 import { pageOf } from "../../diagnostics/pageOf.ts";
 import type { Span } from "../../model/span.ts";
 import { messageOf } from "../messageOf.ts";

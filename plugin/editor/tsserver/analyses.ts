@@ -5,10 +5,11 @@
 import { existsSync } from "node:fs";
 import { sep } from "node:path";
 import type { ts } from "ts-morph";
-import { openForeign, type ProtocolPlace } from "../../frontend/openForeign.ts";
-import { locateProtocol, refuseWithoutRole } from "../../frontend/openProject.ts";
-import { findModule, isProtocolFile, PLAN_FILE, type OpenProject } from "../../frontend/protocolFolder.ts";
-import { relativePath } from "../../frontend/syntax/relativePath.ts";
+import { openForeign, type ProtocolPlace } from "../../frontend/project/openForeign.ts";
+import { locateProtocol, refuseWithoutRole } from "../../frontend/project/openProject.ts";
+import { findModule, isProtocolFile, PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
+import type { OpenProject } from "../../frontend/project/project.ts";
+import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { compileProject, nothing, withOutput, type CompileResult } from "../../pipeline.ts";
 import { filesReached } from "../engine/filesReached.ts";
 import { findProtocol, type UnsavedTexts } from "../engine/findProtocol.ts";

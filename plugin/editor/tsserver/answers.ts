@@ -2,8 +2,8 @@
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
-import type { Finding, Fix } from "../../diagnostics/finding.ts";
-import { mend } from "../../fixes/mend.ts";
+import type { Finding, Fix } from "../../diagnostics/diagnostic.ts";
+import { mend } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import { compileProject, type CompileResult } from "../../pipeline.ts";
 import { LastReadable } from "../engine/lastReadable.ts";

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { Code } from "../../diagnostics/codes.ts";
-import type { Edit, Finding, Severity } from "../../diagnostics/finding.ts";
+import type { Edit, Finding, Severity } from "../../diagnostics/diagnostic.ts";
 import { messageOf } from "../messageOf.ts";
 
 /** Numbers only: `RVN301` is 301, which editors show as `riven(301)`. TypeScript's own begin at 1000. */

@@ -1,7 +1,7 @@
 /** Offers to disable a warning or a hint where it is: one comment above its line. Why that is right, people have to add. */
-import type { Finding, Fix } from "../../diagnostics/finding.ts";
-import type { OpenProject } from "../protocolFolder.ts";
-import { spanBetween } from "../syntax/spanOf.ts";
+import type { Finding, Fix } from "../../diagnostics/diagnostic.ts";
+import type { OpenProject } from "../project/project.ts";
+import { spanBetween } from "../syntax/source/spanOf.ts";
 import { tokenAfter } from "./tokenAfter.ts";
 
 export function offerDisabling(open: OpenProject, finding: Finding): Finding {

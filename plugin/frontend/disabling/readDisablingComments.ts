@@ -1,9 +1,9 @@
 /** Finds the comments that are meant for Riven: `// riven-disable-next-line RVN104 -- why`. */
 import type { SourceFile } from "ts-morph";
 import type { DisablingComment, Word } from "../../diagnostics/disabling/disablingComment.ts";
-import type { Edit, Finding } from "../../diagnostics/finding.ts";
-import type { OpenProject } from "../protocolFolder.ts";
-import { spanBetween } from "../syntax/spanOf.ts";
+import type { Edit, Finding } from "../../diagnostics/diagnostic.ts";
+import type { OpenProject } from "../project/project.ts";
+import { spanBetween } from "../syntax/source/spanOf.ts";
 import { tokenAfter } from "./tokenAfter.ts";
 
 /** @param findings Their files are read too, also those that belong to no protocol alone. */

@@ -3,7 +3,7 @@
  * whatever is typed there: no type depends on it, and roles are never called, only sent to.
  */
 import { ts } from "ts-morph";
-import { RIVEN } from "../syntax/rivenName.ts";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
 
 /** A body, and how often each word stands in it. Plain data: what is kept of a file does not keep its syntax tree. */
 export interface Body {

@@ -2,8 +2,8 @@
 import { posix } from "node:path";
 import type { ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
-import { isNamed, PLAN_FILE } from "../protocolFolder.ts";
-import { placeIn } from "../syntax/spanOf.ts";
+import { isNamed, PLAN_FILE } from "../config/protocolFolder.ts";
+import { placeIn } from "../syntax/source/spanOf.ts";
 import { factsOf, type Body, type FileFacts } from "./hiddenBodies.ts";
 
 /** A file without its syntax tree: a handler that was lowered long ago would keep that alive, and all that it leads to. */

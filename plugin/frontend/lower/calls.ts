@@ -9,11 +9,11 @@ import {
 } from "ts-morph";
 import { leavesOf, replaceTerm } from "../../analysis/dependencies/equations.ts";
 import { KEY } from "../../analysis/dependencies/key.ts";
-import { isPrintable, unexportedIn } from "../../analysis/keys/printableKey.ts";
+import { isPrintable, unexportedIn } from "../../analysis/dependencies/printableKey.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { sameTerm, type Primitive, type Term } from "../../model/term.ts";
 import { instanceMethods, lineageOf } from "../syntax/lineage.ts";
-import { rivenName } from "../syntax/rivenName.ts";
+import { rivenName } from "../syntax/riven/rivenName.ts";
 import { evaluatedWhere } from "../syntax/walk.ts";
 import type { Condition } from "../../model/effect.ts";
 import { callForNothing, callPerElement, isEmptyCollection } from "./callbacks.ts";

@@ -6,7 +6,7 @@ import { Node, type SourceFile, type VariableDeclaration } from "ts-morph";
 import type { LoweringContext } from "./context.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { literalName, literalOf, type Literal } from "../syntax/literalOf.ts";
-import { RIVEN } from "../syntax/rivenName.ts";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { mutationsIn, type Mutation } from "../syntax/mutations.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Decides by its type whether the codec reproduces a value that a forward would carry. */
 import type { Expression } from "ts-morph";
-import { notPlain } from "../validate/plainData.ts";
+import { notPlain } from "../syntax/plainData.ts";
 import { isScalar } from "./shapes.ts";
 
 /** The codec encodes all of them, although messages and state may hold only `Uint8Array`. */

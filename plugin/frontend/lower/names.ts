@@ -7,7 +7,7 @@ import {
   type VariableDeclaration,
 } from "ts-morph";
 import { moduleName } from "../../model/pureForm.ts";
-import { rivenName } from "../syntax/rivenName.ts";
+import { rivenName } from "../syntax/riven/rivenName.ts";
 import { isLanguageLibrary } from "./libraries.ts";
 import { isStatelessPattern } from "./patterns.ts";
 import type { Frame } from "./frames.ts";

@@ -2,7 +2,7 @@ import type { Node } from "ts-morph";
 import { type Type } from "ts-morph";
 import type { Lattice, Shape } from "../../model/protocol.ts";
 import type { Primitive } from "../../model/term.ts";
-import { latticeOf } from "../syntax/rivenTypes.ts";
+import { latticeOf } from "../syntax/riven/rivenTypes.ts";
 
 const SCALAR = { kind: "scalar" } as const satisfies Shape;
 const OPAQUE: Shape = { kind: "opaque" };

@@ -1,5 +1,5 @@
 import { ts } from "ts-morph";
-import type { OpenProject } from "../protocolFolder.ts";
+import type { OpenProject } from "./project.ts";
 
 /** An import or re-export, and the module that it resolves to. */
 export interface ModuleReference {

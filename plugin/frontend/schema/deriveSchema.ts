@@ -2,10 +2,10 @@
 import { ts } from "ts-morph";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import { openProject } from "../openProject.ts";
-import type { OpenProject } from "../protocolFolder.ts";
-import { readProtocol } from "../readProtocol.ts";
-import { roleDeclarations } from "../syntax/roleDeclarations.ts";
+import { openProject } from "../project/openProject.ts";
+import type { OpenProject } from "../project/project.ts";
+import { readProtocol } from "../read/readProtocol.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "./describeType.ts";
 import { permittedSenders } from "./senders.ts";
 

@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
-import { isLatticeName } from "../syntax/rivenTypes.ts";
+import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
 
 /** Describes types of one program, and collects the recursive ones. */
 export interface TypeDescriber {

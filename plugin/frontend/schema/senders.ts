@@ -1,16 +1,16 @@
 /** Determines which roles may send to each handler, and reports the sends that a handler's `from` excludes. */
 import { Node } from "ts-morph";
-import { inferMessageFlow } from "../../analysis/inferMessageFlow.ts";
-import { createFinding } from "../../diagnostics/createFinding.ts";
-import type { Finding } from "../../diagnostics/finding.ts";
+import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
+import { createFinding } from "../../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../../diagnostics/diagnostic.ts";
 import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { foreignDecorators } from "../foreignDecorators.ts";
-import type { OpenProject } from "../protocolFolder.ts";
+import { foreignDecorators } from "../read/foreignDecorators.ts";
+import type { OpenProject } from "../project/project.ts";
 import { searchAnew } from "../syntax/ask.ts";
-import { isRef, refTargets } from "../syntax/rivenTypes.ts";
-import { roleDeclaration, roleDeclarations } from "../syntax/roleDeclarations.ts";
-import { spanOf } from "../syntax/spanOf.ts";
+import { isRef, refTargets } from "../syntax/riven/rivenTypes.ts";
+import { roleDeclaration, roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
 import { decoratorCode, roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
 

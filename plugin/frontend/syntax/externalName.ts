@@ -1,5 +1,5 @@
 import { Node, type BindingElement, type Identifier, type Symbol as MorphSymbol } from "ts-morph";
-import { RIVEN } from "./rivenName.ts";
+import { RIVEN } from "./riven/rivenName.ts";
 
 /** Something that the project does not define: a global (`Date.now`), or a member of a package (`randomUUID` of `crypto`). */
 export interface ExternalName {

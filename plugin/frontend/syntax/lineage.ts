@@ -1,6 +1,6 @@
 /** A class together with the classes that it extends: what an instance of it consists of. */
 import type { ClassDeclaration, ClassMemberTypes, GetAccessorDeclaration, MethodDeclaration, Node } from "ts-morph";
-import { isInvariant } from "./isInvariant.ts";
+import { isInvariant } from "./riven/isInvariant.ts";
 
 export interface Lineage {
   /** The class, then the ones that it extends, as far as they are in the project. */

@@ -4,8 +4,8 @@ import { askAnew, type Ask, type Search } from "./ask.ts";
 import { bodiesIn } from "./bodies.ts";
 import { symbolOf } from "./declarationOf.ts";
 import { withoutAssertions } from "./literalOf.ts";
-import { isInvariant } from "./isInvariant.ts";
-import { latticeOf } from "./rivenTypes.ts";
+import { isInvariant } from "./riven/isInvariant.ts";
+import { latticeOf } from "./riven/rivenTypes.ts";
 import { nodesWhere } from "./walk.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { Node, ts } from "ts-morph";
-import { isInvariant } from "./isInvariant.ts";
+import { isInvariant } from "./riven/isInvariant.ts";
 
 /**
  * Visits a node and everything in it that is evaluated: not types, not decorators, which are read and not run, and not

@@ -1,5 +1,5 @@
 import type { Node } from "ts-morph";
-import type { OpenProject } from "../protocolFolder.ts";
+import type { OpenProject } from "../project/project.ts";
 import type { Report } from "../reporter.ts";
 import type { Ask } from "../syntax/ask.ts";
 import type { MutatedDeclarations } from "../syntax/mutatedDeclarations.ts";

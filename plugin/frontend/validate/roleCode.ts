@@ -8,11 +8,11 @@ import {
   type MethodDeclaration,
 } from "ts-morph";
 import { isEvaluated, symbolOf } from "../syntax/declarationOf.ts";
-import { rivenDecorators, type RivenDecorator } from "../syntax/decoratorOf.ts";
-import { isInvariant } from "../syntax/isInvariant.ts";
+import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
+import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { lineageOf } from "../syntax/lineage.ts";
-import { rivenName } from "../syntax/rivenName.ts";
-import { roleDeclaration, type RoleDeclaration } from "../syntax/roleDeclarations.ts";
+import { rivenName } from "../syntax/riven/rivenName.ts";
+import { roleDeclaration, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import type { SearchedCode } from "./searchedCode.ts";
 
 export interface RoleCode {

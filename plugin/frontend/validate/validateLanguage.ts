@@ -1,34 +1,34 @@
 /** What the language does not allow, or what it allows and a rewrite cannot use. */
 import { Node } from "ts-morph";
-import type { Finding } from "../../diagnostics/finding.ts";
-import type { OpenProject } from "../protocolFolder.ts";
+import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { OpenProject } from "../project/project.ts";
 import { Reporter } from "../reporter.ts";
 import { askAnew, searchAnew } from "../syntax/ask.ts";
 import { MutatedDeclarations } from "../syntax/mutatedDeclarations.ts";
 import { Mutations } from "../syntax/mutations.ts";
-import { roleDeclarations } from "../syntax/roleDeclarations.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import type { Check, Validator } from "./check.ts";
 import { functionBehind, Origins } from "./origins.ts";
 import { roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
-import { validateAsync } from "./validateAsync.ts";
-import { validateDecorators } from "./validateDecorators.ts";
-import { validateDynamicAccess } from "./validateDynamicAccess.ts";
-import { validateForget } from "./validateForget.ts";
-import { validateHandlers } from "./validateHandlers.ts";
-import { validateLattices } from "./validateLattices.ts";
-import { validateMembers } from "./validateMembers.ts";
-import { validateModuleState } from "./validateModuleState.ts";
-import { validateOrder } from "./validateOrder.ts";
-import { validateOutsideWorld } from "./validateOutsideWorld.ts";
-import { validatePayloadMutation } from "./validatePayloadMutation.ts";
-import { validatePromises } from "./validatePromises.ts";
-import { validateReferences } from "./validateReferences.ts";
-import { validateRoles } from "./validateRoles.ts";
-import { validateThreshold } from "./validateThreshold.ts";
-import { validateTimers } from "./validateTimers.ts";
-import { validateTypes } from "./validateTypes.ts";
-import { validateValues } from "./validateValues.ts";
+import { validateAsync } from "./checks/validateAsync.ts";
+import { validateDecorators } from "./checks/validateDecorators.ts";
+import { validateDynamicAccess } from "./checks/validateDynamicAccess.ts";
+import { validateForget } from "./checks/validateForget.ts";
+import { validateHandlers } from "./checks/validateHandlers.ts";
+import { validateLattices } from "./checks/validateLattices.ts";
+import { validateMembers } from "./checks/validateMembers.ts";
+import { validateModuleState } from "./checks/validateModuleState.ts";
+import { validateOrder } from "./checks/validateOrder.ts";
+import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
+import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
+import { validatePromises } from "./checks/validateAssumptions.ts";
+import { validateReferences } from "./checks/validateReferences.ts";
+import { validateRoles } from "./checks/validateRoles.ts";
+import { validateThreshold } from "./checks/validateThreshold.ts";
+import { validateTimers } from "./checks/validateTimers.ts";
+import { validateTypes } from "./checks/validateTypes.ts";
+import { validateValues } from "./checks/validateValues.ts";
 
 const validators: readonly Validator[] = [
   validateTypes,

@@ -1,4 +1,4 @@
-import { streamsOf } from "../../../runtime/simulator/index.ts";
+import { streamsOf } from "../../../tools/simulator/index.ts";
 
 /** Chance, as a function of a seed. */
 export class Dice {

@@ -3,7 +3,7 @@
  * their inputs, each is run on the same inputs in different orders, and must send the same.
  */
 import fc from "fast-check";
-import { inferOrderSensitivity } from "../../../plugin/analysis/orderSensitivity/inferOrderSensitivity.ts";
+import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import { readSource, roleOf } from "../../support/protocolInMemory.ts";
 import { handlerName, madeUpComponent, printRoles, roleName, type MadeUp } from "./madeUp.ts";
 import { sendingsOf, twoOrders, type Input } from "./replay.ts";

@@ -2,7 +2,7 @@
 import { compileFunction } from "node:vm";
 import fc from "fast-check";
 import ts from "typescript";
-import type { OrderSensitivity } from "../../../plugin/analysis/orderSensitivity/orderObstacle.ts";
+import type { OrderSensitivity } from "../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { Term } from "../../../plugin/model/term.ts";
 import { handlerName, type MadeUp } from "./madeUp.ts";
 import { FIELDS } from "./state.ts";

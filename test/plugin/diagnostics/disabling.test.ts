@@ -1,8 +1,8 @@
 /** Comments that disable findings, as every door gets to feel them: through the whole compiler. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
-import type { Finding } from "../../../plugin/diagnostics/finding.ts";
-import { mend } from "../../../plugin/fixes/mend.ts";
-import { openInMemory } from "../../../plugin/frontend/openInMemory.ts";
+import type { Finding } from "../../../plugin/diagnostics/diagnostic.ts";
+import { mend } from "../../../plugin/applyFixes.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
 /** A role whose handler has these lines; the first of them is line 4. */

@@ -1,5 +1,5 @@
-import { createFinding } from "../../../plugin/diagnostics/createFinding.ts";
-import type { Finding } from "../../../plugin/diagnostics/finding.ts";
+import { createFinding } from "../../../plugin/diagnostics/createDiagnostic.ts";
+import type { Finding } from "../../../plugin/diagnostics/diagnostic.ts";
 import { renderFinding, renderFindings } from "../../../plugin/diagnostics/render.ts";
 import { renderEntry } from "../../../plugin/diagnostics/renderEntry.ts";
 import { findingToJson } from "../../../plugin/diagnostics/renderJson.ts";

@@ -8,10 +8,10 @@ import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { Project } from "ts-morph";
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
-import type { EmittedFile } from "../../../plugin/emit/emittedFile.ts";
-import { openInMemory } from "../../../plugin/frontend/openInMemory.ts";
+import type { EmittedFile } from "../../../plugin/emit/text/emittedFile.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import type { KeyPart } from "../../../plugin/model/component.ts";
-import { readProtocol } from "../../../plugin/frontend/readProtocol.ts";
+import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";
 
 const root = join(__dirname, "..", "..", "..");

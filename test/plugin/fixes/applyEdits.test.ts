@@ -1,7 +1,7 @@
 /** Where text comes to stand when other text is changed. */
 import fc from "fast-check";
 import { applyEdits, overlap, placeAfter } from "../../../plugin/diagnostics/applyEdits.ts";
-import type { Edit } from "../../../plugin/diagnostics/finding.ts";
+import type { Edit } from "../../../plugin/diagnostics/diagnostic.ts";
 
 function edit(start: number, end: number, newText: string): Edit {
   return { span: { file: "a.ts", start, end, line: 1, column: start + 1, endLine: 1, endColumn: end + 1 }, newText };

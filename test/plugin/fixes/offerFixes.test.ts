@@ -1,8 +1,8 @@
 /** Fixes on protocols that are refused: what they make is accepted, and the verifier has nothing against it. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
-import type { Finding, Fix } from "../../../plugin/diagnostics/finding.ts";
+import type { Finding, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
 import { MOST_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
-import { openInMemory } from "../../../plugin/frontend/openInMemory.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import {
   clearWorkshop,

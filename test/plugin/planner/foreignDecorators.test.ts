@@ -1,5 +1,5 @@
 /** A role with a decorator from outside Riven is never rewritten, and no emitted code loses such a decorator. */
-import { openInMemory } from "../../../plugin/frontend/openInMemory.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
 import { describeFinding } from "../../support/surprises.ts";
 

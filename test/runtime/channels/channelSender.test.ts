@@ -1,7 +1,7 @@
 import { ChannelSender } from "../../../runtime/channels/channelSender.ts";
-import { deploy } from "../../../runtime/deployment.ts";
-import type { Outgoing } from "../../../runtime/node/message.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import type { Outgoing } from "../../../runtime/wire/message.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 
 const deployment = deploy(hub, { rewritten: rewrittenHub("acknowledged") });

@@ -1,12 +1,12 @@
 /** The two parts of the hub as hosts, with a network that the test plays. */
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import { deploy, type Deployment } from "../../../runtime/deployment.ts";
-import { ComponentHost } from "../../../runtime/node/componentHost.ts";
-import type { HostChannels } from "../../../runtime/channels/hostChannels.ts";
-import type { Incoming, Outgoing } from "../../../runtime/node/message.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
+import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import type { HostChannels } from "../../../runtime/host/hostChannels.ts";
+import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
 import type { InternalChannel } from "../../../runtime/routing/routingTable.ts";
-import { SimulatedStorage } from "../../../runtime/simulator/host/simulatedStorage.ts";
+import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 
 export class Part {

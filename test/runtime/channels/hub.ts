@@ -1,7 +1,7 @@
 /** A node in two parts, as generated code would have it, for every kind of channel between them. */
 import { component, On, peer, peers, Role, self, type Ref } from "../../../decorators/index.ts";
 import type { HandlerRoute, InternalChannel } from "../../../runtime/routing/routingTable.ts";
-import { instances, system, type RewrittenSystem } from "../../../runtime/system.ts";
+import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
 
 export interface Put {
   readonly id: string;

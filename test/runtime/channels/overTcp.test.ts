@@ -1,8 +1,8 @@
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import { deploy, type Deployment } from "../../../runtime/deployment.ts";
-import { NodeRuntime } from "../../../runtime/node/nodeRuntime.ts";
-import { printInstance } from "../../../runtime/routing/address.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
+import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
+import { printInstance } from "../../../runtime/wire/address.ts";
 import { FIRST_LIFE, encodeHello } from "../../../runtime/transport/handshake.ts";
 import { TcpTransport } from "../../../runtime/transport/tcpTransport.ts";
 import { frame, Network, until } from "../transport/network.ts";

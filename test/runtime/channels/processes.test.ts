@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { printRunResult } from "../../../runtime/printRunResult.ts";
-import { runInMemory } from "../../../runtime/runInMemory.ts";
-import type { LaunchOptions } from "../../../runtime/supervisor/launch.ts";
-import { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
+import { printRunResult } from "../../../tools/cluster/printRunResult.ts";
+import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
+import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts";
+import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 
 const log: string[] = [];

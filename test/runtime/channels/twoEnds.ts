@@ -1,9 +1,9 @@
 /** A sender and a receiver, and between them a network that may do anything with what it carries. */
 import { ChannelReceiver, type Stamped } from "../../../runtime/channels/channelReceiver.ts";
 import { ChannelSender, type ForwardRoute } from "../../../runtime/channels/channelSender.ts";
-import type { Acknowledgement, Stamp } from "../../../runtime/channels/stamp.ts";
-import type { Incoming, Outgoing } from "../../../runtime/node/message.ts";
-import type { DeployedInstance, DeployedNode } from "../../../runtime/routing/address.ts";
+import type { Acknowledgement, Stamp } from "../../../runtime/wire/stamp.ts";
+import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
+import type { DeployedInstance, DeployedNode } from "../../../runtime/wire/address.ts";
 import type { InternalChannel } from "../../../runtime/routing/routingTable.ts";
 
 const node: DeployedNode = { role: "Hub", id: "hub", number: 0 };

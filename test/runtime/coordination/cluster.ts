@@ -1,13 +1,13 @@
 /** All parts of the register as hosts, with a client that the test plays and a network that may do anything. */
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import type { Acknowledgement } from "../../../runtime/channels/stamp.ts";
-import { deploy, type Deployment } from "../../../runtime/deployment.ts";
-import { ComponentHost } from "../../../runtime/node/componentHost.ts";
-import type { Incoming, Outgoing } from "../../../runtime/node/message.ts";
-import type { DeployedInstance } from "../../../runtime/routing/address.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import type { Acknowledgement } from "../../../runtime/wire/stamp.ts";
+import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
+import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
+import type { DeployedInstance } from "../../../runtime/wire/address.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
-import { SimulatedStorage } from "../../../runtime/simulator/host/simulatedStorage.ts";
+import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
 import { Register, register, rewrittenRegister, type Entry, type RegisterOptions } from "./register.ts";
 
 export type Answer =

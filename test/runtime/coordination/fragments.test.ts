@@ -1,11 +1,11 @@
 import fc from "fast-check";
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { FragmentIntake } from "../../../runtime/coordination/fragmentIntake.ts";
-import type { Fragment } from "../../../runtime/coordination/fragment.ts";
+import type { Fragment } from "../../../runtime/wire/fragment.ts";
 import { Fragments, type Part } from "../../../runtime/coordination/fragments.ts";
 import { mergePayloads } from "../../../runtime/coordination/mergePayloads.ts";
-import type { Incoming } from "../../../runtime/node/message.ts";
+import type { Incoming } from "../../../runtime/wire/message.ts";
 import type { SealedColumn } from "../../../runtime/routing/routingTable.ts";
 import { Cluster } from "./cluster.ts";
 

@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeRecord } from "../../../runtime/node/durableRecord.ts";
-import { DurableReplay } from "../../../runtime/node/durableReplay.ts";
-import { printRunResult } from "../../../runtime/printRunResult.ts";
-import { runInMemory } from "../../../runtime/runInMemory.ts";
+import { decodeRecord } from "../../../runtime/durability/durableRecord.ts";
+import { DurableReplay } from "../../../runtime/durability/durableReplay.ts";
+import { printRunResult } from "../../../tools/cluster/printRunResult.ts";
+import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
 import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
 import { readWholeLog } from "../../../runtime/storage/fileLog.ts";
-import type { LaunchOptions } from "../../../runtime/supervisor/launch.ts";
-import { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
+import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts";
+import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { register, rewrittenRegister } from "./register.ts";
 
 const data = mkdtempSync(join(tmpdir(), "riven-register-"));

@@ -1,7 +1,7 @@
 /** A node in partitions with a copy of some state each, as generated code would have it. */
 import { Durable, Every, On, peer, Role, self, type Ref } from "../../../decorators/index.ts";
 import type { SealedColumn } from "../../../runtime/routing/routingTable.ts";
-import { instances, system, type RewrittenSystem } from "../../../runtime/system.ts";
+import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
 
 export interface Entry {
   readonly key: string;

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { deploy } from "../../../runtime/deployment.ts";
-import { NodeRuntime } from "../../../runtime/node/nodeRuntime.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import { Relay } from "../../../runtime/relay/relay.ts";
 import { BackPressure } from "../../../runtime/transport/backPressure.ts";
 import { MemoryTransport } from "../../../runtime/transport/memoryTransport.ts";

@@ -1,6 +1,6 @@
 /** Voting through a relay, by programs that know nothing but sockets and JSON. */
 import { join } from "node:path";
-import { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
+import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import voting from "../../../samples/voting/run.ts";
 import rewrittenVoting from "../../../samples/voting/rewritten/index.ts";
 import { ForeignClient } from "./foreignClient.ts";

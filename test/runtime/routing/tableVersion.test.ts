@@ -1,8 +1,8 @@
-import { defaultRouting } from "../../../runtime/routing/defaultRouting.ts";
+import { defaultRouting } from "../../../runtime/system/defaultRouting.ts";
 import type { RoleRoutes, RoutingTable } from "../../../runtime/routing/routingTable.ts";
 import { tableVersion } from "../../../runtime/routing/tableVersion.ts";
 import { withPartitions } from "../../../runtime/routing/withPartitions.ts";
-import { banking, rewrittenBanking } from "../node/banking.ts";
+import { banking, rewrittenBanking } from "../host/banking.ts";
 
 const table = rewrittenBanking.routing;
 

@@ -1,10 +1,10 @@
 /** Helpers for tests of what happens to a data directory. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Deployment } from "../../../runtime/deployment.ts";
-import { takeDataDirectory } from "../../../runtime/storage/dataDirectory.ts";
+import type { Deployment } from "../../../runtime/system/deployment.ts";
+import { takeDataDirectory } from "../../../runtime/durability/dataDirectory.ts";
 import type { FileOperations } from "../../../runtime/storage/fileOperations.ts";
-import { quickFiles } from "../repartition/library.ts";
+import { quickFiles } from "../../tools/repartition/library.ts";
 
 /** Takes a directory as a run would, and releases it. */
 export async function start(deployment: Deployment, data: string): Promise<void> {

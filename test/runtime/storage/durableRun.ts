@@ -1,14 +1,14 @@
 /** A program that runs a durable system until it is stopped: `durableRun.ts memory|tcp <data>`. It prints the pid of the vault
  * once that has stored some records. */
 import { fileURLToPath } from "node:url";
-import { readJournal } from "../../../runtime/node/readJournal.ts";
-import { runInMemory } from "../../../runtime/runInMemory.ts";
-import { launch } from "../../../runtime/supervisor/launch.ts";
-import { saving } from "../node/vault.ts";
+import { readJournal } from "../../../runtime/durability/readJournal.ts";
+import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
+import { launch } from "../../../tools/cluster/supervisor/launch.ts";
+import { saving } from "../durability/vault.ts";
 
 const [transport, data = ""] = process.argv.slice(2);
 const options = { data, seconds: 600, warmUpSeconds: 0, clients: 1, inflight: 1 };
-const modulePath = fileURLToPath(new URL("../supervisor/saving.run.ts", import.meta.url));
+const modulePath = fileURLToPath(new URL("../../tools/cluster/supervisor/saving.run.ts", import.meta.url));
 let vaultPid = process.pid;
 
 const run =

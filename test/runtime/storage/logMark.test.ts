@@ -2,13 +2,13 @@
 import { cpSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { migrate } from "../../../runtime/maintenance/migrate.ts";
-import { replaceLogs } from "../../../runtime/maintenance/replaceLogs.ts";
-import { repartition } from "../../../runtime/repartition/repartition.ts";
-import { takeDataDirectory } from "../../../runtime/storage/dataDirectory.ts";
+import { migrate } from "../../../tools/maintenance/migrate.ts";
+import { replaceLogs } from "../../../tools/maintenance/replaceLogs.ts";
+import { repartition } from "../../../tools/repartition/repartition.ts";
+import { takeDataDirectory } from "../../../runtime/durability/dataDirectory.ts";
 import { FileLog } from "../../../runtime/storage/fileLog.ts";
-import { deployVersion, runVersion, storedParts } from "../maintenance/counts.ts";
-import { quickFiles } from "../repartition/library.ts";
+import { deployVersion, runVersion, storedParts } from "../../tools/maintenance/counts.ts";
+import { quickFiles } from "../../tools/repartition/library.ts";
 import { contentsOf, start } from "./dataFiles.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-marks-"));

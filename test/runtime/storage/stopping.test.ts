@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy } from "../../../runtime/deployment.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
-import { saving } from "../node/vault.ts";
+import { saving } from "../durability/vault.ts";
 import { start } from "./dataFiles.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-stopping-"));

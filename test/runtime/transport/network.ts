@@ -1,9 +1,9 @@
 /** Processes of a run, all in this one, on real sockets. */
 import { connect, type Socket } from "node:net";
-import type { Deployment } from "../../../runtime/deployment.ts";
-import type { Outgoing } from "../../../runtime/node/message.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import { printInstance, type DeployedInstance } from "../../../runtime/routing/address.ts";
+import type { Deployment } from "../../../runtime/system/deployment.ts";
+import type { Outgoing } from "../../../runtime/wire/message.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { printInstance, type DeployedInstance } from "../../../runtime/wire/address.ts";
 import { FIRST_LIFE, type Life } from "../../../runtime/transport/handshake.ts";
 import { TcpTransport, type ProcessAddress } from "../../../runtime/transport/tcpTransport.ts";
 import type { TcpLimits } from "../../../runtime/transport/tcpLink.ts";

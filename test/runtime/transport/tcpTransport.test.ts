@@ -1,9 +1,9 @@
-import { MAX_PAYLOAD_BYTES } from "../../../runtime/codec/frame.ts";
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import { deploy } from "../../../runtime/deployment.ts";
+import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { encodeHello, FIRST_LIFE, PROTOCOL_VERSION } from "../../../runtime/transport/handshake.ts";
-import { banking, rewrittenBanking } from "../node/banking.ts";
+import { banking, rewrittenBanking } from "../host/banking.ts";
 import { addressOf, frame, Network, outgoing, until, type Station } from "./network.ts";
 
 const deployment = deploy(banking);

@@ -1,5 +1,5 @@
 import { heardEvent } from "./recordedEvent.ts";
-import type { ExternalEvent } from "../../../runtime/system.ts";
+import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
 /** How long clients may hear nothing before the system counts as dead. */
 const PATIENCE_MILLISECONDS = 60_000;

@@ -3,11 +3,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { historyInvariants } from "../../../runtime/snapshot.ts";
+import { historyInvariants } from "../../../runtime/system/snapshot.ts";
 import { temporaryDirectory } from "../../../runtime/storage/temporaryDirectory.ts";
-import { launch } from "../../../runtime/supervisor/launch.ts";
-import type { RunningSystem } from "../../../runtime/supervisor/runningSystem.ts";
-import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/system.ts";
+import { launch } from "../../../tools/cluster/supervisor/launch.ts";
+import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
+import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { ClientsView } from "./clientsView.ts";
 
 export interface CrashRun {

@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readJournal } from "../../../runtime/node/readJournal.ts";
+import { readJournal } from "../../../runtime/durability/readJournal.ts";
 import { surviveCrashes } from "./crashRun.ts";
 import { loadSample } from "../sampleNames.ts";
 

@@ -1,8 +1,8 @@
 /** How a client process tells whoever launched it what its clients see: as lines of its log. */
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import type { FromChild } from "../../../runtime/supervisor/ipc.ts";
-import type { ExternalEvent } from "../../../runtime/system.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import type { FromChild } from "../../../tools/cluster/supervisor/ipc.ts";
+import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
 const MARK = "what a client saw: ";
 

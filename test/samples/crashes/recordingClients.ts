@@ -1,12 +1,12 @@
 /** Clients that tell what they see, whatever system they are clients of. */
-import { NodeReference } from "../../../runtime/node/references.ts";
+import { NodeReference } from "../../../runtime/system/references.ts";
 import { roleOf, triggersOf } from "../../../runtime/routing/roleHandlers.ts";
 import {
   externalClientsOf,
   type ClientDriver,
   type ExternalEvent,
   type SystemDefinition,
-} from "../../../runtime/system.ts";
+} from "../../../runtime/system/system.ts";
 
 type Driver = new () => ClientDriver;
 type Tell = (event: ExternalEvent) => void;

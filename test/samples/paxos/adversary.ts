@@ -4,11 +4,11 @@
  * links stand still from the first message to a later moment, those that have just promised or proposed something are the ones that crash,
  * and leaders change all the time; a run takes few steps, so there can be many.
  */
-import { encodePayload } from "../../../runtime/codec/payloadEncoder.ts";
-import type { Deployment } from "../../../runtime/deployment.ts";
-import type { Outgoing } from "../../../runtime/node/message.ts";
-import type { DeployedInstance, DeployedNode } from "../../../runtime/routing/address.ts";
-import { randomChooser, Stage, withoutHostCalls, type Order } from "../../../runtime/simulator/index.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import type { Deployment } from "../../../runtime/system/deployment.ts";
+import type { Outgoing } from "../../../runtime/wire/message.ts";
+import type { DeployedInstance, DeployedNode } from "../../../runtime/wire/address.ts";
+import { randomChooser, Stage, withoutHostCalls, type Order } from "../../../tools/simulator/index.ts";
 import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
 
 const STEPS = 150;

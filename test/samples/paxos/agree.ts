@@ -1,8 +1,8 @@
 /** Simulates Multi-Paxos, and holds what its clients see and what its nodes do against what must be. */
-import { deploy } from "../../../runtime/deployment.ts";
-import { randomChooser, simulate } from "../../../runtime/simulator/index.ts";
-import { historyInvariants } from "../../../runtime/snapshot.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { randomChooser, simulate } from "../../../tools/simulator/index.ts";
+import { historyInvariants } from "../../../runtime/system/snapshot.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { countRarities, findDisagreements } from "./logInvariants.ts";
 
 export interface Exploration {

@@ -1,7 +1,7 @@
 /** What Riven makes of Multi-Paxos: what is committed, by the rules that the paper applies by hand; and of the acceptor of textbooks nothing. */
 import { join } from "node:path";
 import { compile } from "../../../plugin/pipeline.ts";
-import { deploy } from "../../../runtime/deployment.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { loadSample } from "../sampleNames.ts";
 
 const folder = (name: string): string => join(process.cwd(), "samples", name);

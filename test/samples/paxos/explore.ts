@@ -7,8 +7,8 @@
  * Ends with exit code 1 at the first thing that goes wrong, and says with what seed it can be seen again.
  */
 import { parseArgs } from "node:util";
-import { verifySystem } from "../../../plugin/verify/index.ts";
-import { deploy } from "../../../runtime/deployment.ts";
+import { verifySystem } from "../../../tools/verify/index.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { loadSample } from "../sampleNames.ts";
 import { attack } from "./adversary.ts";

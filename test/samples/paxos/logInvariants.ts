@@ -1,6 +1,6 @@
 /** What must hold of all nodes of Multi-Paxos in every run, whatever clients happen to see of it. */
-import { decodePayload } from "../../../runtime/codec/payloadDecoder.ts";
-import type { LogicalMessage, SimulatedRun } from "../../../runtime/simulator/index.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import type { LogicalMessage, SimulatedRun } from "../../../tools/simulator/index.ts";
 import type { Command, Proposal, Value } from "../../../samples/paxos/protocol.ts";
 
 /** A message that somebody sent. */

@@ -4,10 +4,10 @@
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { verifySystem } from "../../../plugin/verify/index.ts";
-import { planRuns } from "../../../plugin/verify/plannedRun.ts";
-import { deploy } from "../../../runtime/deployment.ts";
-import { simulate } from "../../../runtime/simulator/index.ts";
+import { verifySystem } from "../../../tools/verify/index.ts";
+import { planRuns } from "../../../tools/verify/campaign/plannedRun.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { simulate } from "../../../tools/simulator/index.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { attack } from "./adversary.ts";
 import { findDisagreements } from "./logInvariants.ts";

@@ -2,7 +2,7 @@
  * Multi-Paxos with three proposers that compete, three and five acceptors, and everything that can fail failing: as it is written
  * its nodes agree, and as it is rewritten it is a run of what is written, and its nodes agree. `explore.ts` does the same for longer.
  */
-import { verifySystem } from "../../../plugin/verify/index.ts";
+import { verifySystem } from "../../../tools/verify/index.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { loadSample } from "../sampleNames.ts";
 import { agree } from "./agree.ts";

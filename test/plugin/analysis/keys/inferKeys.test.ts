@@ -8,7 +8,7 @@ import {
 import { sameTerm, type Term } from "../../../../plugin/model/term.ts";
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import { requestedColumn } from "../../../../plugin/model/requestedPlan.ts";
-import { coHashing } from "../../../../plugin/rules/coHashing.ts";
+import { coHashing } from "../../../../plugin/rules/partitioning/coHashing.ts";
 import {
   column,
   handler,

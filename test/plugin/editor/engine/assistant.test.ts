@@ -1,5 +1,5 @@
 /** What editors are told while code is wrong elsewhere, or half typed. */
-import { exampleFiles } from "../../../../plugin/cli/init/example.ts";
+import { exampleFiles } from "../../../../tools/cli/init/example.ts";
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { Workspace } from "../lsp/editor.ts";

@@ -32,7 +32,7 @@ export class Workspace {
       skipLibCheck: true,
       paths: {
         riven: [join(process.cwd(), "decorators/index.ts")],
-        "riven/runtime": [join(process.cwd(), "runtime/index.ts")],
+        "riven/runtime": [join(process.cwd(), "tools/cluster/index.ts")],
       },
     };
     this.write("tsconfig.json", JSON.stringify({ compilerOptions }));
@@ -207,5 +207,5 @@ export class Editor {
 /** In a process whose analysis can be ended, see {@link Editor.endAnalysis}. */
 function fromSources(): readonly string[] {
   const endThreads = pathToFileURL(join(process.cwd(), "test/plugin/editor/lsp/endThreads.mjs")).href;
-  return ["--import", endThreads, "--import", "tsx", "plugin/cli/riven.ts"];
+  return ["--import", endThreads, "--import", "tsx", "tools/cli/riven.ts"];
 }

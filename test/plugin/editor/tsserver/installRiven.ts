@@ -14,8 +14,8 @@ export function installRiven(project: string): void {
   mkdirSync(installed, { recursive: true });
   const build = join(repository, "plugin/editor/bundle.mjs");
   execFileSync(process.execPath, [build, join(installed, "bundle.cjs")]);
-  for (const name of ["decorators", "runtime"]) symlinkSync(join(repository, name), join(installed, name));
-  const exports = { ".": "./decorators/index.ts", "./runtime": "./runtime/index.ts" };
+  for (const name of ["decorators", "runtime", "tools"]) symlinkSync(join(repository, name), join(installed, name));
+  const exports = { ".": "./decorators/index.ts", "./runtime": "./tools/cluster/index.ts" };
   write("node_modules/riven/package.json", { name: "riven", type: "module", main: "./bundle.cjs", exports });
   write("package.json", { type: "module" });
   const compilerOptions = {

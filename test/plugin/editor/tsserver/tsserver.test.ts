@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Finding } from "../../../../plugin/diagnostics/finding.ts";
+import type { Finding } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { messageOf } from "../../../../plugin/editor/messageOf.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { installRiven } from "./installRiven.ts";

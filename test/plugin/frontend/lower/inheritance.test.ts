@@ -1,7 +1,7 @@
 import { printEffect } from "../../../../plugin/model/effect.ts";
 import { findHandler, findRole, type Role } from "../../../../plugin/model/protocol.ts";
-import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
-import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 
 const CLIENT = `
 import { Durable, On, peers, Role, type Ref } from "riven";

@@ -1,8 +1,8 @@
 import type { HandlerBody } from "../../../../plugin/model/effect.ts";
 import { printEffect } from "../../../../plugin/model/effect.ts";
 import { printCell } from "../../../../plugin/model/term.ts";
-import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
-import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import type { Protocol } from "../../../../plugin/model/protocol.ts";
 
 const PRELUDE = `

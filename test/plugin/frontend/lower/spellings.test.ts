@@ -1,5 +1,5 @@
-import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
-import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { lowered } from "./lowered.ts";
 
 const notFollowed = (lines: readonly string[]): readonly string[] =>

@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { nearestConfig } from "../../../../plugin/frontend/nearestConfig.ts";
-import { openProject } from "../../../../plugin/frontend/openProject.ts";
+import { nearestConfig } from "../../../../plugin/frontend/config/nearestConfig.ts";
+import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { NORMAL, storeProtocol } from "../../../support/storeProtocol.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
@@ -11,9 +11,9 @@ import { writeFiles } from "../../../support/writeFiles.ts";
 let root: string;
 beforeEach(() => {
   root = realpathSync(mkdtempSync(join(tmpdir(), "riven-project-")));
-  const exports = { ".": "./decorators/index.ts", "./runtime": "./runtime/index.ts" };
+  const exports = { ".": "./decorators/index.ts", "./runtime": "./tools/cluster/index.ts" };
   writeFiles(root, { "package.json": { type: "module" }, "node_modules/riven/package.json": { exports } });
-  for (const name of ["decorators", "runtime"])
+  for (const name of ["decorators", "runtime", "tools"])
     symlinkSync(join(process.cwd(), name), join(root, "node_modules/riven", name));
 });
 afterEach(() => rmSync(root, { recursive: true }));

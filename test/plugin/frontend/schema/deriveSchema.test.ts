@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
-import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
-import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema, schemaOfFolder } from "../../../../plugin/frontend/schema/deriveSchema.ts";
 import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";

@@ -1,7 +1,7 @@
 import { digestMessageTypes } from "../../../../plugin/frontend/schema/digestMessageTypes.ts";
 import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
-import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
-import { readProtocol } from "../../../../plugin/frontend/readProtocol.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 
 const HUB = `
   import { On, Role } from "riven";

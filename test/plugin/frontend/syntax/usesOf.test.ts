@@ -1,5 +1,5 @@
 import { SyntaxKind } from "ts-morph";
-import { openInMemory } from "../../../../plugin/frontend/openProject.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openProject.ts";
 import { usesOf } from "../../../../plugin/frontend/syntax/usesOf.ts";
 
 /** The lines on which the variable `limits` of the first file is used, over all files. */

@@ -5,8 +5,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Code } from "../../../../plugin/diagnostics/codes.ts";
-import type { Finding, Fix } from "../../../../plugin/diagnostics/finding.ts";
-import { openInMemory } from "../../../../plugin/frontend/openInMemory.ts";
+import type { Finding, Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
 
 const folder = resolve(__dirname, "../../../fixtures/language");

@@ -1,0 +1,36 @@
+/** The entries and values that a class starts with. They count as writes that precede every activation. */
+import { findStateField, type Field, type Role } from "../../model/protocol.ts";
+import type { Term } from "../../model/term.ts";
+
+/** Tests whether a field provably starts as an empty collection. */
+export function startsEmpty({ initial }: Field): boolean {
+  return initial.kind === "record" && Object.keys(initial.fields).length === 0;
+}
+
+/**
+ * Lists the values that a location may start with; `unknown` stands for any number of any values.
+ *
+ * @param location A field, then `*` for each entry and `.name` for a property.
+ */
+export function initialValuesAt(role: Role, [field = "", ...path]: readonly string[]): readonly Term[] {
+  const initial = findStateField(role, field)?.initial;
+  return path.reduce<readonly Term[]>(
+    (values, step) => values.flatMap((value) => partsOf(value, step)),
+    initial === undefined ? [] : [initial],
+  );
+}
+
+/** Whether a lookup at a location may find an inherited property, which no handler has written and no size counts. */
+export function inheritsEntries(role: Role, location: readonly string[]): boolean {
+  const containers = location.at(-1) === "*" ? initialValuesAt(role, location.slice(0, -1)) : [];
+  return containers.some((value) => value.kind === "record" && value.spreads.length > 0);
+}
+
+function partsOf(value: Term, step: string): readonly Term[] {
+  if (value.kind === "literal") return [];
+  if (value.kind !== "record") return [value];
+  if (step === "*") return Object.values(value.fields);
+  return [
+    Object.entries(value.fields).find(([name]) => `.${name}` === step)?.[1] ?? { kind: "literal", value: undefined },
+  ];
+}

@@ -1,0 +1,47 @@
+/** An activation that throws is undone. Whether it does may depend on what has been handled before, so order shows. */
+import type { Access, ThrowSite } from "../../model/effect.ts";
+import { contains } from "../../model/span.ts";
+import { cellsRead, type Cell } from "../../model/term.ts";
+import type { ComponentView } from "./component.ts";
+import { isPresenceOf } from "./joins.ts";
+import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
+import type { OrderObstacle } from "./orderBlocker.ts";
+import { guardsOf, impliedBy, type HandlerView } from "./views.ts";
+
+export function judgeThrows(component: ComponentView, view: HandlerView): readonly OrderObstacle[] {
+  const { body, name } = view.handler;
+  return (body?.throws ?? []).flatMap((site): readonly OrderObstacle[] => {
+    if (!dependsOnState(component, view, site, body?.reads ?? [])) return [];
+    const why = `${site.why}; and whether it does depends on what has been handled before`;
+    return [{ kind: "not-understood", handler: name, span: site.span, why, other: undefined }];
+  });
+}
+
+function dependsOnState(
+  component: ComponentView,
+  view: HandlerView,
+  site: ThrowSite,
+  reads: readonly Access[],
+): boolean {
+  const guard = site.guard ?? [];
+  if (site.unless === undefined) {
+    const isOnState = reads.some(({ span }) => contains(site.span, span));
+    return isOnState || guard.some(({ term }) => readsState(term));
+  }
+  const present = guard.flatMap((condition) => guardsOf(condition, component.growing.meaning));
+  const observedAfter = (cell: Cell): number => {
+    const here = reads.find((access) => contains(site.span, access.span) && isSamePlace(access.cell, cell));
+    return here?.after ?? view.after(cell);
+  };
+  const isThere = (cell: Cell): boolean =>
+    present.some(({ formula }) => isPresenceOf(formula, cell)) ||
+    component.writes.some(
+      ({ handler, effect, guards }) =>
+        handler === view &&
+        (effect.operation === "set" || effect.operation === "putIfAbsent") &&
+        isSamePlace(effect.cell, cell) &&
+        effect.id < observedAfter(cell) &&
+        impliedBy(guards, present),
+    );
+  return !cellsRead(site.unless).every(isThere);
+}

@@ -1,0 +1,108 @@
+/** The code of a component, looked at as a whole. */
+import type { Role } from "../../model/protocol.ts";
+import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { isFixed } from "./terms/normaliseTerms.ts";
+import { classifyWrite, elementsOf, isContainerTerm, type ClassifiedWrite } from "./joins.ts";
+import { growingOf } from "./monotoneState.ts";
+import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
+import type { Parking } from "./orderBlocker.ts";
+import { sameTerm, writtenKey } from "../../model/term.ts";
+import { cellsAsked, type Growing } from "./monotoneGuards.ts";
+import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView } from "./views.ts";
+import { termsOf } from "../footprints/inferFootprints.ts";
+
+export interface ComponentView {
+  readonly role: Role;
+  readonly handlers: readonly HandlerView[];
+  readonly writes: readonly ClassifiedWrite[];
+  readonly growing: Growing;
+}
+
+export function viewComponent(
+  role: Role,
+  forwarded: readonly string[],
+  parks: { readonly [handler: string]: Parking },
+): ComponentView {
+  const meaning = meaningOf(role);
+  const handlers = role.handlers.map((handler) =>
+    viewHandler(handler, { meaning, forwarded: forwarded.includes(handler.name), parking: parks[handler.name] }),
+  );
+  const writes = handlers.flatMap(({ effects }) =>
+    effects.filter(isWrite).map((view) => classifyWrite(role, view, meaning)),
+  );
+  return { role, handlers, writes, growing: growingOf(role, writes, meaning) };
+}
+
+/** The cells that an effect depends on in any way: by its guards, and by its operands. */
+export function cellsTouched(component: ComponentView, { effect, guards, handler }: EffectView): readonly Cell[] {
+  const { parking } = handler;
+  return [
+    ...(parking === undefined ? [] : [{ field: parking.field, keys: [parking.key], aspect: "has" } as const]),
+    ...guards.flatMap(({ formula }) => cellsAsked(formula, component.growing.meaning)),
+    ...termsOf({ ...effect, guard: [] }).flatMap(cellsRead),
+  ];
+}
+
+/** Whether a write may change what is observed by reading a cell, its deletion aside. */
+export function mayChange(component: ComponentView, write: ClassifiedWrite, asked: Cell): boolean {
+  const { growth } = write;
+  if (growth.kind === "nothing" || growth.kind === "delete") return false;
+  const at = locationOf(component.role, write.effect.cell);
+  const here = locationOf(component.role, asked);
+  if (!mayBeSame(write.effect.cell.keys, asked.keys)) return false;
+  const isMadeWith = (path: readonly string[]): boolean =>
+    (growth.kind === "create" || growth.kind === "value") &&
+    at.length < path.length &&
+    isInside(path, at) &&
+    hasInside(growth.value, path.slice(at.length));
+  switch (asked.aspect) {
+    case "has":
+      if (sameLocation(at, here) || isMadeWith(here)) return true;
+      // An entry of a tally is there as soon as it has an element.
+      return isTally(component.role, asked) && sameLocation(at, [...here, "*"]);
+    case "size":
+      return sameLocation(at, [...here, "*"]) || isMadeWith([...here, "*"]);
+    case "value":
+      // The initial value of a part is a value too.
+      return at.length <= here.length && at.every((part, i) => part === here[i]);
+    case "entries":
+    case "order":
+      return here.every((part, i) => at[i] === undefined || part === at[i]);
+  }
+}
+
+/** Whether what is put somewhere has a container, or an element of one, at this path inside it. */
+function hasInside(value: Term, [name, ...rest]: readonly string[]): boolean {
+  if (name === undefined) return isContainerTerm(value);
+  if (value.kind === "literal") return false;
+  if (value.kind !== "record") return (elementsOf(value) ?? [value]).length > 0;
+  const part = value.fields[name.slice(1)];
+  return part === undefined ? value.spreads.length > 0 || name === "*" : hasInside(part, rest);
+}
+
+function isTally(role: Role, { field, keys }: Cell): boolean {
+  const around = shapeAt(role, { field, keys: keys.slice(0, -1) });
+  return around?.kind === "map" && around.lattice === "Tally";
+}
+
+/** Whether keys may name the same piece: only keys that are written out are known to differ. */
+function mayBeSame(a: readonly Term[], b: readonly Term[]): boolean {
+  return a.every((key, i) => {
+    const other = b[i];
+    const [left, right] = [writtenKey(key), other === undefined ? undefined : writtenKey(other)];
+    return left === undefined || right === undefined || left === right;
+  });
+}
+
+/** Whether a cell that is asked about is, in this activation, the one that is written, as far as both have keys. */
+export function isAskedAt(asked: readonly Term[], written: readonly Term[]): boolean {
+  return asked.every((key, i) => {
+    const other = written[i];
+    return other === undefined || sameTerm(key, other) || (key.kind === "element" && isFixed(key));
+  });
+}
+
+/** The guards of an effect before anything was taken away from them. */
+export function writtenGuards({ handler, effect }: EffectView): readonly Guard[] {
+  return handler.effects.find((one) => one.effect === effect)?.guards ?? [];
+}

@@ -1,0 +1,92 @@
+/** What happens when there are exactly so many: every number on the way has to be seen, and one activation sees it. */
+import { subterms, type Term } from "../../model/term.ts";
+import { mayChange, type ComponentView } from "./component.ts";
+import type { ClassifiedWrite } from "./joins.ts";
+import { initiallyPresent, locationOf, sameLocation } from "./terms/locations.ts";
+import { isMarkFor, type Once } from "./marks.ts";
+import { isSamePlace } from "./terms/normaliseTerms.ts";
+import { exactSize } from "./monotoneGuards.ts";
+import { impliedBy, type EffectView, type Guard } from "./views.ts";
+
+/** Whether what is counted grows by one at a time, and is asked for each time, so that every number on the way is seen. */
+export function growsByOne(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
+  const sides = exactSize(formula, component.growing);
+  if (sides?.size.kind !== "read") return false;
+  const { cell } = sides.size;
+  const isSize = cell.aspect === "size";
+  const here = [...locationOf(component.role, cell), ...(isSize ? ["*"] : [])];
+  const writes = component.writes.filter(({ effect }) => sameLocation(locationOf(component.role, effect.cell), here));
+  // A collection that starts at the size in question has it only if the first element to arrive is in it already.
+  if (isSize && initiallyPresent(component.role, here).length > 0 && !isAboveInitialSize(component, here, sides.is))
+    return false;
+  // An entry may be made with elements, and get others at once.
+  if (isSize && component.writes.some((write) => !writes.includes(write) && mayChange(component, write, cell)))
+    return false;
+  // Another handler that writes there asks the same, and is looked at for its own writes.
+  const own = writes.filter(({ handler }) => handler === item.handler);
+  const isAskedEachTime = ({ effect }: ClassifiedWrite): boolean =>
+    (effect.turns ?? []).every((loop) => item.effect.turns?.includes(loop) === true);
+  return isSize
+    ? writes.every(({ growth }) => growth.kind !== "max" && growth.kind !== "delete") &&
+        own.every(
+          (write) =>
+            (isAskedEachTime(write) || isSameInEachTurn(write.effect.cell.keys.at(-1))) &&
+            own.every((other) => isSamePlace(other.effect.cell, write.effect.cell)),
+        )
+    : writes.every(isCountOfOne) && own.length <= 1 && own.every(isAskedEachTime);
+}
+
+function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {
+  const initial = initiallyPresent(role, elements);
+  const isKnown = initial.every(({ kind }) => kind !== "unknown");
+  return isKnown && size.kind === "literal" && typeof size.value === "number" && size.value > initial.length;
+}
+
+/** Whether an element is the same one however often an activation adds it. */
+function isSameInEachTurn(element: Term | undefined): boolean {
+  if (element === undefined) return false;
+  switch (element.kind) {
+    case "literal":
+    case "payload":
+    case "sender":
+    case "timerKey":
+    case "self":
+    case "configuration":
+      return true;
+    case "pure":
+    case "record":
+      return subterms(element).every(isSameInEachTurn);
+    case "element":
+    case "read":
+    case "choice":
+    case "mixed":
+    case "unknown":
+      return false;
+  }
+}
+
+function isCountOfOne({ growth }: ClassifiedWrite): boolean {
+  return growth.kind === "count" && growth.by === 1;
+}
+
+/** `++count === n`, where every activation counts one: there is one activation for each count. */
+export function countOf(
+  component: ComponentView,
+  item: EffectView,
+  guards: readonly Guard[],
+  exact: Guard,
+): Once | undefined {
+  const size = exactSize(exact.formula, component.growing)?.size;
+  if (size?.kind !== "read" || size.cell.aspect !== "value") return undefined;
+  const { cell } = size;
+  const others = guards.filter((guard) => guard !== exact);
+  const mark = component.writes.find(
+    (write) =>
+      write.handler === item.handler &&
+      isSamePlace(write.effect.cell, cell) &&
+      isCountOfOne(write) &&
+      impliedBy(write.guards, item.guards) &&
+      isMarkFor(write, item, others, cell.keys),
+  );
+  return mark === undefined ? undefined : { keys: cell.keys, mark };
+}

@@ -1,0 +1,278 @@
+/** What each write does to the state: whether its result is the same in whatever order the writes come, and how often. */
+import type { WriteEffect } from "../../model/effect.ts";
+import type { Handler, Role } from "../../model/protocol.ts";
+import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
+import { conjuncts, type CellMeaning, type Formula } from "./terms/formula.ts";
+import { isOutdated } from "./isOutdated.ts";
+import { inheritsEntries } from "../footprints/startingEntries.ts";
+import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from "./terms/locations.ts";
+import { defaultsIn, isKept } from "./maximum.ts";
+import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
+import { bindKeys, isOfKey, nameAssumptions } from "./keyDetermined.ts";
+import type { OrderObstacle } from "./orderBlocker.ts";
+import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
+import { writtenMaximum } from "./writtenMaximum.ts";
+
+export type Growth =
+  /** An element of a set. */
+  | { readonly kind: "element" }
+  /** An entry, where there is none: its value is a function of its key. */
+  | { readonly kind: "create"; readonly value: Term }
+  /** The value that every write puts there, a function of the key. `replacesInitial`: the cell may start with another one. */
+  | { readonly kind: "value"; readonly value: Term; readonly replacesInitial: boolean }
+  /** `of`: the same for all that have one maximum in common. */
+  | { readonly kind: "max"; readonly of: string }
+  /** `from`: what it begins with, where that is said. */
+  | { readonly kind: "count"; readonly by: number; readonly from: string }
+  /** It puts back what is there. */
+  | { readonly kind: "nothing" }
+  | { readonly kind: "delete" }
+  | { readonly kind: "obstacle"; readonly obstacle: OrderObstacle };
+
+export interface ClassifiedWrite extends WriteView {
+  readonly growth: Growth;
+  /** What is left of the guards when the test that is part of the join is taken away. */
+  readonly guards: readonly Guard[];
+}
+
+export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning): ClassifiedWrite {
+  const { effect, handler } = view;
+  const { cell, operation, span } = effect;
+  const own = view.guards.filter((guard) => !isAbsenceOf(guard.formula, cell));
+  const isIfAbsent = operation === "putIfAbsent" || own.length < view.guards.length;
+  const is = (growth: Growth, guards: readonly Guard[] = own): ClassifiedWrite => ({ ...view, growth, guards });
+  const refuse = (obstacle: OrderObstacle): ClassifiedWrite => is({ kind: "obstacle", obstacle });
+  const place = { handler: handler.handler.name, span, cell } as const;
+  const noJoin = (why: "overwrites" | "first-wins" | "appends"): ClassifiedWrite =>
+    refuse({ kind: "not-a-join", ...place, why, other: otherWrite(role, effect) });
+  switch (operation) {
+    case "add":
+      return is({ kind: "element" });
+    case "max":
+      return is({ kind: "max", of: "" });
+    case "append":
+      return noJoin("appends");
+    case "delete":
+    case "clear":
+      return is({ kind: "delete" }, view.guards);
+    case "increment":
+      return count(effect.value);
+    case "set":
+    case "putIfAbsent": {
+      const written = set();
+      return looksBack(view, written.growth) ? noJoin("overwrites") : written;
+    }
+  }
+
+  function count(amount: Term | undefined, defaults: readonly Term[] = [], guards = own): ClassifiedWrite {
+    const by = amount?.kind === "literal" ? amount.value : undefined;
+    // Sums of fractions depend on their order, and so do texts.
+    const shape = shapeAt(role, cell);
+    const isSum =
+      typeof by === "number" && Number.isInteger(by) && shape?.kind === "scalar" && shape.gives === "number";
+    const from = defaults.map((term) => nameTerm(term, [])).join();
+    if (isSum && by > 0 && !handler.forwarded)
+      return isIfAbsent ? noJoin("first-wins") : is({ kind: "count", by, from }, guards);
+    return refuse({ kind: "counts", ...place, other: undefined });
+  }
+
+  function set(): ClassifiedWrite {
+    const { value, tests, isPutBack } = splitOwn(effect, locationOf(role, cell).at(-1) === "*", meaning);
+    if (value === undefined) return is({ kind: "nothing" });
+    const amount = addedTo(value, cell);
+    // `n = ok ? n + 1 : n` is `if (ok) n = n + 1`.
+    const chosen = tests.map((formula) => guardOf(formula, span));
+    if (amount !== undefined && !isPutBack)
+      return count(amount, defaultsIn(value, [{ kept: cell }]), [...own, ...chosen]);
+    const maximum = isIfAbsent || isPutBack ? undefined : writtenMaximum(role, view, value, chosen);
+    if (maximum !== undefined)
+      return is(
+        { kind: "max", of: maximum.of },
+        [...own, ...chosen].filter((guard) => !maximum.asking.includes(guard)),
+      );
+    const foreign = cellsRead(value)[0];
+    if (foreign !== undefined) {
+      const other = effect.reads.find((access) => access.cell === foreign)?.span ?? span;
+      return refuse({ kind: "state-in-output", ...place, cell: foreign, in: "value", other });
+    }
+    const others = tests.filter((test) => !isAbsenceOf(test, cell));
+    const ifAbsent = isIfAbsent || isPutBack || others.length < tests.length;
+    const guards = [...own, ...others.map((formula) => guardOf(formula, span))];
+    const elements = elementsOf(value);
+    if (elements !== undefined) {
+      if (!ifAbsent) return noJoin("overwrites");
+      const missing = elements.some((element) => !isAddedAnyway(view, element, guards));
+      return missing ? noJoin("first-wins") : is({ kind: "create", value: EMPTY }, guards);
+    }
+    if (!isOfKey(handler.handler, value, cell.keys, effect.turns) || isUndefined(value))
+      return noJoin(ifAbsent ? "first-wins" : "overwrites");
+    const location = locationOf(role, cell);
+    // For a property, "absent" may only mean that it does not have this value yet.
+    const keepsInitial = operation === "putIfAbsent" || isPutBack || (ifAbsent && location.at(-1) === "*");
+    const replacesInitial =
+      !keepsInitial &&
+      (inheritsEntries(role, location) || initiallyPresent(role, location).some((one) => !sameTerm(one, value)));
+    if (!isContainerTerm(value)) return is({ kind: "value", value, replacesInitial }, guards);
+    if (ifAbsent) return is({ kind: "create", value }, guards);
+    // Replacing a container takes away what it held, so a threshold on its contents could become false.
+    if (replacesInitial || hasPartsWritten(role, cell)) return noJoin("overwrites");
+    return is({ kind: "value", value, replacesInitial }, guards);
+  }
+}
+
+/** Whether a write depends on what was there before this activation wrote there. That a constant is there already does not matter. */
+function looksBack({ handler, effect }: WriteView, growth: Growth): boolean {
+  const { field, keys } = effect.cell;
+  if (growth.kind === "obstacle") return false;
+  const asked = growth.kind === "value" ? [] : effect.guard.map(({ term }) => term);
+  return [...asked, ...(effect.value === undefined ? [] : [effect.value])]
+    .flatMap(cellsRead)
+    .filter((cell) => isSamePlace({ field: cell.field, keys: cell.keys.slice(0, keys.length) }, { field, keys }))
+    .some((cell) => isOutdated(handler, cell, effect));
+}
+
+function isAbsenceOf(formula: Formula, cell: Cell): boolean {
+  return (
+    formula.kind === "test" &&
+    formula.test.kind === "present" &&
+    formula.test.negated &&
+    isSamePlace(formula.test.cell, cell)
+  );
+}
+
+/** Whether a condition certainly holds as long as there is nothing at the cell. */
+function isTrueWithout(formula: Formula, cell: Cell): boolean {
+  if (formula.kind === "test") return isAbsenceOf(formula, cell);
+  const holds = (part: Formula): boolean => isTrueWithout(part, cell);
+  return formula.kind === "and" ? formula.of.every(holds) : formula.of.some(holds);
+}
+
+/**
+ * The value of a write without the alternative that what is there stays: `get(k) ?? new Set()`, or a variable that got a
+ * new value on one branch. Undefined: it stays whatever happens.
+ */
+function splitOwn(
+  { cell, value: given, span }: WriteEffect,
+  isEntry: boolean,
+  meaning: CellMeaning,
+): { readonly value: Term | undefined; readonly tests: readonly Formula[]; readonly isPutBack: boolean } {
+  const value = given === undefined ? undefined : simplify(given);
+  const isOwn = (term: Term | undefined): boolean =>
+    term?.kind === "read" && term.cell.aspect === "value" && isSamePlace(term.cell, cell);
+  if (value === undefined || isOwn(value)) return { value: undefined, tests: [], isPutBack: true };
+  const [first, second, third] = value.kind === "pure" ? value.args : [];
+  const name = value.kind === "pure" ? value.name : undefined;
+  if (name === "??" && isOwn(first)) return { value: second, tests: [], isPutBack: true };
+  if (name === "?:" && first !== undefined && (isOwn(second) || isOwn(third))) {
+    const tests = conjuncts({ term: first, negated: isOwn(second), span }, meaning);
+    // What is not there cannot be put back: it would be an entry without a value.
+    if (!isEntry || tests.every((test) => isTrueWithout(test, cell)))
+      return { value: isOwn(second) ? third : second, tests, isPutBack: false };
+  }
+  return { value, tests: [], isPutBack: false };
+}
+
+/** What an empty set or map is, compared with others. */
+const EMPTY: Term = { kind: "literal", value: "a container" };
+
+export function isContainerTerm(term: Term | undefined): boolean {
+  return term?.kind === "record" || (term?.kind === "pure" && ["set", "map", "array", "record"].includes(term.name));
+}
+
+/** What a new set or map has in it; undefined for what is none. */
+export function elementsOf(value: Term): readonly Term[] | undefined {
+  if (value.kind !== "pure") return undefined;
+  if (value.name === "set")
+    return value.args.flatMap((arg) => (arg.kind === "pure" && arg.name === "array" ? arg.args : [arg]));
+  return value.name === "map" && value.args.length === 0 ? [] : undefined;
+}
+
+/** Whether an element that a new set has is added to the one that is there too. */
+function isAddedAnyway(view: WriteView, element: Term, guards: readonly Guard[]): boolean {
+  const { cell } = view.effect;
+  return view.handler.effects.some(
+    (other) =>
+      isWrite(other) &&
+      other.effect.operation === "add" &&
+      isSamePlace(other.effect.cell, { field: cell.field, keys: [...cell.keys, element] }) &&
+      impliedBy(
+        other.guards.filter(({ formula }) => !isPresenceOf(formula, cell)),
+        guards,
+      ),
+  );
+}
+
+export function isPresenceOf(formula: Formula, cell: Pick<Cell, "field" | "keys">): boolean {
+  if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return false;
+  return isSamePlace(formula.test.cell, cell);
+}
+
+/** `x + 1` of what is there: how much is added. */
+function addedTo(value: Term, cell: Cell): Term | undefined {
+  if (value.kind !== "pure" || (value.name !== "+" && value.name !== "-")) return undefined;
+  const [first, second] = value.args;
+  if (first === undefined || second === undefined) return undefined;
+  const isOwn = (term: Term): boolean => isKept(term, { kept: cell });
+  if (value.name === "-") return isOwn(first) ? { kind: "literal", value: -1 } : undefined;
+  return isOwn(first) ? second : isOwn(second) ? first : undefined;
+}
+
+function hasPartsWritten(role: Role, cell: Cell): boolean {
+  const whole = locationOf(role, cell);
+  return writesOf(role).some(({ effect }) => {
+    const at = locationOf(role, effect.cell);
+    return at.length > whole.length && isInside(at, whole);
+  });
+}
+
+function otherWrite(role: Role, effect: WriteEffect): OrderObstacle["other"] {
+  const here = locationOf(role, effect.cell);
+  const others = writesOf(role).filter((one) => one.effect !== effect);
+  return others.find((one) => sameLocation(locationOf(role, one.effect.cell), here))?.effect.span;
+}
+
+function writesOf(role: Role): readonly { readonly handler: Handler; readonly effect: WriteEffect }[] {
+  return role.handlers.flatMap((handler) =>
+    (handler.body?.effects ?? []).flatMap((effect) => (effect.kind === "write" ? [{ handler, effect }] : [])),
+  );
+}
+
+/** Writes of one place that are joins each for itself, but not with each other: two constants, a maximum and a constant. */
+export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): readonly OrderObstacle[] {
+  return writes.flatMap((write, i): readonly OrderObstacle[] => {
+    const here = locationOf(role, write.effect.cell);
+    const name = nameGrowth(write);
+    if (name === undefined) return [];
+    const other = writes.slice(0, i).find((one) => {
+      const there = locationOf(role, one.effect.cell);
+      if (sameLocation(there, here)) return (nameGrowth(one) ?? name) !== name;
+      // All parts of a maximum come from the same message.
+      const [whole] = isInside(there, here) ? [write] : isInside(here, there) ? [one] : [];
+      return whole?.growth.kind === "max" && nameGrowth(one) !== undefined;
+    });
+    if (other === undefined) return [];
+    const why = write.growth.kind === "create" ? "first-wins" : "overwrites";
+    const { span, cell } = write.effect;
+    return [{ kind: "not-a-join", handler: write.handler.handler.name, span, cell, why, other: other.effect.span }];
+  });
+}
+
+function nameGrowth({ growth, effect, handler }: ClassifiedWrite): string | undefined {
+  const { keys } = effect.cell;
+  const bindings = bindKeys(keys).filter(({ term }) => term.kind !== "literal");
+  switch (growth.kind) {
+    case "create":
+    case "value":
+      return `value ${nameTerm(growth.value, bindings)}${nameAssumptions(handler.handler, [growth.value], [keys])}`;
+    case "max":
+      return `maximum of ${growth.of}`;
+    case "count":
+      return `count from ${growth.from}`;
+    case "element":
+      return growth.kind;
+    case "nothing":
+    case "delete":
+    case "obstacle":
+      return undefined;
+  }
+}

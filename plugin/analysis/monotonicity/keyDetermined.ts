@@ -1,0 +1,116 @@
+/** Whether a value is the same in all activations of a handler that have the same key. */
+import type { Handler } from "../../model/protocol.ts";
+import { sameTerm, subterms, type Term } from "../../model/term.ts";
+import { isForwardedValue } from "../footprints/forwardedValue.ts";
+import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
+
+/** The terms for the index parameter of a callback, and for the variable of `for...in`. */
+const POSITIONS: ReadonlySet<string> = new Set(["index", "key"]);
+
+/** What is the same in all activations of the handler with these keys, state aside. */
+export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], turns?: readonly number[]): boolean {
+  return findNotOfKey(handler, term, keys, turns) === undefined;
+}
+
+/**
+ * Finds the first part of a term that may differ between activations with the same key; undefined: there is none.
+ *
+ * @param turns The loops around the write that has the key. Their variables and indexes are not constant, even over a constant
+ *   list: guards and exits decide which iteration performs the write. Loops inside that iteration run over all their elements.
+ */
+export function findNotOfKey(
+  handler: Handler,
+  term: Term,
+  keys: readonly Term[],
+  turns: readonly number[] = [],
+): Term | undefined {
+  const known = bindKeys(keys);
+  const variesByIteration = (one: Term): boolean =>
+    turns.some((turn) => (one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name)));
+  /** Columns that are being looked at: two may follow from each other. */
+  const asked = new Set<string>();
+  const find = (one: Term): Term | undefined => {
+    if (known.some((key) => sameTerm(key.term, one))) return undefined;
+    if (isForwardedValue(one) || variesByIteration(one)) return one;
+    switch (one.kind) {
+      case "payload": {
+        const name = one.path.join(".");
+        if (asked.has(name)) return one;
+        asked.add(name);
+        const isKnown = isDetermined(handler, one.path, find);
+        asked.delete(name);
+        return isKnown ? undefined : one;
+      }
+      case "sender":
+      case "timerKey":
+      case "read":
+      case "mixed":
+      case "unknown":
+        return one;
+      case "literal":
+      case "self":
+      case "configuration":
+      case "element":
+      case "pure":
+      case "record":
+      case "choice":
+        for (const part of subterms(one)) {
+          const found = find(part);
+          if (found !== undefined) return found;
+        }
+        return undefined;
+    }
+  };
+  return find(term);
+}
+
+/** Names keys by position. A key that an injective function made determines its arguments, which are named after it. */
+export function bindKeys(keys: readonly Term[], prefix = "key"): readonly Binding[] {
+  const own = keys.map((term, i) => ({ term, name: `${prefix}${String(i)}` }));
+  const inside = own.flatMap(({ term, name }) =>
+    term.kind === "pure" && term.injective ? bindKeys(term.args, `${name} as ${term.name} of `) : [],
+  );
+  return [...own, ...inside];
+}
+
+/** Returns the handler as if it had no `@Determines`. */
+export function withoutAssumptions(handler: Handler): Handler {
+  return { ...handler, determines: [] };
+}
+
+/**
+ * Names the uses of `@Determines` that make these terms functions of these keys; empty when there are none. Each handler, and
+ * each column that it starts from, may have a different function, so equal terms denote equal values only if this name is equal too.
+ */
+export function nameAssumptions(
+  handler: Handler,
+  terms: readonly Term[],
+  keySets: readonly (readonly Term[])[],
+): string {
+  if (handler.determines === undefined) return "";
+  const bare = withoutAssumptions(handler);
+  const relying = keySets.filter((keys) =>
+    terms.some((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys)),
+  );
+  // Fragments of one handler have different names, but the same place.
+  const { file, start } = handler.nameSpan;
+  const names = relying.map(
+    (keys) => ` assumed at ${file}:${String(start)} for ${keys.map((key) => nameTerm(key, [])).join()}`,
+  );
+  return [...new Set(names)].sort().join("");
+}
+
+/** A column that the senders promise to be a function of others, or an object of which all is known. */
+function isDetermined(handler: Handler, path: readonly string[], find: (term: Term) => Term | undefined): boolean {
+  const name = path.join(".");
+  const columns = handler.payload?.columns ?? [];
+  const promised = (handler.determines ?? []).filter(({ to }) => to === name);
+  if (promised.some(({ from }) => find({ kind: "payload", path: from.split(".") }) === undefined)) return true;
+  const inside = columns.filter(
+    (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
+  );
+  return (
+    inside.length > 0 &&
+    inside.every((column) => column.partial !== true && find({ kind: "payload", path: column.path }) === undefined)
+  );
+}

@@ -1,0 +1,201 @@
+/**
+ * Whether a test keeps a maximum: the value is replaced exactly when the new one is larger. People write this in many
+ * ways (`<`, `!(… <= …)`, ballots as tuples and as objects, early returns), and for comparisons all ways are alike if they
+ * agree on all small values, because a comparison sees nothing of its operands but their order.
+ */
+import { sameTerm, subterms, type Cell, type Term } from "../../model/term.ts";
+import { isUndefined, sameKeys } from "./terms/normaliseTerms.ts";
+import type { Comparison, Formula } from "./terms/formula.ts";
+
+/** One component of the value: where it is kept, and what may come in its place. */
+export interface Component {
+  readonly kept: Pick<Cell, "field" | "keys">;
+  readonly next: Term;
+  /** Where there is no value, it may be null, which is zero to some comparisons, and no number to others. */
+  readonly isOptional?: boolean;
+  /** It may be null, which is something to those who ask for undefined. */
+  readonly orNull?: boolean;
+}
+
+type Value = number | undefined;
+interface Assignment {
+  readonly kept: readonly Value[];
+  readonly next: readonly number[];
+  /** The constants that stand for what is kept as long as there is nothing. */
+  readonly defaults?: readonly number[];
+  /** What comparisons with nothing say; left out: what they say of undefined. */
+  readonly ofNothing?: boolean;
+}
+
+const MAX_COMPONENTS = 3;
+const DOMAIN = [0, 1, 2];
+
+/** Of what it is a maximum. Only those that agree on it have one result, whichever comes first. */
+export interface Maximum {
+  /** Which component counts first, and so on. */
+  readonly order: readonly number[];
+  /** What is taken where there is no value: anything, nothing, or what is larger than the constants that stand for it. */
+  readonly first: "anything" | "nothing" | "larger";
+}
+
+/** How `next` replaces `kept` if it does exactly when it is larger, first components first in some order of them. */
+export function findMaximum(components: readonly Component[], tests: readonly Formula[]): Maximum | undefined {
+  if (components.length > MAX_COMPONENTS) return undefined;
+  if (components.some(({ orNull }) => orNull === true) && tests.some(asksForUndefined)) return undefined;
+  const evaluate = (assignment: Assignment): boolean | undefined =>
+    both(tests.map((test) => holds(test, components, assignment)));
+  const vectors = tuples(components.length);
+  const order = permutations(components.map((_, i) => i)).find((order) =>
+    vectors.every((kept) =>
+      vectors.every((next) => {
+        const sign = compareIn(order, next, kept);
+        return sign === 0 ? evaluate({ kept, next }) !== undefined : evaluate({ kept, next }) === sign > 0;
+      }),
+    ),
+  );
+  if (order === undefined) return undefined;
+  const kept = components.map(() => undefined);
+  const begin = (
+    more: Pick<Assignment, "ofNothing">,
+  ): readonly { readonly sign: number; readonly isTaken: boolean }[] =>
+    vectors.flatMap((defaults) =>
+      vectors.map((next) => ({
+        sign: compareIn(order, next, defaults),
+        isTaken: evaluate({ kept, next, defaults, ...more }) === true,
+      })),
+    );
+  const starts = begin({});
+  const isUnclear = [true, false].some((ofNothing) =>
+    begin({ ofNothing }).some(({ isTaken }, i) => isTaken !== starts[i]?.isTaken),
+  );
+  if (isUnclear && components.some(({ isOptional }) => isOptional === true)) return undefined;
+  if (starts.every(({ isTaken }) => isTaken)) return { order, first: "anything" };
+  if (!starts.some(({ isTaken }) => isTaken)) return { order, first: "nothing" };
+  const isLarger = starts.every(({ isTaken, sign }) => sign === 0 || isTaken === sign > 0);
+  return isLarger ? { order, first: "larger" } : undefined;
+}
+
+/** Whether a test may take null for a value. */
+function asksForUndefined(formula: Formula): boolean {
+  if (formula.kind !== "test") return formula.of.some(asksForUndefined);
+  const { test } = formula;
+  if (test.kind !== "compare") return test.kind === "present";
+  return test.loose !== true && test.right.kind === "literal" && test.right.value === undefined;
+}
+
+function compareIn(order: readonly number[], a: readonly number[], b: readonly number[]): number {
+  for (const i of order) {
+    const difference = (a[i] ?? 0) - (b[i] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return 0;
+}
+
+function tuples(length: number): readonly (readonly number[])[] {
+  return length === 0 ? [[]] : tuples(length - 1).flatMap((rest) => DOMAIN.map((value) => [...rest, value]));
+}
+
+function permutations(items: readonly number[]): readonly (readonly number[])[] {
+  if (items.length <= 1) return [items];
+  return items.flatMap((item) => permutations(items.filter((other) => other !== item)).map((rest) => [item, ...rest]));
+}
+
+function both(values: readonly (boolean | undefined)[]): boolean | undefined {
+  return values.includes(undefined) ? undefined : values.every((value) => value === true);
+}
+
+function holds(formula: Formula, components: readonly Component[], assignment: Assignment): boolean | undefined {
+  if (formula.kind !== "test") {
+    const parts = formula.of.map((part) => holds(part, components, assignment));
+    if (parts.includes(undefined)) return undefined;
+    return formula.kind === "and" ? parts.every((part) => part) : parts.some((part) => part);
+  }
+  const { test } = formula;
+  switch (test.kind) {
+    case "present": {
+      const [kept] = assignment.kept;
+      // Of a part, or of the whole that the parts belong to.
+      const isOurs = components.some(({ kept: { field, keys } }) => {
+        return field === test.cell.field && sameKeys(keys.slice(0, test.cell.keys.length), test.cell.keys);
+      });
+      return isOurs ? (kept !== undefined) !== test.negated : undefined;
+    }
+    case "compare": {
+      const left = valueOf(test.left, components, assignment);
+      const right = valueOf(test.right, components, assignment);
+      if (left === undefined || right === undefined) return undefined;
+      const isOfNothing = left.value === undefined || right.value === undefined;
+      if (isOfNothing && test.is !== "===" && test.is !== "!==") return assignment.ofNothing ?? test.orMissing === true;
+      return compare(left.value, test.is, right.value);
+    }
+    case "each":
+    case "truth":
+      return undefined;
+  }
+}
+
+/** What a term stands for; undefined for one that is no component. */
+function valueOf(
+  term: Term,
+  components: readonly Component[],
+  { kept, next, defaults = [] }: Assignment,
+): { readonly value: Value } | undefined {
+  if (term.kind === "literal" && term.value === undefined) return { value: undefined };
+  const i = components.findIndex((component) => isKept(term, component));
+  if (i >= 0) return { value: kept[i] ?? (term.kind === "pure" && term.name === "??" ? defaults[i] : undefined) };
+  const j = components.findIndex((component) => sameTerm(component.next, term));
+  return j < 0 ? undefined : { value: next[j] };
+}
+
+/** Whether a term is the component as it is kept, perhaps with a constant for when there is none. */
+export function isKept(term: Term, { kept }: Pick<Component, "kept">): boolean {
+  if (term.kind === "read") return term.cell.field === kept.field && sameKeys(term.cell.keys, kept.keys);
+  if (term.kind !== "pure") return false;
+  const [first, second, third] = term.args;
+  if (term.name === "??" && first !== undefined && second !== undefined)
+    return isKept(first, { kept }) && isConstant(second);
+  if (term.name === "?:" && first !== undefined && second !== undefined && third !== undefined)
+    return isAround(first, kept) && third.kind === "literal" && third.value === undefined && isKept(second, { kept });
+  return false;
+}
+
+/** Whether it is the entry that something is kept in, as in `entry?.n`: any other condition may hold for some messages only. */
+function isAround(term: Term, kept: Component["kept"]): boolean {
+  if (term.kind !== "read" || term.cell.field !== kept.field || term.cell.keys.length >= kept.keys.length) return false;
+  return sameKeys(term.cell.keys, kept.keys.slice(0, term.cell.keys.length));
+}
+
+/** A value that is the same in every activation: `0`, `-Infinity`, the name of a constant. Nothing and NaN are no beginning. */
+function isConstant(term: Term): boolean {
+  if (term.kind === "literal") return !isUndefined(term);
+  if (term.kind !== "pure") return term.kind === "configuration";
+  const { name, args } = term;
+  const isNumber = args.length === 0 || (args.length === 1 && (name === "-" || name.startsWith(".")));
+  return isNumber && !name.endsWith("NaN") && args.every(isConstant);
+}
+
+/** The constants that stand for what is kept as long as there is nothing. */
+export function defaultsIn(term: Term, components: readonly Pick<Component, "kept">[]): readonly Term[] {
+  const [first, second] = term.kind === "pure" && term.name === "??" ? term.args : [];
+  if (first !== undefined && second !== undefined && components.some((component) => isKept(first, component)))
+    return [second];
+  return subterms(term).flatMap((part) => defaultsIn(part, components));
+}
+
+function compare(left: Value, is: Comparison, right: Value): boolean {
+  const [a, b] = [left ?? Number.NaN, right ?? Number.NaN];
+  switch (is) {
+    case "<":
+      return a < b;
+    case "<=":
+      return a <= b;
+    case ">":
+      return a > b;
+    case ">=":
+      return a >= b;
+    case "===":
+      return left === right;
+    case "!==":
+      return left !== right;
+  }
+}

@@ -1,0 +1,48 @@
+/** Which numbers of a component only grow, as its writes say. */
+import type { Role } from "../../model/protocol.ts";
+import type { Cell } from "../../model/term.ts";
+import type { CellMeaning } from "./terms/formula.ts";
+import type { ClassifiedWrite } from "./joins.ts";
+import { isInside, isOptional, locationOf, partsAt, sameLocation, shapeAt } from "./terms/locations.ts";
+import type { Growing } from "./monotoneGuards.ts";
+
+export function growingOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): Growing {
+  return {
+    meaning,
+    value(cell) {
+      const keys = cell.aspect === "value" ? cell.keys.slice(0, -1) : cell.keys;
+      const around = shapeAt(role, { field: cell.field, keys });
+      // What a source has contributed is a maximum, and never below nothing.
+      if (around?.kind === "map" && around.lattice === "Counter") return "count";
+      const here = locationOf(role, cell);
+      const growths = writes
+        .filter(({ effect }) => sameLocation(locationOf(role, effect.cell), here))
+        .map(({ growth }) => growth);
+      const [first] = growths;
+      if (first === undefined || growths.some(({ kind }) => kind !== first.kind)) return undefined;
+      if (first.kind === "max") return "max";
+      if (first.kind !== "count") return undefined;
+      const beginsWithNothing = growths.every((growth) => growth.kind === "count" && Number(growth.from) >= 0);
+      return beginsWithNothing && isMadeWithNothing(role, writes, cell) ? "count" : "max";
+    },
+    missing(cell) {
+      if (cell.aspect !== "value" && cell.aspect !== "size") return undefined;
+      const shape = shapeAt(role, cell);
+      if (shape?.kind === "scalar" && shape.optional === true) return "null";
+      return locationOf(role, cell).includes("*") || isOptional(role, cell) ? "undefined" : undefined;
+    },
+  };
+}
+
+/** Whether a counter is not below zero in the objects that it is made as a part of. */
+function isMadeWithNothing(role: Role, writes: readonly ClassifiedWrite[], cell: Cell): boolean {
+  const here = locationOf(role, cell);
+  return writes.every(({ effect, growth }) => {
+    const at = locationOf(role, effect.cell);
+    if ((growth.kind !== "create" && growth.kind !== "value") || growth.value.kind !== "record") return true;
+    if (at.length >= here.length || !isInside(here, at)) return true;
+    return partsAt(growth.value, here.slice(at.length)).every(
+      (part) => part?.kind === "literal" && typeof part.value === "number" && part.value >= 0,
+    );
+  });
+}

@@ -1,0 +1,45 @@
+/**
+ * Handlers that do nothing at all unless an entry is there. A message that comes before the entry may wait for it: then it
+ * is a message that was slow.
+ */
+import type { Role } from "../../model/protocol.ts";
+import { inheritsEntries } from "../footprints/startingEntries.ts";
+import { viewComponent } from "./component.ts";
+import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
+import { readsState } from "./terms/normaliseTerms.ts";
+import type { Parking } from "./orderBlocker.ts";
+import { nameOfPresence } from "./views.ts";
+
+/** For each direct handler that may wait, what it may wait for. */
+export function findParkings(role: Role, forwarded: readonly string[]): { readonly [handler: string]: Parking } {
+  const component = viewComponent(role, forwarded, {});
+  const found = component.handlers.flatMap((view): readonly (readonly [string, Parking])[] => {
+    const { handler, effects } = view;
+    const [first] = effects;
+    if (view.forwarded || handler.trigger.kind !== "message" || first === undefined) return [];
+    const candidates = first.guards.flatMap(({ formula, name }): readonly Parking[] => {
+      if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return [];
+      const { field, keys } = formula.test.cell;
+      const [key] = keys;
+      if (key === undefined || readsState(key)) return [];
+      return nameOfPresence({ field, key }) === name ? [{ field, key }] : [];
+    });
+    const parking = candidates.find((candidate) => {
+      const name = nameOfPresence(candidate);
+      const entry = locationOf(role, { field: candidate.field, keys: [candidate.key] });
+      // The handler may find an inherited property, where the runtime would wait for ever for an entry.
+      if (inheritsEntries(role, entry)) return false;
+      const isMadeElsewhere = component.writes.some(
+        (write) => write.handler !== view && sameLocation(locationOf(role, write.effect.cell), entry),
+      );
+      const isDeleted = component.writes.some(
+        ({ growth, effect }) => growth.kind === "delete" && isInside(entry, locationOf(role, effect.cell)),
+      );
+      return (
+        effects.every(({ guards }) => guards.some((guard) => guard.name === name)) && isMadeElsewhere && !isDeleted
+      );
+    });
+    return parking === undefined ? [] : [[handler.name, parking]];
+  });
+  return Object.fromEntries(found);
+}

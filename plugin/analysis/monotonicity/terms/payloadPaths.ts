@@ -1,0 +1,44 @@
+/** Terms as parts of a message, and what its type says of them: casts change nothing of that. */
+import type { Column, Shape } from "../../../model/protocol.ts";
+import { sameTerm, type Term } from "../../../model/term.ts";
+
+/** What a term is a part of, and under which name; an element has none. */
+export function wholeOf(term: Term): { readonly whole: Term; readonly name?: string } | undefined {
+  if (term.kind === "element") return { whole: term.of };
+  if (term.kind === "payload") {
+    const name = term.path.at(-1);
+    return name === undefined ? undefined : { whole: { ...term, path: term.path.slice(0, -1) }, name };
+  }
+  if (term.kind !== "pure" || !term.name.startsWith(".")) return undefined;
+  return term.args.map((whole) => (term.name === "..." ? { whole } : { whole, name: term.name.slice(1) }))[0];
+}
+
+const UNKNOWN: Shape = { kind: "opaque" };
+
+/** What the type of the message says of a part of it. */
+export function shapeOfPart(columns: readonly Column[], term: Term): Shape {
+  const column = columns.find(({ path }) => sameTerm({ kind: "payload", path }, asPath(term)));
+  if (column !== undefined) return shapeOfColumn(column);
+  const part = wholeOf(term);
+  if (part === undefined) return UNKNOWN;
+  const around = shapeOfPart(columns, part.whole);
+  if (part.name === undefined) return around.kind === "array" ? around.value : UNKNOWN;
+  if (part.name in Object.prototype) return UNKNOWN;
+  if (around.kind === "record") return around.fields[part.name] ?? UNKNOWN;
+  if (around.kind === "map" || (around.kind === "array" && Number.isInteger(Number(part.name))))
+    return around.value.kind === "opaque" ? UNKNOWN : { ...around.value, optional: true };
+  const hasLength = around.kind === "array" || (around.kind === "scalar" && around.gives === "string");
+  return hasLength && part.name === "length" ? { kind: "scalar", gives: "number" } : UNKNOWN;
+}
+
+/** `m.size` is spelled as that of a collection, also where it is a property like any other. */
+function asPath(term: Term): Term {
+  const { whole, name } = wholeOf(term) ?? {};
+  return whole?.kind === "payload" && name !== undefined ? { ...whole, path: [...whole.path, name] } : term;
+}
+
+/** The properties of an object are columns themselves. */
+function shapeOfColumn({ collection, keyable, gives, optional, orNull }: Column): Shape {
+  const present: Shape = keyable ? { kind: "scalar", ...(gives && { gives }) } : { kind: "record", fields: {} };
+  return { ...(collection ?? present), ...(optional && { optional }), ...(orNull && { orNull }) };
+}

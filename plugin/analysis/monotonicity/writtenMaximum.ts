@@ -1,0 +1,127 @@
+/** Writes that keep the largest of what comes: by a test before them, or by `Math.max`. */
+import type { Role } from "../../model/protocol.ts";
+import { cellsRead, sameTerm, subterms, type Primitive, type Term } from "../../model/term.ts";
+import { termsIn } from "./terms/formula.ts";
+import { isDoubtful } from "./mayBeIncomparable.ts";
+import { isOfType } from "./terms/isOfType.ts";
+import { leavesOf, type Leaf } from "./terms/leaves.ts";
+import { isOptional, locationOf, shapeAt } from "./terms/locations.ts";
+import { defaultsIn, findMaximum, isKept, type Maximum } from "./maximum.ts";
+import { isNeverNaN } from "./terms/notANumber.ts";
+import { isDefaultForUndefined, isSamePlace, nameTerm, readsState, sameKeys } from "./terms/normaliseTerms.ts";
+import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
+
+export interface WrittenMaximum {
+  /** What it begins with, and which part counts first: writes that agree on it have one result, whichever comes first. */
+  readonly of: string;
+  /** The guards that are part of it. */
+  readonly asking: readonly Guard[];
+}
+
+/** How a write of this value keeps a maximum, perhaps with the writes beside it; undefined: it does not. */
+export function writtenMaximum(
+  role: Role,
+  view: WriteView,
+  value: Term,
+  tests: readonly Guard[],
+): WrittenMaximum | undefined {
+  const { cell } = view.effect;
+  if (value.kind === "pure" && value.name === "Math.max") {
+    const others = value.args.filter((arg) => !isKept(arg, { kept: cell }));
+    if (others.length !== value.args.length - 1 || others.some(readsState) || leavesNull(role, value)) return undefined;
+    if (typeAt(role, cell) !== "number") return undefined;
+    const parts = others.map((next) => ({ kept: cell, next }));
+    if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
+    const [start] = defaultsIn(value, parts);
+    if (start === undefined && isOptional(role, cell)) return undefined;
+    // Nothing is below minus infinity, so that the first value is taken whatever it is.
+    const isLowest = start !== undefined && nameTerm(start, []) === "-(Infinity())";
+    const first = start === undefined ? "nothing" : isLowest ? "anything" : "larger";
+    return { of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first), asking: [] };
+  }
+  const beside = view.handler.effects.filter(
+    (other): other is WriteView =>
+      isWrite(other) &&
+      other.effect.operation === "set" &&
+      impliedBy(other.guards, view.guards) &&
+      impliedBy(view.guards, other.guards),
+  );
+  const leaves = beside.map(({ effect }) => leavesOf(role, effect.cell, effect === view.effect ? value : effect.value));
+  const asks = (term: Term, { kept }: Leaf): boolean => cellsRead(term).some((one) => isSamePlace(one, kept));
+  const asking = view.guards.filter(({ formula }) =>
+    termsIn(formula).some((term) => leaves.flat().some((leaf) => leaf !== undefined && asks(term, leaf))),
+  );
+  const formulas = [...asking, ...tests].map(({ formula }) => formula);
+  const asked = formulas.flatMap(termsIn);
+  if (asked.some((term) => leavesNull(role, term))) return undefined;
+  const group = leaves.map((parts) => (parts?.every((leaf) => asked.some((term) => asks(term, leaf))) ? parts : []));
+  const own = group[beside.findIndex(({ effect }) => effect === view.effect)] ?? [];
+  const parts = group
+    .flat()
+    .map((part) => ({ ...part, isOptional: isOptional(role, part.kept), orNull: mayBeNull(role, part.kept) }));
+  if (own.length === 0 || !parts.every((part) => isOrdered(role, view, part))) return undefined;
+  if (parts.length > 1 && !belongTogether(role, parts)) return undefined;
+  const maximum = findMaximum(parts, formulas);
+  if (maximum === undefined) return undefined;
+  const ordered = maximum.order.flatMap((i) => parts[i] ?? []);
+  const defaults = ordered.map((part) => distinct(asked.flatMap((term) => defaultsIn(term, [part]))));
+  // Which of several begins it is another question.
+  if (defaults.some((terms) => terms.length > 1)) return undefined;
+  return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), asking: [...asking, ...tests] };
+}
+
+/** Whether parts are there together, and of the same entry: otherwise what counts first says nothing about the second. */
+function belongTogether(role: Role, parts: readonly Leaf[]): boolean {
+  const [first, ...others] = parts.map(({ kept }) => kept.keys.filter((_, i) => locationOf(role, kept)[i + 1] === "*"));
+  return (
+    !parts.some(({ kept }) => isOptional(role, kept)) &&
+    others.every((keys) => first !== undefined && sameKeys(keys, first))
+  );
+}
+
+function distinct(terms: readonly Term[]): readonly Term[] {
+  return terms.filter((term, i) => terms.findIndex((other) => sameTerm(other, term)) === i);
+}
+
+/** @param defaults Of each part, where there are any. */
+function nameMaximum(role: Role, parts: readonly Leaf[], defaults: readonly Term[], first: Maximum["first"]): string {
+  const start = { anything: ["or the first"], nothing: [], larger: defaults.map((term) => nameTerm(term, [])) };
+  return [
+    ...parts.map(({ kept }) => locationOf(role, kept).join("")),
+    ...(parts.some(({ kept }) => mayLack(role, kept)) ? start[first] : []),
+  ].join();
+}
+
+/** Whether there may be nothing yet: what is no entry always has a value, unless its type says otherwise. */
+function mayLack(role: Role, kept: Leaf["kept"]): boolean {
+  return locationOf(role, kept).includes("*") || isOptional(role, kept);
+}
+
+/**
+ * Whether any two values that come there have an order. Numbers and texts have none in common: 9 < 10, "10" < "9", and "a" is
+ * neither below nor above them. Nor are NaN and `undefined`.
+ */
+function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
+  const type = typeAt(role, kept);
+  const columns = view.handler.handler.payload?.columns ?? [];
+  return type !== undefined && isNeverNaN(next) && !isDoubtful(view, next) && isOfType(role, columns, next, type);
+}
+
+function typeAt(role: Role, kept: Leaf["kept"]): Primitive | undefined {
+  const shape = shapeAt(role, kept);
+  return shape?.kind === "scalar" ? shape.gives : undefined;
+}
+
+/** Whether what is kept may be null, and gets a default that does not stand for that. */
+function leavesNull(role: Role, term: Term): boolean {
+  const [first] = term.kind === "pure" && isDefaultForUndefined(term) ? term.args : [];
+  return (
+    (first !== undefined && cellsRead(first).some((cell) => mayBeNull(role, cell))) ||
+    subterms(term).some((part) => leavesNull(role, part))
+  );
+}
+
+function mayBeNull(role: Role, kept: Leaf["kept"]): boolean {
+  const shape = shapeAt(role, kept);
+  return shape?.kind === "scalar" && shape.orNull === true;
+}

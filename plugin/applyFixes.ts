@@ -1,0 +1,60 @@
+/** Applies fixes, one after the other, for as long as there is one that mends something. */
+import type { Finding, Fix } from "./diagnostics/diagnostic.ts";
+import type { OpenProject } from "./frontend/project/project.ts";
+import { edited, textsOf, typeErrorsOf } from "./frontend/project/withEdits.ts";
+import { compileProject, type CompileResult } from "./pipeline.ts";
+import { checkFix, type Before } from "./fixes/checkFix.ts";
+
+/** So many fixes are applied in one run: a pair of them that undo each other comes to an end. */
+const MOST_APPLIED = 50;
+
+export interface Mended {
+  /** What there is to say about the protocol as it is now. */
+  readonly result: CompileResult;
+  /** What was applied, in this order, and to which findings of the protocol as it was by then. */
+  readonly applied: readonly { readonly finding: Finding; readonly fix: Fix }[];
+  /** The files that came to differ, by paths relative to the root. */
+  readonly changed: readonly { readonly path: string; readonly before: string; readonly text: string }[];
+}
+
+/**
+ * Each fix is tried before it is applied, and the protocol compiled again after it. Nothing is written: the open project has
+ * the new texts.
+ */
+export function mend(given: OpenProject): Mended {
+  let open = given;
+  const before = textsOf(open);
+  const applied: { readonly finding: Finding; readonly fix: Fix }[] = [];
+  let result = compileProject(open, { fixes: true });
+  while (applied.length < MOST_APPLIED) {
+    const next = firstThatMends(open, result.findings);
+    if (next === undefined) break;
+    open = edited(open, next.fix.edits);
+    applied.push(next);
+    result = compileProject(open, { fixes: true });
+  }
+  const changed = [...textsOf(open)].flatMap(([path, text]) => {
+    const old = before.get(path);
+    return old === undefined || old === text ? [] : [{ path, before: old, text }];
+  });
+  return { result, applied, changed };
+}
+
+/**
+ * The first fix that is right, of the first finding that has one; those that came with a finding are tried here. Nobody
+ * but the author promises anything, or says that a finding does not matter.
+ */
+function firstThatMends(
+  open: OpenProject,
+  findings: readonly Finding[],
+): { readonly finding: Finding; readonly fix: Fix } | undefined {
+  const compile = (changed: OpenProject): readonly Finding[] => compileProject(changed).findings;
+  if (findings.every(({ fixes }) => fixes.length === 0)) return undefined;
+  const before: Before = { findings, typeErrors: new Set(typeErrorsOf(open)) };
+  for (const finding of findings) {
+    const fixes = finding.fixes.filter(({ promises, disables }) => promises !== true && disables !== true);
+    const fix = fixes.find((one) => checkFix(open, finding, one, before, compile));
+    if (fix !== undefined) return { finding, fix };
+  }
+  return undefined;
+}

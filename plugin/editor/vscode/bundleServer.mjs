@@ -1,0 +1,48 @@
+/**
+ * Makes the server that the extension brings: a package `riven` that has nothing but `riven lsp`, without dependencies. Its folders
+ * are those of the real one, in which parts find each other.
+ */
+import { execFileSync } from "node:child_process";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
+
+const root = fileURLToPath(new URL("../../..", import.meta.url));
+const ENGINE = "plugin/editor/engine";
+
+export async function bundleServer(folder) {
+  const { name, version, license, repository } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const start = `require("./plugin/editor/lsp/serveStandardStreams.ts").serveStandardStreams(${JSON.stringify(version)});`;
+  const common = {
+    bundle: true,
+    minify: true,
+    keepNames: true, // the log names functions
+    platform: "node",
+    format: "cjs",
+    target: "node20",
+    define: { "import.meta.url": "__filenameUrl" },
+    banner: { js: 'const __filenameUrl = require("node:url").pathToFileURL(__filename).href;' },
+    logLevel: "warning",
+  };
+  await Promise.all([
+    build({
+      ...common,
+      stdin: { contents: start, resolveDir: root, sourcefile: "server.cjs" },
+      outfile: join(folder, ENGINE, "server.cjs"),
+    }),
+    // Under the name by which analysisThread.ts starts it.
+    build({
+      ...common,
+      entryPoints: [join(root, ENGINE, "thread.ts")],
+      outfile: join(folder, ENGINE, "builtThread.js"),
+    }),
+  ]);
+  const manifest = { name, version, license, repository, bin: { riven: `${ENGINE}/server.cjs` } };
+  const exported = { exports: { "./package.json": "./package.json" } };
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...exported }, undefined, 2));
+  cpSync(join(root, "docs/diagnostics"), join(folder, "docs/diagnostics"), { recursive: true });
+  const tsc = join(root, "node_modules/typescript/bin/tsc");
+  const types = ["-p", fileURLToPath(new URL("tsconfig.types.json", import.meta.url)), "--outDir", folder];
+  execFileSync(process.execPath, [tsc, ...types], { stdio: "inherit" });
+}

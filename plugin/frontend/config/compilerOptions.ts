@@ -1,0 +1,107 @@
+/** The compiler options with which Riven reads a project, given those that the project declares. */
+import { join } from "node:path";
+import { ts, type CompilerOptions } from "ts-morph";
+import { folderWith } from "./nearestConfig.ts";
+import { programLike } from "./programLike.ts";
+
+/** The options of a project without a `tsconfig.json`. */
+export const WITHOUT_CONFIG: CompilerOptions = {
+  target: ts.ScriptTarget.ES2022,
+  module: ts.ModuleKind.NodeNext,
+  strict: true,
+  allowImportingTsExtensions: true,
+  types: ["*"],
+};
+
+/**
+ * Adapts the options of a project to the TypeScript that Riven carries, so that it accepts what the project's own
+ * TypeScript accepts.
+ *
+ * @param root Absolute path of the folder from which the project's TypeScript is resolved.
+ */
+export function optionsForAnalysis(declared: CompilerOptions, root: string): CompilerOptions {
+  const major = installedTypeScript(root);
+  const defaults = major !== undefined && major < 6 ? defaultsOfTypeScript5(declared) : {};
+  return withStrictTypes({ ...defaults, ...declared, ...withoutModuleFormats(declared), ignoreDeprecations: "6.0" });
+}
+
+/** Reads the major version of the TypeScript that is installed for a folder. */
+export function installedTypeScript(folder: string): number | undefined {
+  const manifest = "node_modules/typescript/package.json";
+  const owner = folderWith(manifest, folder);
+  if (owner === undefined) return undefined;
+  const read = ts.readConfigFile(join(owner, manifest), (file) => ts.sys.readFile(file));
+  const major = Number.parseInt(String((read.config as { readonly version?: unknown }).version), 10);
+  return Number.isNaN(major) ? undefined : major;
+}
+
+/** Lists the defaults that TypeScript 6 changed in a way that rejects code which TypeScript 5 accepts. */
+function defaultsOfTypeScript5({ module, target }: CompilerOptions): CompilerOptions {
+  const isCommonJs = module === undefined ? (target ?? 0) < ts.ScriptTarget.ES2015 : module === ts.ModuleKind.CommonJS;
+  return {
+    strict: false,
+    types: ["*"],
+    noUncheckedSideEffectImports: false,
+    ...(isCommonJs && { module: ts.ModuleKind.CommonJS }),
+  };
+}
+
+/**
+ * Replaces Node's module modes by the mode that accepts ESM and CommonJS alike. ts-morph does not tell TypeScript the
+ * format of a file, so every file would count as CommonJS, and could not import a package that is ESM only.
+ */
+function withoutModuleFormats({ module, customConditions = [] }: CompilerOptions): CompilerOptions {
+  if (module === undefined || module < ts.ModuleKind.Node16 || module > ts.ModuleKind.NodeNext) return {};
+  return {
+    module: ts.ModuleKind.Preserve,
+    moduleResolution: ts.ModuleResolutionKind.Bundler,
+    customConditions: [...customConditions, "node", "require"],
+    [HAS_FORMATS]: true,
+  };
+}
+
+/** Records that the project has one of Node's module modes, in which `package.json` decides the format of a `.ts` file. */
+const HAS_FORMATS = "rivenHasModuleFormats";
+
+/** Tells whether `tsc` rejects `import` and `export` in the `.ts` files of a CommonJS package with these options. */
+export function needsMtsInCommonJs(options: CompilerOptions): boolean {
+  return options[HAS_FORMATS] === true && options.verbatimModuleSyntax === true;
+}
+
+/** Where the options of the analysis record the project's own strictness, if that is lower. */
+const DECLARED = "rivenDeclaredStrictness";
+
+/**
+ * Turns on the checks that change which types are inferred, and removes the options that concern output. Without those
+ * checks `string | null` reads as `string`, and the analysis would rely on a type that values do not have.
+ */
+export function withStrictTypes(declared: CompilerOptions): CompilerOptions {
+  const { composite: _composite, incremental: _incremental, tsBuildInfoFile: _info, ...options } = declared;
+  const off = uncheckedBy(declared);
+  const strictness = off.length === 0 ? {} : { ...setAll(off, true), [DECLARED]: off };
+  return { ...options, ...strictness, noEmit: true, skipLibCheck: true };
+}
+
+/** Lists the checks that the analysis needs and that these options leave off. */
+export function uncheckedBy(options: CompilerOptions): string[] {
+  const strict = options.strict ?? Number.parseInt(ts.version, 10) >= 6;
+  return (["strictNullChecks", "noImplicitAny"] as const).filter((name) => !(options[name] ?? strict));
+}
+
+const lenientPrograms = new WeakMap<ts.Program, ts.Program>();
+
+/** Returns the program with the project's own strictness: only its errors are the author's to fix. */
+export function asDeclared(program: ts.Program): ts.Program {
+  const options = program.getCompilerOptions();
+  const off = options[DECLARED];
+  if (!Array.isArray(off)) return program;
+  const known = lenientPrograms.get(program);
+  if (known !== undefined) return known;
+  const lenient = programLike(program, program.getRootFileNames(), { ...options, ...setAll(off.map(String), false) });
+  lenientPrograms.set(program, lenient);
+  return lenient;
+}
+
+function setAll(names: readonly string[], value: boolean): CompilerOptions {
+  return Object.fromEntries(names.map((name) => [name, value]));
+}

@@ -1,0 +1,73 @@
+/**
+ * What a protocol is compiled from, found by following imports alone: a few milliseconds, where reading types takes a second.
+ * Watchers, bundlers and caches ask for it.
+ */
+import { createHash } from "node:crypto";
+import { dirname, join, resolve } from "node:path";
+import { ts } from "ts-morph";
+import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
+import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
+
+/** Texts by absolute path; undefined for what is imported and not there, or not yet. Packages are left out. */
+export type InputFiles = ReadonlyMap<string, string | undefined>;
+
+/** @param folder Absolute path of the protocol's folder. */
+export function readInputFiles(folder: string): InputFiles {
+  const located = locateProtocol(folder);
+  if ("findings" in located) return new Map();
+  const { root, configFile, options, files } = located;
+  const plan = findModule(folder, PLAN_FILE) ?? join(folder, PLAN_FILE);
+  const configs = [join(root, "tsconfig.json"), ...(configFile === undefined ? [] : [configFile])];
+  return new Map([
+    ...configs.map((file) => [file, ts.sys.readFile(file)] as const),
+    ...followImports([plan, ...files], options),
+  ]);
+}
+
+/** A module of an application, and what it imports, directly or not. */
+export function readImportedFiles(file: string): InputFiles {
+  return followImports([file], compilerOptionsIn(dirname(file)));
+}
+
+function followImports(files: readonly string[], options: ts.CompilerOptions): InputFiles {
+  const texts = new Map<string, string | undefined>();
+  const pending = [...files];
+  for (let file = pending.pop(); file !== undefined; file = pending.pop()) {
+    if (texts.has(file)) continue;
+    const text = ts.sys.readFile(file);
+    texts.set(file, text);
+    if (text !== undefined) pending.push(...importsOf(file, text, options));
+  }
+  return texts;
+}
+
+/** The same for the same texts of the same files. */
+export function hashFiles(files: InputFiles): string {
+  const sorted = [...files].sort(([a], [b]) => (a < b ? -1 : 1));
+  return createHash("sha256").update(JSON.stringify(sorted)).digest("hex");
+}
+
+export interface InputChange {
+  /** Absolute. */
+  readonly file: string;
+  readonly kind: "written" | "created" | "deleted";
+}
+
+export function changesBetween(before: InputFiles, now: InputFiles): readonly InputChange[] {
+  return [...new Set([...before.keys(), ...now.keys()])].flatMap((file): readonly InputChange[] => {
+    const [old, text] = [before.get(file), now.get(file)];
+    if (old === text) return [];
+    return [{ file, kind: old === undefined ? "created" : text === undefined ? "deleted" : "written" }];
+  });
+}
+
+function importsOf(file: string, text: string, options: ts.CompilerOptions): readonly string[] {
+  const { importedFiles, referencedFiles } = ts.preProcessFile(text);
+  const references = referencedFiles.map(({ fileName }) => resolve(dirname(file), fileName));
+  const imports = importedFiles.flatMap(({ fileName: name }) => {
+    const found = ts.resolveModuleName(name, file, options, ts.sys).resolvedModule;
+    if (found !== undefined) return found.isExternalLibraryImport === true ? [] : [found.resolvedFileName];
+    return name.startsWith(".") ? [resolve(dirname(file), name)] : [];
+  });
+  return [...references, ...imports];
+}

@@ -1,0 +1,225 @@
+/** From a folder on disk to the sources of one protocol, ready to be analysed. Nothing here throws for what a user has. */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import { Project, ts, type CompilerOptions } from "ts-morph";
+import { createFinding } from "../../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Span } from "../../model/span.ts";
+import { folderWith, nearestConfig } from "../config/nearestConfig.ts";
+import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
+import { findModule, isProtocolFile, isProtocolFolder, PLAN_FILE, variantsOf } from "../config/protocolFolder.ts";
+import type { EditableProject, OpenProject } from "./project.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+
+export { openInMemory } from "./openInMemory.ts";
+
+export type { OpenProject } from "./project.ts";
+
+export type OpenResult<Opened extends OpenProject = EditableProject> =
+  { readonly project: Opened; readonly findings?: never } | { readonly findings: readonly Finding[] };
+
+/** A protocol on disk, before anything of it is read. */
+export interface LocatedProtocol {
+  /** Absolute path of the folder of the nearest tsconfig.json, or else of the nearest package.json. */
+  readonly root: string;
+  /** The configuration that applies; undefined in a package that has none. */
+  readonly configFile: string | undefined;
+  /** The options with which the protocol is read. */
+  readonly options: CompilerOptions;
+  /** Absolute paths of the files that are part of the protocol, sorted. */
+  readonly files: readonly string[];
+}
+
+/**
+ * Opens the protocol in a folder, with the compiler options of the nearest tsconfig.json upwards.
+ *
+ * @param folder Absolute, or relative to the working directory.
+ * @returns The project; or findings when there is no such folder, no tsconfig.json, one that does not parse, or no role.
+ */
+export function openProject(folder: string): OpenResult {
+  const absolute = resolve(folder);
+  const located = locateProtocol(absolute, folder);
+  if ("findings" in located) return located;
+  const { root, files, options } = located;
+  const lean = load(absolute, root, files, { ...options, types: [] });
+  const project = isSelfContained(lean) ? lean : load(absolute, root, files, options);
+  return refuseWithoutRole(project, folder);
+}
+
+/** @param name How the folder is called in findings. */
+export function locateProtocol(
+  absolute: string,
+  name = absolute,
+): LocatedProtocol | { readonly findings: readonly Finding[] } {
+  if (!existsSync(absolute)) return refuse("RVN400", absolute, `There is no folder ${name}.`);
+  if (!statSync(absolute).isDirectory()) {
+    return refuse("RVN400", absolute, `${name} is a file. Riven reads the folder of a protocol.`);
+  }
+  const root = rootOf(absolute);
+  if (root === undefined) {
+    return refuse(
+      "RVN401",
+      absolute,
+      `There is no tsconfig.json or package.json in ${name} or in any folder above it.`,
+    );
+  }
+  for (const module of [PLAN_FILE, "run.ts"]) {
+    const [first = "", second] = variantsOf(absolute, module).filter((path) => existsSync(path));
+    if (second !== undefined)
+      return refuse("RVN404", second, `${name} has both ${basename(first)} and ${basename(second)}.`);
+  }
+  const configFile = nearestConfig(absolute);
+  const config = readConfig(configFile, root);
+  return "findings" in config ? config : { root, configFile, ...config, files: protocolFiles(absolute) };
+}
+
+function rootOf(folder: string): string | undefined {
+  return folderWith("tsconfig.json", folder) ?? folderWith("package.json", folder);
+}
+
+/** Reads the options that apply to a folder; there are none when its configuration cannot be used. */
+export function compilerOptionsIn(folder: string): CompilerOptions {
+  const config = readConfig(nearestConfig(folder), rootOf(folder) ?? folder);
+  return "findings" in config ? {} : config.options;
+}
+
+/** A protocol that is open, unless it has no role. */
+export function refuseWithoutRole<Opened extends OpenProject>(project: Opened, folder: string): OpenResult<Opened> {
+  const { root, sources } = project;
+  if (roleDeclarations(sources).length > 0) return { project };
+  const files = sources.map((source) => source.getFilePath());
+  return refuse("RVN403", files[0] ?? resolve(folder), noRole(folder, files), root);
+}
+
+function load(
+  folder: string,
+  root: string,
+  files: readonly string[],
+  compilerOptions: CompilerOptions,
+): EditableProject {
+  const project = new Project({ compilerOptions, skipAddingFilesFromTsConfig: true });
+  const sources = files.map((file) => project.addSourceFileAtPath(file));
+  const planFile = findModule(folder, PLAN_FILE);
+  const plan = planFile === undefined ? undefined : project.addSourceFileAtPath(planFile);
+  return { root: slashes(root), folder: slashes(folder), project, sources, plan };
+}
+
+/**
+ * Whether a protocol means the same without the ambient types (`types` of the tsconfig, `@types/node` in most projects)
+ * as with them: it type-checks, and reaches no package. Most protocols are like that, and those types take four times as
+ * long to read as all the rest.
+ */
+function isSelfContained({ project, sources }: EditableProject): boolean {
+  const program = project.getProgram().compilerObject;
+  const reachesPackage = program.getSourceFiles().some((file) => {
+    const isLibrary = program.isSourceFileDefaultLibrary(file);
+    // Riven's decorators import reflect-metadata, whose types need no others.
+    return !isLibrary && /\/node_modules\/(?!riven\/|reflect-metadata\/)/.test(file.fileName);
+  });
+  if (reachesPackage) return false;
+  return sources.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);
+}
+
+/** All but those in folders below that have a plan or a tsconfig.json of their own: these are other protocols. */
+function protocolFiles(folder: string): readonly string[] {
+  const walk = (relative: string): string[] =>
+    readdirSync(join(folder, relative), { withFileTypes: true }).flatMap((entry) => {
+      const path = relative === "" ? entry.name : `${relative}/${entry.name}`;
+      if (entry.isDirectory()) {
+        const isOther =
+          findModule(join(folder, path), PLAN_FILE) !== undefined || existsSync(join(folder, path, "tsconfig.json"));
+        const isPart = isProtocolFolder([entry.name]) && !isOther;
+        return isPart ? walk(path) : [];
+      }
+      return entry.isFile() && isProtocolFile(path) ? [path] : [];
+    });
+  return walk("")
+    .sort()
+    .map((path) => join(folder, path));
+}
+
+function readConfig(
+  configFile: string | undefined,
+  root: string,
+): { readonly options: CompilerOptions } | { readonly findings: readonly Finding[] } {
+  if (configFile === undefined) return { options: optionsForAnalysis(WITHOUT_CONFIG, root) };
+  const read = ts.readConfigFile(configFile, (file) => ts.sys.readFile(file));
+  const parsed =
+    read.error === undefined
+      ? ts.parseJsonConfigFileContent(read.config, ts.sys, dirname(configFile), undefined, configFile)
+      : undefined;
+  const errors = read.error === undefined ? (parsed?.errors ?? []) : [read.error];
+  // A project may well list no files of its own: Riven looks for them itself.
+  const serious = errors.filter(
+    (error) => error.category === ts.DiagnosticCategory.Error && !NO_INPUTS.has(error.code),
+  );
+  const first = serious[0];
+  if (first !== undefined || parsed === undefined) {
+    const text = first === undefined ? "it could not be read" : ts.flattenDiagnosticMessageText(first.messageText, " ");
+    return {
+      findings: [
+        createFinding(
+          "RVN402",
+          `${relativePath(process.cwd(), configFile)} is not usable: ${text}`,
+          diagnosticSpan(first, configFile, root),
+        ),
+      ],
+    };
+  }
+  // Riven reads referenced projects from their sources, which lie outside the `rootDir` of this one.
+  const { rootDir: _rootDir, ...withoutRootDir } = parsed.options;
+  const declared = parsed.projectReferences === undefined ? parsed.options : withoutRootDir;
+  return { options: optionsForAnalysis(declared, dirname(configFile)) };
+}
+
+/** TypeScript's codes for a configuration without input files. */
+const NO_INPUTS = new Set([18002, 18003]);
+
+function diagnosticSpan(diagnostic: ts.Diagnostic | undefined, file: string, root: string): Span {
+  const place = wholeFile(file, root);
+  if (diagnostic?.file === undefined || diagnostic.start === undefined) return place;
+  const end = diagnostic.start + (diagnostic.length ?? 0);
+  const from = diagnostic.file.getLineAndCharacterOfPosition(diagnostic.start);
+  const to = diagnostic.file.getLineAndCharacterOfPosition(end);
+  return {
+    ...place,
+    start: diagnostic.start,
+    end,
+    line: from.line + 1,
+    column: from.character + 1,
+    endLine: to.line + 1,
+    endColumn: to.character + 1,
+  };
+}
+
+function noRole(folder: string, files: readonly string[]): string {
+  if (files.length === 0) return `${folder} has no TypeScript source of a protocol.`;
+  return `No class in ${folder} is decorated with Role from "riven".`;
+}
+
+function refuse(
+  code: "RVN400" | "RVN401" | "RVN403" | "RVN404",
+  path: string,
+  message: string,
+  root = process.cwd(),
+): { readonly findings: readonly Finding[] } {
+  return { findings: [createFinding(code, message, wholeFile(path, root))] };
+}
+
+/** The place of a finding about a file or folder as such. */
+function wholeFile(path: string, root: string): Span {
+  return {
+    file: relativePath(slashes(root), slashes(path)),
+    start: 0,
+    end: 0,
+    line: 1,
+    column: 1,
+    endLine: 1,
+    endColumn: 1,
+  };
+}
+
+function slashes(path: string): string {
+  return path.split(sep).join("/");
+}

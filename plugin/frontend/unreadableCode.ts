@@ -1,0 +1,64 @@
+import { ts } from "ts-morph";
+import { createFinding } from "../diagnostics/createDiagnostic.ts";
+import type { Finding } from "../diagnostics/diagnostic.ts";
+import { syntaxErrorsIn, typeErrorsIn } from "./incremental/cachedErrors.ts";
+import type { OpenProject } from "./project/project.ts";
+import { relativePath } from "./syntax/source/relativePath.ts";
+import { placeIn } from "./syntax/source/spanOf.ts";
+import { modulesReached } from "./project/modulesReached.ts";
+
+/**
+ * Finds the errors that void an analysis: text that does not parse, in the protocol, its plan or the modules that they
+ * import, and names in the protocol that do not resolve. TypeScript recovers from both by guessing, so a refusal would be
+ * about its guess and not about the author's program.
+ *
+ * @param language The diagnostics of `validateLanguage`.
+ * @returns The TypeScript errors to report in place of all other diagnostics; empty when the code can be analysed.
+ */
+export function unreadableCode(open: OpenProject, language: readonly Finding[]): readonly Finding[] {
+  const program = open.project.getProgram().compilerObject;
+  // Further syntax errors in a file usually follow from its first.
+  const syntax = [...modulesReached(open, () => true).keys()].flatMap((file) =>
+    syntaxErrorsIn(file, program)
+      .slice(0, 1)
+      .map(({ start, end, text }) =>
+        createFinding(
+          "RVN100",
+          `TypeScript: ${text}`,
+          placeIn(file, start, end, relativePath(open.root, file.fileName)),
+        ),
+      ),
+  );
+  if (syntax.length > 0) return syntax;
+  const typeErrors = language.filter(({ code }) => code === "RVN100");
+  if (typeErrors.length === 0) return [];
+  const checker = program.getTypeChecker();
+  const hasUnresolved = open.sources.some(({ compilerNode: file }) =>
+    typeErrorsIn(file, program, open.kept?.errorsIn(file, program)).some(({ start, end }) =>
+      isUnresolved(nodeAt(file, start, end), checker),
+    ),
+  );
+  return hasUnresolved ? typeErrors : [];
+}
+
+/** Finds the innermost node that contains a range. */
+function nodeAt(node: ts.Node, start: number, end: number): ts.Node {
+  const child = ts.forEachChild(node, (one) => (one.pos <= start && end <= one.end ? one : undefined));
+  return child === undefined ? node : nodeAt(child, start, end);
+}
+
+/** Tells whether a node is a name or a module specifier without a declaration. */
+function isUnresolved(node: ts.Node, checker: ts.TypeChecker): boolean {
+  const { parent } = node as Partial<ts.Node>;
+  if (parent === undefined) return false;
+  const isSpecifier = ts.isStringLiteral(node) && (ts.isImportDeclaration(parent) || ts.isExportDeclaration(parent));
+  if (!ts.isMemberName(node) && !isSpecifier) return false;
+  const named = ts.isShorthandPropertyAssignment(parent)
+    ? checker.getShorthandAssignmentValueSymbol(parent)
+    : checker.getSymbolAtLocation(node);
+  const isAlias = named !== undefined && (named.flags & ts.SymbolFlags.Alias) !== 0;
+  const symbol = isAlias ? checker.getAliasedSymbol(named) : named;
+  if (symbol === undefined || checker.isUnknownSymbol(symbol)) return true;
+  // The checker invents a type alias without a declaration for a type name that it cannot find.
+  return (symbol.flags & ts.SymbolFlags.TypeAlias) !== 0 && symbol.declarations === undefined;
+}

@@ -1,0 +1,43 @@
+import { Node, type ElementAccessExpression } from "ts-morph";
+import { checkEach, type Check, type Validator } from "../check.ts";
+
+/** RVN129: members and fields that are chosen at run time. */
+export const validateDynamicAccess: Validator = (check) => {
+  checkEach(check, "chooses a member", (node, told) => {
+    if (Node.isElementAccessExpression(node)) checkAccess(node, told);
+  });
+};
+
+function checkAccess(node: ElementAccessExpression, { ask, report }: Check): void {
+  const argument = node.getArgumentExpression();
+  const object = node.getExpression();
+  if (argument === undefined || !startsAtThis(object)) return;
+  if (ask(argument, "is a literal", () => argument.getType().isLiteral())) return;
+  if (Node.isThisExpression(object)) {
+    report(
+      "RVN129",
+      `Which member this[${argument.getText()}] is, is only known at run time, so it counts as all of them.`,
+      node,
+    );
+    return;
+  }
+  const type = object.getType();
+  const isIndexed = type.getStringIndexType() !== undefined || type.getNumberIndexType() !== undefined;
+  const isRecord =
+    type.isObject() && !type.isArray() && !type.isTuple() && type.getProperties().length > 0 && !isIndexed;
+  if (isRecord) {
+    report(
+      "RVN129",
+      `Which property of ${object.getText()} this is, is only known at run time, so it counts as all of them.`,
+      node,
+    );
+  }
+}
+
+function startsAtThis(node: Node): boolean {
+  if (Node.isThisExpression(node)) return true;
+  if (Node.isPropertyAccessExpression(node) || Node.isElementAccessExpression(node) || Node.isNonNullExpression(node)) {
+    return startsAtThis(node.getExpression());
+  }
+  return false;
+}

@@ -1,0 +1,39 @@
+import { Node, type Identifier, type VariableDeclaration } from "ts-morph";
+import { isEvaluated, symbolOf } from "../../syntax/declarationOf.ts";
+import type { Validator } from "../check.ts";
+import { isAtTop } from "../roleCode.ts";
+
+/** RVN108: variables at the top of a module that change, used by a role. */
+export const validateModuleState: Validator = ({ find, mutated, report }) => {
+  const reported = new Set<Node>();
+  for (const node of find("names a variable of a module", (one) => variableOfModule(one) !== undefined)) {
+    const variable = variableOfModule(node);
+    if (!Node.isIdentifier(node) || variable === undefined || reported.has(variable)) continue;
+    const mutation = mutated.get(variable);
+    const change = mutation?.node ?? statefulUse(node, variable);
+    if (change === undefined) continue;
+    reported.add(variable);
+    const message = `${variable.getName()} belongs to the module, so all nodes of one process share it, and nodes in different processes do not.`;
+    report("RVN108", message, node, {
+      related: [
+        { message: "It is declared here.", at: variable.getNameNode() },
+        { message: "It is changed here.", at: change },
+      ],
+    });
+  }
+};
+
+function variableOfModule(node: Node): VariableDeclaration | undefined {
+  const variable = Node.isIdentifier(node) && isEvaluated(node) ? symbolOf(node)?.getValueDeclaration() : undefined;
+  return Node.isVariableDeclaration(variable) && isAtTop(variable) ? variable : undefined;
+}
+
+/** A regular expression with `g` or `y` remembers where it stopped. */
+function statefulUse(identifier: Identifier, variable: Node): Node | undefined {
+  const initializer = Node.isVariableDeclaration(variable) ? variable.getInitializer() : undefined;
+  if (!Node.isRegularExpressionLiteral(initializer) || !/[gy][a-z]*$/.test(initializer.getLiteralText()))
+    return undefined;
+  const parent = identifier.getParent();
+  const isStateful = Node.isPropertyAccessExpression(parent) && ["test", "exec"].includes(parent.getName());
+  return isStateful ? parent : undefined;
+}

@@ -1,0 +1,73 @@
+import { Node, SyntaxKind, type Type } from "ts-morph";
+import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import { isRef } from "../../syntax/riven/rivenTypes.ts";
+import { spanBetween } from "../../syntax/source/spanOf.ts";
+import { checkEach, type Check, type Validator } from "../check.ts";
+
+const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
+  SyntaxKind.EqualsEqualsEqualsToken,
+  SyntaxKind.ExclamationEqualsEqualsToken,
+  SyntaxKind.EqualsEqualsToken,
+  SyntaxKind.ExclamationEqualsToken,
+]);
+
+/** Methods that look for an element with `===` or SameValueZero. */
+const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndexOf"]);
+
+/** RVN124: references that are compared. Two references to one node need not be the same object. */
+export const validateReferences: Validator = (check) => {
+  checkEach(check, "compares references", checkNode);
+};
+
+function checkNode(node: Node, check: Check): void {
+  const isReference = (one: Node): boolean => check.ask(one, "is a Ref", () => isRef(one.getType()));
+  if (Node.isBinaryExpression(node) && EQUALITIES.has(node.getOperatorToken().getKind())) {
+    if ([node.getLeft(), node.getRight()].every(isReference))
+      report(node, pairFixes(node.getLeft(), node.getRight(), check), check);
+  } else if (Node.isSwitchStatement(node) && isReference(node.getExpression())) {
+    report(node.getExpression(), [], check);
+  } else if (Node.isCallExpression(node)) {
+    const callee = node.getExpression();
+    const [first, second] = node.getArguments();
+    if (!Node.isPropertyAccessExpression(callee) || first === undefined) return;
+    if (callee.getText() === "Object.is" && second !== undefined) {
+      if ([first, second].every(isReference)) report(node, pairFixes(first, second, check), check);
+    } else if (SEARCHES.has(callee.getName()) && isReference(first)) report(node, [], check);
+  }
+}
+
+/** Comparing with undefined or null is fine; these are two references. */
+function pairFixes(left: Node, right: Node, check: Check): readonly Fix[] {
+  const edits = [left, right].map((side) => {
+    const end = side.getEnd();
+    const access = isOptional(side.getType()) ? "?.id" : ".id";
+    return { span: spanBetween(side.getSourceFile(), end, end, check.open.root), newText: access };
+  });
+  const isSimple = [left, right].every(isPostfix);
+  return isSimple ? [{ title: "Compare the ids", edits }] : [];
+}
+
+function report(node: Node, fixes: readonly Fix[], check: Check): void {
+  check.report(
+    "RVN124",
+    `${node.getText()} compares references: two references to one node need not be the same object.`,
+    node,
+    { fixes },
+  );
+}
+
+function isOptional(type: Type): boolean {
+  return type.isUnion() && type.getUnionTypes().some((part) => part.isUndefined() || part.isNull());
+}
+
+/** Whether `.id` behind the expression applies to all of it. */
+function isPostfix(node: Node): boolean {
+  return (
+    Node.isIdentifier(node) ||
+    Node.isPropertyAccessExpression(node) ||
+    Node.isElementAccessExpression(node) ||
+    Node.isCallExpression(node) ||
+    Node.isParenthesizedExpression(node) ||
+    Node.isNonNullExpression(node)
+  );
+}

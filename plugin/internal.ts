@@ -1,0 +1,43 @@
+/** The entry file through which tools use the passes of the compiler. Users import `index.ts` instead. */
+export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
+export { type Mended, mend } from "./applyFixes.ts";
+export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
+export {
+  type KeyPossibilities,
+  type Possibilities,
+  type Refused,
+  describeRewrites,
+  refusalsOf,
+} from "./describe/describeRewrites.ts";
+export {
+  type FieldDescription,
+  type HandlerDescription,
+  type RoleDescription,
+  describeRoles,
+} from "./describe/describeRoles.ts";
+export { type Difference, compareEmitted } from "./emit/output/compareEmitted.ts";
+export { replaceFiles } from "./emit/output/replaceFiles.ts";
+export { ForeignFileError, type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
+export { type EmittedFile, isGenerated } from "./emit/text/emittedFile.ts";
+export { componentClass, componentFile } from "./emit/text/names.ts";
+export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
+export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
+export { folderWith, nearestConfig } from "./frontend/config/nearestConfig.ts";
+export { PLAN_FILE, findModule, isNamed, isProtocolFolder } from "./frontend/config/protocolFolder.ts";
+export { type NamedImport, findImport, hasDecorator } from "./frontend/project/findImport.ts";
+export {
+  type InputChange,
+  type InputFiles,
+  changesBetween,
+  hashFiles,
+  readImportedFiles,
+  readInputFiles,
+} from "./frontend/project/inputFiles.ts";
+export { compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
+export { readProtocol } from "./frontend/read/readProtocol.ts";
+export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
+export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";
+export { relativePath } from "./frontend/syntax/source/relativePath.ts";
+export { type CompileResult, OUTPUT_FOLDER, PASSES, type Pass, compile, outputIndex } from "./pipeline.ts";
+export type { RoleRewrites } from "./planner/inferRewrites.ts";
+export { decouplingRules, partitioningRules } from "./rules/rules.ts";

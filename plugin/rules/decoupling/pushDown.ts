@@ -1,0 +1,129 @@
+/**
+ * Forwards that do nothing at the receiver: all of a fragment stands under `x > this.max`, which it then sets to `x` on no
+ * other condition, and nothing else in the role lowers that. Once `x` has been applied, the maximum is `x` or more whatever
+ * else was so at the time, and the test fails for everything that is not above it.
+ *
+ * A suppressed forward takes effect when the acknowledged one that covers it has, or when its own activation ran if that is later.
+ * There it would have read the cell, failed the test and done nothing, so it has no outgoing conflict or causal edge that the
+ * asymmetric rule does not order already; external and channel order are as in that rule. This needs three facts:
+ * - The cell only rises: every write compares with the cell's current value, not with one that the activation has since replaced.
+ * - Its values are totally ordered, so that "not above" is transitive. Numbers and strings together are not.
+ * - An acknowledged forward has been applied: the fragment cannot throw, which would roll the write back.
+ */
+import { isDoubtful } from "../../analysis/monotonicity/mayBeIncomparable.ts";
+import { isOfType } from "../../analysis/monotonicity/terms/isOfType.ts";
+import { isOutdated } from "../../analysis/monotonicity/isOutdated.ts";
+import { meaningOf, shapeAt } from "../../analysis/monotonicity/terms/locations.ts";
+import { isNeverNaN } from "../../analysis/monotonicity/terms/notANumber.ts";
+import { isWrite, viewHandler, type WriteView } from "../../analysis/monotonicity/views.ts";
+import { placesOf } from "../../analysis/footprints/regionReads.ts";
+import { initialValuesAt } from "../../analysis/footprints/startingEntries.ts";
+import type { Forward } from "../../model/component.ts";
+import type { Condition, Region, WriteEffect } from "../../model/effect.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
+import { contains } from "../../model/span.ts";
+import { sameTerm, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import type { Split, SplitCut } from "../split.ts";
+
+/** What has to exceed all that was applied before, as it travels; undefined when every forward may matter. */
+export function boundOf(role: Role, { receiver }: Split, { name, cut }: SplitCut): Forward["above"] {
+  const body = findHandler(receiver.role, name)?.body;
+  if (body === undefined || body.throws.length > 0) return undefined;
+  const { effects } = body;
+  const [first] = effects;
+  const tests = first?.guard.flatMap((condition) => maxTestOf(condition) ?? []) ?? [];
+  const test = tests.find(
+    (one) =>
+      effects.every(({ guard }) => guard.some((condition) => isSameTest(maxTestOf(condition), one))) &&
+      effects.some(
+        (effect) => effect.kind === "write" && raisesTo(effect, one) && isUnconditional(effect, one, cut.region),
+      ) &&
+      onlyGrows(role, one.cell),
+  );
+  return test === undefined ? undefined : travelling(cut.live, test.value);
+}
+
+/** Whether nothing inside the fragment but the test decides on the write. What stays outside held when it was forwarded. */
+function isUnconditional({ guard }: WriteEffect, test: MaxTest, region: Region): boolean {
+  const places = placesOf(region);
+  const isInside = ({ span }: Condition): boolean => places.some((place) => contains(place, span));
+  return guard.every((condition) => !isInside(condition) || isSameTest(maxTestOf(condition), test));
+}
+
+interface MaxTest {
+  readonly value: Term;
+  readonly cell: Cell;
+}
+
+function maxTestOf({ term, negated }: Condition): MaxTest | undefined {
+  if (term.kind !== "pure") return undefined;
+  const [left, right] = term.args;
+  const name = negated ? NEGATED[term.name] : term.name;
+  const [value, read] = name === ">" ? [left, right] : name === "<" ? [right, left] : [];
+  if (value === undefined || read?.kind !== "read") return undefined;
+  // `if (x <= this.max) return; this.max = x;` takes NaN, and after that anything: then the maximum has not only grown.
+  if (negated && !isNeverNaN(value)) return undefined;
+  const { cell } = read;
+  return cell.keys.length === 0 && cell.aspect === "value" ? { value, cell } : undefined;
+}
+
+const NEGATED: { readonly [name: string]: string } = { "<=": ">", ">=": "<" };
+
+function isSameTest(one: MaxTest | undefined, other: MaxTest): boolean {
+  return one !== undefined && one.cell.field === other.cell.field && sameTerm(one.value, other.value);
+}
+
+function raisesTo({ cell, value, operation }: WriteEffect, test: MaxTest): boolean {
+  return cell.field === test.cell.field && operation === "set" && value !== undefined && sameTerm(value, test.value);
+}
+
+function onlyGrows(role: Role, cell: Cell): boolean {
+  const shape = shapeAt(role, cell);
+  const type = shape?.kind === "scalar" ? shape.gives : undefined;
+  if (type === undefined) return false;
+  const initial = initialValuesAt(role, [cell.field]).filter(({ kind }) => kind === "literal");
+  const context = { meaning: meaningOf(role), forwarded: false, parking: undefined };
+  const writes = role.handlers
+    .flatMap((handler) => viewHandler(handler, context).effects.filter(isWrite))
+    .filter(({ effect }) => effect.cell.field === cell.field);
+  return (
+    initial.every((value) => isOfType(role, [], value, type)) && writes.every((write) => raises(role, write, type))
+  );
+}
+
+/** Tests whether a write replaces the current value of its cell by a larger one of the same type. */
+function raises(role: Role, view: WriteView, type: Primitive): boolean {
+  const { effect, handler } = view;
+  return effect.guard
+    .flatMap((condition) => maxTestOf(condition) ?? [])
+    .some(
+      (test) =>
+        raisesTo(effect, test) &&
+        !isOutdated(handler, test.cell, effect) &&
+        (resultTypeOf(test.value) === type ||
+          isOfType(role, handler.handler.payload?.columns ?? [], test.value, type)) &&
+        !isDoubtful(view, test.value),
+    );
+}
+
+/** Operations that yield a number whatever their operands are. It may be NaN, which fails the test and is never written. */
+const ARITHMETIC: ReadonlySet<string> = new Set([
+  ...["*", "/", "%", "-", "**", "Number"],
+  ...["Math.abs", "Math.ceil", "Math.floor", "Math.max", "Math.min", "Math.round", "Math.trunc"],
+]);
+
+function resultTypeOf(term: Term): Primitive | undefined {
+  if (term.kind !== "pure") return undefined;
+  return ARITHMETIC.has(term.name) ? "number" : term.gives;
+}
+
+function travelling(live: SplitCut["cut"]["live"], value: Term): Forward["above"] {
+  for (const { name, term, columns } of live) {
+    if (term !== undefined && sameTerm(term, value)) return { name, path: [] };
+    if (term?.kind !== "payload" || value.kind !== "payload") continue;
+    const rest = value.path.slice(term.path.length);
+    const isPart = term.path.every((part, i) => part === value.path[i]);
+    if (isPart && (columns === undefined || columns.includes(rest[0] ?? ""))) return { name, path: rest };
+  }
+  return undefined;
+}

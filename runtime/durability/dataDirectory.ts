@@ -1,0 +1,100 @@
+/** The directory in which a deployment keeps what has to survive: a log for each instance that stores anything. */
+import type { Server } from "node:net";
+import { resolve } from "node:path";
+import type { Deployment } from "../system/deployment.ts";
+import { lockDirectory } from "../storage/directoryLock.ts";
+import { finishExchange } from "../storage/exchange.ts";
+import { diskFiles } from "../storage/fileOperations.ts";
+import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
+import { logPath } from "../storage/instanceDirectory.ts";
+import { layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
+import { identifyLog, markLogs } from "../storage/logMark.ts";
+import { DamagedLogError } from "../storage/readLog.ts";
+import type { InstanceAddress } from "../wire/address.ts";
+import { temporaryDirectory } from "../storage/temporaryDirectory.ts";
+
+export interface DataDirectory {
+  readonly path: string;
+  /** What other processes that write here must hold. A temporary directory has no lock. */
+  readonly lock: Server | undefined;
+  /**
+   * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the instances
+   * have opened their logs, and before they handle anything.
+   */
+  recordLogs(): void;
+  /**
+   * Must be called before instances open their logs again during a run.
+   *
+   * @throws Error when one of these instances had a log, and would now start with an empty or a different one.
+   */
+  requireLogs(instances: readonly InstanceAddress[]): void;
+  /** Lets the next run have the directory; a temporary one is removed. */
+  release(): void;
+}
+
+/**
+ * Takes a directory for a run. Without a path it is a temporary one.
+ *
+ * @throws Error when another run uses it, a log is missing or damaged, or the data does not fit. Nothing is changed then.
+ */
+export async function takeDataDirectory(deployment: Deployment, path: string | undefined): Promise<DataDirectory> {
+  if (path === undefined) {
+    const nothing = (): void => undefined;
+    return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
+  }
+  const directory = resolve(path);
+  diskFiles.makeDirectory(directory);
+  const lock = await lockDirectory(directory);
+  try {
+    finishExchange(diskFiles, directory);
+    const { recordEnds, ...claim } = claimLayout(deployment, directory);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) recordEnds();
+      isHeld = false;
+      lock.release();
+    };
+    return { path: directory, lock: lock.server, ...claim, release };
+  } catch (error) {
+    lock.release();
+    throw error;
+  }
+}
+
+interface Claim extends Pick<DataDirectory, "recordLogs" | "requireLogs"> {
+  /** Records where each log ends, so that a later start refuses a copy that was made during this run. */
+  readonly recordEnds: () => void;
+}
+
+function claimLayout(deployment: Deployment, directory: string): Claim {
+  const stored = readLayout(directory);
+  const refusal = stored && describeProblems(inspectData(deployment, directory, stored), deployment, directory);
+  if (refusal !== undefined) throw new Error(refusal);
+  let layout = stored ?? layoutOf(deployment);
+  const record = (next: Layout): void => {
+    writeLayout(diskFiles, directory, next);
+    layout = next;
+  };
+  // A manifest remembers one earlier id only, so the current ids must be recorded before any log is opened.
+  const announceStart = (): void => record({ ...markLogs(directory, layout), starting: true });
+  announceStart();
+  return {
+    recordLogs: () => record({ ...layoutOf(deployment, markLogs(directory, layout)), starting: false }),
+    requireLogs: (instances) => {
+      const lost = instances.flatMap((instance) => {
+        const path = logPath(instance);
+        const found = layout.logs.includes(path) ? identifyLog(directory, layout, path) : undefined;
+        return found instanceof DamagedLogError ? [{ instance, text: found.message }] : [];
+      });
+      if (lost.length > 0) throw new Error(describeLostLogs(lost, directory));
+      announceStart();
+    },
+    recordEnds: () => {
+      try {
+        record(markLogs(directory, layout));
+      } catch {
+        // The earlier marks remain valid, as they do after a crash, and the lock must still be released.
+      }
+    },
+  };
+}

@@ -1,0 +1,410 @@
+/** The durable fields of a component as records: what an activation changed, the whole, and back again. */
+import { contentOf, isLattice, reviveLattice } from "../../decorators/lattice.ts";
+import { WritingPlace } from "../wire/codec/payloadEncoder.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
+import { CONTAINER, encodeRecord, FIELDS, OPERATION, type WrittenChange, type WrittenValue } from "./durableRecord.ts";
+import { replayFields } from "./durableReplay.ts";
+import { FewOf } from "../state/smallSet.ts";
+import { isImmutable } from "../state/immutable.ts";
+import type { JournalEntry } from "./journals.ts";
+import type { FieldSlot } from "../state/membraneFields.ts";
+import type { ChangeListener, StateActivity } from "../state/membraneTracker.ts";
+import type { OwnState } from "../state/ownState.ts";
+import { rawOf, viewOf } from "../state/membraneViews.ts";
+import type { TrackedCollection } from "../state/trackedCollection.ts";
+import { TrackedMap } from "../state/trackedMap.ts";
+import { TrackedSet } from "../state/trackedSet.ts";
+
+/**
+ * What a log accepts, in encoded bytes. Recovery reads a segment in one piece, which Node limits to 2 GiB, and decodes no
+ * text longer than 512 MiB.
+ */
+export interface SizeLimits {
+  readonly recordBytes: number;
+  readonly snapshotBytes: number;
+}
+
+const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 ** 30 };
+/** The depth at which the content of a container moves to a `fill`. Each level takes two of the codec's. */
+const DEEPEST = 32;
+
+export class DurableState {
+  readonly #names: readonly string[];
+  readonly #own: readonly OwnState[];
+  readonly #slots = new Map<string, FieldSlot>();
+  readonly #place = new WritingPlace();
+  #numbers = new WeakMap<object, number>();
+  #next = FIELDS + 1;
+  #activity: StateActivity | undefined;
+  readonly #limits: SizeLimits;
+  /** An upper bound on the size of a snapshot: the last measured size, plus all changes since. */
+  #sizeBound = 0;
+
+  /**
+   * @param names the durable fields of the class
+   * @param own what the runtime keeps beside them
+   */
+  constructor(names: readonly string[], own: readonly OwnState[] = [], limits = SIZE_LIMITS) {
+    this.#limits = limits;
+    this.#names = names;
+    this.#own = own;
+    for (const { slot } of own) this.#slots.set(slot.name, slot);
+  }
+
+  /** Durable fields that have no slot yet. */
+  get missing(): readonly string[] {
+    return this.#names.filter((name) => !this.#slots.has(name));
+  }
+
+  /** Takes the slot of a field, if the field is durable. */
+  adopt(slot: FieldSlot): void {
+    if (this.#names.includes(slot.name)) this.#slots.set(slot.name, slot);
+  }
+
+  watch(activity: StateActivity): void {
+    this.#activity = activity;
+  }
+
+  /** Whether the running activation has changed any state, durable or not. */
+  get wrote(): boolean {
+    const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
+    return changes.length > 0 || overlaid.length > 0 || bytes.size > 0;
+  }
+
+  /**
+   * What the running activation has changed and appended; undefined when that is nothing. To be called when the handler
+   * has returned, before its changes are final: a value that cannot be stored fails the activation.
+   *
+   * @throws TypeError when a durable field would hold something that cannot be stored.
+   */
+  encodeChanges(journals: readonly JournalEntry[]): Uint8Array | undefined {
+    return this.#encode(this.#activity ?? NOTHING, journals);
+  }
+
+  /** What the runtime has to keep although the activation has failed, and has changed nothing; undefined when there is nothing. */
+  encodeOwn(): Uint8Array | undefined {
+    return this.#encode(NOTHING, []);
+  }
+
+  #encode({ changes, overlaid, bytes }: StateActivity, journals: readonly JournalEntry[]): Uint8Array | undefined {
+    if (changes.length + overlaid.length + bytes.size + journals.length + this.#own.length === 0) return undefined;
+    const writer = new ChangeWriter(this.#slots, this.#numbers, this.#next, changes.length > 1);
+    try {
+      for (const change of changes) change.report(writer);
+      for (const collection of overlaid) writer.overlay(collection);
+      if (bytes.size > 0) for (const [raw, before] of bytes) writer.bytes(raw, before);
+      for (const own of this.#own) own.report(writer);
+      const written = writer.finish();
+      if (written.length === 0 && journals.length === 0) return undefined;
+      const record = encode(() => encodeRecord({ kind: "changes", changes: written, journals }, this.#place));
+      this.#sizeBound = this.#checkSize(record.length);
+      this.#next = writer.next;
+      for (const own of this.#own) own.written();
+      return record;
+    } catch (error) {
+      writer.forget();
+      throw error;
+    }
+  }
+
+  /**
+   * Fails an activation whose record, or whose resulting state, could be written but not read back.
+   *
+   * @returns the new bound on the size of a snapshot.
+   */
+  #checkSize(recordBytes: number): number {
+    const limits = this.#limits;
+    if (recordBytes > limits.recordBytes) throw tooLarge("What one activation stores", recordBytes, limits.recordBytes);
+    const bound = this.#sizeBound + recordBytes;
+    return bound <= limits.snapshotBytes ? bound : this.#checked(this.#snapshot(new WeakMap()).record).length;
+  }
+
+  /** All durable fields as they are now, between activations. Numbers the containers anew. */
+  encodeSnapshot(): Uint8Array {
+    this.#numbers = new WeakMap();
+    const { record, next } = this.#snapshot(this.#numbers);
+    this.#next = next;
+    this.#sizeBound = record.length;
+    for (const own of this.#own) own.written();
+    return record;
+  }
+
+  /** Throws when a snapshot could not be read back. For state that no activation has checked. */
+  encodeCheckedSnapshot(): Uint8Array {
+    return this.#checked(this.encodeSnapshot());
+  }
+
+  #checked(snapshot: Uint8Array): Uint8Array {
+    const { snapshotBytes } = this.#limits;
+    if (snapshot.length <= snapshotBytes) return snapshot;
+    throw tooLarge("The durable state of one instance", snapshot.length, snapshotBytes);
+  }
+
+  #snapshot(numbers: WeakMap<object, number>): { readonly record: Uint8Array; readonly next: number } {
+    const writer = new ChangeWriter(this.#slots, numbers, FIELDS + 1, false);
+    const fields = [...this.#slots].map(([name, slot]) => [name, writer.value(slot.value)] as const);
+    const fills = writer.finish();
+    return { record: encode(() => encodeRecord({ kind: "snapshot", fields, fills }, this.#place)), next: writer.next };
+  }
+
+  /**
+   * Puts back into the fields what these records say. A {@link encodeSnapshot} has to follow, which numbers the
+   * containers.
+   *
+   * @param trim removes, in place, the entries of a field's initial value that belong to other partitions, and says whether
+   *   there were any
+   * @throws Error when the records do not fit the class.
+   */
+  restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean): void {
+    const stored = replayFields(records);
+    if (trim !== undefined && this.#names.some((name) => !stored.has(name))) {
+      const initial = replayFields([this.#snapshot(new WeakMap()).record]);
+      for (const [name, value] of initial) if (!stored.has(name) && trim(name, value)) stored.set(name, value);
+    }
+    for (const [name, value] of stored) {
+      const slot = this.#slots.get(name);
+      if (slot === undefined) {
+        throw new Error(`The stored state has a durable field ${name}, and the class has none of that name.`);
+      }
+      const initial = slot.value;
+      const holdsLattice = typeof initial === "object" && initial !== null && isLattice(initial);
+      slot.value = holdsLattice ? reviveLattice(initial, value) : value;
+    }
+  }
+}
+
+const NOTHING: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
+
+/** Writes down changes of containers that have numbers, and gives numbers to what comes to hang in them. */
+class ChangeWriter implements ChangeListener {
+  next: number;
+  readonly #slots: ReadonlyMap<string, FieldSlot>;
+  readonly #numbers: WeakMap<object, number>;
+  readonly #written: WrittenChange[] = [];
+  /** The containers from this number on are in this record with all of their content: their changes say nothing more. */
+  readonly #begun: number;
+  readonly #numbered: object[] = [];
+  /** Whether something may have been changed twice. */
+  readonly #mayRepeat: boolean;
+  /** What was written down, by container: mostly few entries of one or two. */
+  #seen: Map<object, FewOf<unknown>> | undefined;
+  #arrays: Map<unknown[], Set<number>> | undefined;
+  #depth = 0;
+  /** Containers that were written empty, because they are nested deeply. */
+  #unfilled: object[] | undefined;
+
+  constructor(
+    slots: ReadonlyMap<string, FieldSlot>,
+    numbers: WeakMap<object, number>,
+    next: number,
+    mayRepeat: boolean,
+  ) {
+    this.#slots = slots;
+    this.#numbers = numbers;
+    this.next = next;
+    this.#begun = next;
+    this.#mayRepeat = mayRepeat;
+  }
+
+  field(slot: FieldSlot): void {
+    if (this.#slots.get(slot.name) !== slot || !this.#isFirst(this.#slots, slot.name)) return;
+    this.#written.push([FIELDS, OPERATION.set, slot.name, this.value(slot.value)]);
+  }
+
+  entry(map: Map<unknown, unknown>, key: unknown): void {
+    const number = this.#changed(map);
+    if (number === undefined || !this.#isFirst(map, key)) return;
+    const view = viewOf(map);
+    if (view instanceof TrackedMap && view.overlay?.removed.has(key) === true) return; // the overlay says so
+    this.#written.push([number, OPERATION.set, primitive(key), this.value(map.get(key))]);
+  }
+
+  member(set: Set<unknown>, member: unknown): void {
+    const number = this.#changed(set);
+    if (number !== undefined) this.#written.push([number, OPERATION.add, primitive(member)]);
+  }
+
+  /** In the order of the changes: a property that was deleted and defined again comes last. */
+  property(record: Record<string, unknown>, name: string): void {
+    const number = this.#changed(record);
+    if (number === undefined) return;
+    if (Object.hasOwn(record, name)) this.#written.push([number, OPERATION.set, name, this.value(record[name])]);
+    else this.#written.push([number, OPERATION.remove, name]);
+  }
+
+  removal(record: Record<string, unknown>, name: string): void {
+    const number = this.#changed(record);
+    if (number !== undefined) this.#written.push([number, OPERATION.remove, name]);
+  }
+
+  elements(array: unknown[], from: number, to: number): void {
+    if (this.#changed(array) === undefined) return;
+    this.#arrays ??= new Map();
+    const indexes = this.#arrays.get(array) ?? new Set<number>();
+    this.#arrays.set(array, indexes);
+    for (let index = from; index < to; index++) indexes.add(index);
+  }
+
+  overlay({ raw, overlay }: TrackedCollection): void {
+    const number = this.#changed(raw);
+    if (number === undefined || overlay === undefined) return;
+    for (const key of overlay.removed) this.#written.push([number, OPERATION.remove, primitive(key)]);
+    if (overlay.tail instanceof Map) {
+      for (const [key, value] of overlay.tail)
+        this.#written.push([number, OPERATION.set, primitive(key), this.value(value)]);
+    } else {
+      for (const member of overlay.tail) this.#written.push([number, OPERATION.add, primitive(member)]);
+    }
+  }
+
+  bytes(raw: Uint8Array, before: Uint8Array): void {
+    const number = this.#changed(raw);
+    if (number === undefined || raw.every((byte, index) => byte === before[index])) return;
+    this.#written.push([number, OPERATION.bytes, raw]);
+  }
+
+  finish(): readonly WrittenChange[] {
+    if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
+    for (let raw = this.#unfilled?.pop(); raw !== undefined; raw = this.#unfilled?.pop()) {
+      this.#written.push([this.#numbers.get(raw) ?? FIELDS, OPERATION.fill, ...this.#content(raw)]);
+    }
+    return this.#written;
+  }
+
+  #writeElements(array: readonly unknown[], indexes: ReadonlySet<number>): void {
+    const number = this.#numbers.get(array) ?? FIELDS;
+    const elements: unknown[] = [];
+    for (const index of indexes) {
+      if (index in array) elements.push(index, this.value(array[index]));
+      else if (index < array.length) this.#written.push([number, OPERATION.remove, index]);
+    }
+    this.#written.push([number, OPERATION.elements, array.length, elements]);
+  }
+
+  /** Takes back the numbers that were given. */
+  forget(): void {
+    for (const container of this.#numbered) this.#numbers.delete(container);
+  }
+
+  value(value: unknown): WrittenValue {
+    if (typeof value === "function" || typeof value === "symbol") throw notPlain(`a ${typeof value}`);
+    if (typeof value !== "object" || value === null) return value;
+    const raw = rawOf(value) ?? value;
+    if (isImmutable(raw)) return [CONTAINER.unchanging, raw];
+    if (isLattice(raw)) return this.value(contentOf(raw)); // of which there is one for each: the class says what is around it
+    const number = this.#numbers.get(raw);
+    if (number !== undefined) return [CONTAINER.known, number];
+    this.#numbers.set(raw, this.next++);
+    this.#numbered.push(raw);
+    const empty = this.#depth < DEEPEST ? undefined : emptyFormOf(raw);
+    if (empty !== undefined) {
+      (this.#unfilled ??= []).push(raw);
+      return empty;
+    }
+    this.#depth++;
+    const content = this.#content(raw);
+    this.#depth--;
+    return content;
+  }
+
+  #content(raw: object): readonly [kind: number, content: unknown] {
+    const kind = kindOf(raw);
+    switch (kind) {
+      case "map":
+        return [CONTAINER.map, this.#entries(raw as Map<unknown, unknown>)];
+      case "set":
+        return [CONTAINER.set, membersOf(raw as Set<unknown>).map(primitive)];
+      case "array":
+        return this.#array(raw as readonly unknown[]);
+      case "record":
+        return [recordKindOf(raw), this.#properties(raw as Record<string, unknown>)];
+      case "bytes":
+        return [Buffer.isBuffer(raw) ? CONTAINER.buffer : CONTAINER.bytes, raw];
+      case "other":
+        throw notPlain(`an instance of ${raw.constructor.name}`);
+    }
+  }
+
+  /** Leaves holes out: one assignment can make billions of them. */
+  #array(array: readonly unknown[]): readonly [kind: number, content: unknown] {
+    let dense = 0;
+    while (dense < array.length && dense in array) dense++;
+    if (dense === array.length) return [CONTAINER.array, Array.from(array, (element) => this.value(element))];
+    const indexes = Object.keys(array).map(Number).filter(Number.isInteger);
+    return [CONTAINER.sparse, [array.length, ...indexes.flatMap((index) => [index, this.value(array[index])])]];
+  }
+
+  /** Keys and values in turns. */
+  #entries(map: Map<unknown, unknown>): readonly unknown[] {
+    const pairs: unknown[] = [];
+    for (const [key, value] of entriesOf(map)) pairs.push(primitive(key), this.value(value));
+    return pairs;
+  }
+
+  /** Names and values in turns. Most of what is stored passes here, and `Object.entries` is a call into the engine. */
+  #properties(record: Readonly<Record<string, unknown>>): readonly unknown[] {
+    const pairs: unknown[] = [];
+    for (const name of Object.keys(record)) pairs.push(name, this.value(record[name]));
+    return pairs;
+  }
+
+  /** The number of a container whose change is news. */
+  #changed(container: object): number | undefined {
+    const number = this.#numbers.get(container);
+    return number === undefined || number >= this.#begun ? undefined : number;
+  }
+
+  #isFirst(container: object, key: unknown): boolean {
+    if (!this.#mayRepeat) return true;
+    this.#seen ??= new Map();
+    const keys = this.#seen.get(container) ?? new FewOf();
+    this.#seen.set(container, keys);
+    const isFirst = !keys.has(key);
+    if (isFirst) keys.add(key);
+    return isFirst;
+  }
+}
+
+/** Returns undefined for a value that cannot contain other containers. */
+function emptyFormOf(raw: object): WrittenValue {
+  const kind = kindOf(raw);
+  if (kind === "record") return [recordKindOf(raw), []];
+  return kind === "map" || kind === "array" ? [CONTAINER[kind], []] : undefined;
+}
+
+function recordKindOf(record: object): number {
+  return Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
+}
+
+function tooLarge(what: string, bytes: number, limit: number): RangeError {
+  return new RangeError(`${what} would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`);
+}
+
+/** What a map holds, with what the activation removed and inserted. */
+function entriesOf(raw: Map<unknown, unknown>): readonly (readonly [unknown, unknown])[] {
+  const view = viewOf(raw);
+  return view instanceof TrackedMap ? view.currentKeys().map((key) => [key, view.peek(key)]) : [...raw];
+}
+
+function membersOf(raw: Set<unknown>): readonly unknown[] {
+  const view = viewOf(raw);
+  return view instanceof TrackedSet ? view.currentKeys() : [...raw];
+}
+
+function primitive(key: unknown): unknown {
+  if (typeof key === "object" && key !== null) throw notPlain("an object as a key, or as a member of a Set");
+  return key;
+}
+
+function notPlain(what: string): TypeError {
+  return new TypeError(`A durable field would hold ${what}. Durable state is plain data, with primitive keys.`);
+}
+
+/** Reports a refusal by the encoder as a fault of the durable state. */
+function encode(work: () => Uint8Array): Uint8Array {
+  try {
+    return work();
+  } catch (error) {
+    throw new TypeError(`A durable field, or a journal, would hold what cannot be stored. ${String(error)}`);
+  }
+}

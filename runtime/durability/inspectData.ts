@@ -1,0 +1,178 @@
+/** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
+import { join } from "node:path";
+import type { Deployment } from "../system/deployment.ts";
+import { replayFields } from "./durableReplay.ts";
+import { printInstance, type InstanceAddress } from "../wire/address.ts";
+import { listStrayEntries } from "../system/ownership.ts";
+import { findMismatch } from "../schema/findMismatch.ts";
+import { isWidening, type ClosedSchema } from "../schema/isWidening.ts";
+import { printMismatch } from "../schema/printMismatch.ts";
+import { inspectLog } from "../storage/fileLog.ts";
+import { addressOfLog } from "../storage/instanceDirectory.ts";
+import {
+  compareComponents,
+  compareMembers,
+  componentName,
+  type DataProblem,
+  type Layout,
+  layoutOf,
+} from "../storage/layout.ts";
+import { identifyLog } from "../storage/logMark.ts";
+import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
+
+/** In the order in which problems must be resolved. */
+const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "changed", "misplaced"];
+
+/** Returns the problems, the most urgent first. */
+export function inspectData(deployment: Deployment, directory: string, stored: Layout): readonly DataProblem[] {
+  const wanted = layoutOf(deployment);
+  const members = compareMembers(stored, wanted, deployment);
+  if (members.some(({ kind }) => kind === "foreign")) return members.filter(({ kind }) => kind === "foreign");
+  const problems = [...members, ...compareTypes(stored, wanted)];
+  for (const [component, before] of Object.entries(stored.components)) {
+    const now = wanted.components[component];
+    const text = now === undefined ? undefined : compareComponents(component, before, now);
+    if (text !== undefined) problems.push({ kind: "misplaced", text, component });
+  }
+  for (const path of stored.logs) {
+    const instance = addressOfLog(path);
+    const records = readRecords(directory, stored, path);
+    if (records instanceof DamagedLogError) problems.push({ kind: "lost", text: records.message, instance });
+    else {
+      for (const [field, value] of replayFields(records)) {
+        const problem =
+          inspectType(deployment, stored, wanted, instance, field, value) ??
+          inspectPlaces(deployment, instance, field, value);
+        if (problem !== undefined) problems.push(problem);
+      }
+    }
+  }
+  return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
+}
+
+/** Returns the records that recovery would read, or why it could not. */
+export function readRecords(directory: string, stored: Layout, path: string): readonly Uint8Array[] | DamagedLogError {
+  const manifest = identifyLog(directory, stored, path);
+  return manifest instanceof DamagedLogError ? manifest : catchDamage(() => inspectLog(join(directory, path)));
+}
+
+function typeOf({ types }: Layout, role: string, field: string): ClosedSchema | undefined {
+  const { fields = {}, definitions = {} } = types[role] ?? {};
+  const schema = Object.hasOwn(fields, field) ? fields[field] : undefined;
+  return schema === undefined ? undefined : { schema, definitions };
+}
+
+function compareTypes(stored: Layout, wanted: Layout): readonly DataProblem[] {
+  return Object.entries(stored.types).flatMap(([role, { fields }]) =>
+    Object.keys(fields).flatMap((field): readonly DataProblem[] => {
+      const [before, now] = [typeOf(stored, role, field), typeOf(wanted, role, field)];
+      if (before === undefined || now === undefined || isWidening(before, now)) return [];
+      return [{ kind: "changed", role, text: `the type of the durable field ${role}.${field} has changed` }];
+    }),
+  );
+}
+
+/**
+ * Checks a stored value against a type that it was not written under. A widened type still needs this: an object may have
+ * properties that its old type did not name.
+ */
+function inspectType(
+  { table }: Deployment,
+  stored: Layout,
+  wanted: Layout,
+  { role, component }: InstanceAddress,
+  field: string,
+  value: unknown,
+): DataProblem | undefined {
+  if (field.startsWith("#")) return undefined; // the runtime's own state
+  if (table.roles[role]?.components[component]?.durable?.includes(field) !== true) {
+    const text = `it holds ${role}.${field}, and the component ${component} has no durable field of that name now`;
+    return { kind: "changed", role, text };
+  }
+  const [before, now] = [typeOf(stored, role, field), typeOf(wanted, role, field)];
+  if (now === undefined) return undefined;
+  // Under an equivalent type there is nothing to check, and a type that is no widening is reported already.
+  if (before !== undefined && (isWidening(now, before) || !isWidening(before, now))) return undefined;
+  const mismatch = findMismatch(now.schema, value, now.definitions);
+  if (mismatch === undefined) return undefined;
+  const text = `a stored value of ${role}.${field} does not have its current type (${printMismatch(field, mismatch)})`;
+  return { kind: "changed", role, text };
+}
+
+/**
+ * Checks the key functions by their results, which covers whatever they call or read. A change that moves no stored entry
+ * loses nothing, and is accepted.
+ */
+function inspectPlaces(
+  { table }: Deployment,
+  instance: InstanceAddress,
+  field: string,
+  value: unknown,
+): DataProblem | undefined {
+  const [stray] = listStrayEntries(table, instance, field, value);
+  if (stray === undefined) return undefined;
+  const text =
+    `${printInstance(instance)} holds the entry ${stray.keys.map(String).join(", ")} of ${field}, which now belongs to ` +
+    `partition ${stray.partitions.join(" or ")}: a key function, or something that it uses, has changed`;
+  return { kind: "misplaced", text, component: componentName(instance) };
+}
+
+/** Says what is wrong, and which command resolves it. */
+export function describeProblems(
+  problems: readonly DataProblem[],
+  deployment: Deployment,
+  directory: string,
+): string | undefined {
+  const [first] = problems;
+  if (first === undefined) return undefined;
+  // One migration must cover every changed field, so all are named.
+  const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
+  const what = [...new Set(texts.map(({ text }) => text))].join("; ");
+  const refusal = `The data in ${directory} does not fit this run: ${what}. Nothing was changed.`;
+  const misfit = `${refusal} Run with what it was written by, or`;
+  const options = `<folder of the protocol> --data ${quote(directory)}${partitionsOption(deployment)}`;
+  switch (first.kind) {
+    case "foreign":
+      return (
+        `${refusal} No command renames or removes a system, a role or a node. ` +
+        "Restore the name or the node in the source, or start without the state in an empty directory."
+      );
+    case "lost":
+      return describeLostLogs(
+        problems.filter((problem) => problem.kind === "lost"),
+        directory,
+      );
+    case "changed":
+      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>`;
+    case "misplaced":
+      return `${misfit} move the state: riven repartition ${options}${deployment.rewritten ? "" : " --partitions 1"}`;
+  }
+}
+
+export function describeLostLogs(
+  lost: readonly { readonly instance: InstanceAddress; readonly text: string }[],
+  directory: string,
+): string {
+  const names = lost.map(({ instance }) => quote(printInstance(instance))).join(" ");
+  return [
+    ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
+    "Nothing was changed. Put the right files back, restore the whole directory from a backup, or give up these logs: " +
+      `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`,
+  ].join("\n");
+}
+
+function partitionsOption({ table }: Deployment): string {
+  const counts = new Set(
+    Object.values(table.roles).flatMap(({ components }) =>
+      Object.values(components).flatMap(({ partitioned, partitions }) => (partitioned ? [partitions] : [])),
+    ),
+  );
+  // Where they differ, they are those of the routing table, which the commands take by default.
+  const [only, ...others] = counts;
+  return only === undefined || others.length > 0 ? "" : ` --partitions ${String(only)}`;
+}
+
+/** Quotes a word for a shell, where it needs that. */
+function quote(word: string): string {
+  return /^[\w/.#@:+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

@@ -1,0 +1,34 @@
+import type { Deployment } from "../system/deployment.ts";
+import type { DeployedInstance } from "../wire/address.ts";
+import { partitionOf } from "../routing/partitionOf.ts";
+import { roleSchemaOf } from "../schema/inputRules.ts";
+import type { Incoming } from "../wire/message.ts";
+
+/**
+ * Repeats the sender's checks on a message from an external role in another process. The routing is checked too: a key
+ * that reaches two partitions breaks a rewrite as surely as a value of the wrong type.
+ *
+ * @returns undefined when the instance accepts the message.
+ */
+export function findArrivalProblem(
+  { roles, schema }: Deployment,
+  instance: DeployedInstance,
+  { handler: name, from, payload }: Incoming,
+): string | undefined {
+  const role = roles.get(instance.role);
+  const handler = role?.handlers.get(name);
+  // A timer may have the name of another role's message.
+  if (handler === undefined) return roleSchemaOf(schema, instance.role) && "the role has no such message handler";
+  // The transport admits forwards, which carry the original sender, only from the node's own components.
+  const read = handler.input?.read(from.role, payload);
+  if (read === undefined || read.problem !== undefined) return read?.problem;
+  const partitions = role?.instances.get(instance.id)?.[handler.component] ?? [];
+  try {
+    const { key } = handler;
+    const isKeyed = partitions.length > 1 && key !== undefined;
+    const partition = isKeyed ? partitionOf(key(read.payload as never, from), partitions.length) : 0;
+    return partitions[partition] === instance ? undefined : "the routing table sends it to another instance";
+  } catch {
+    return "its routing key cannot be computed";
+  }
+}

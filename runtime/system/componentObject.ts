@@ -1,0 +1,84 @@
+/** The object that the class of a component constructs: how it is made, and what is called on it. */
+import type { Trigger } from "../../decorators/markers.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
+import type { DeployedComponent } from "./deployment.ts";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
+import type { NodeReference } from "./references.ts";
+
+export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
+
+/** By the names of the timers of a role: their handlers, undefined for those of other components. */
+export function handlersOfTimers(
+  triggers: readonly { readonly handler: string; readonly component: string; readonly trigger: Trigger }[],
+  component: string,
+): ReadonlyMap<string, string | undefined> {
+  return new Map(
+    triggers.flatMap(({ handler, trigger, component: owner }) =>
+      trigger.kind === "after" ? [[trigger.timer, owner === component ? handler : undefined]] : [],
+    ),
+  );
+}
+
+/** The methods of these names. @throws Error when one is missing. */
+export function findMethods(
+  object: object,
+  instance: DeployedInstance,
+  names: readonly string[],
+): ReadonlyMap<string, Method> {
+  return new Map(
+    names.map((name) => {
+      const method: unknown = Reflect.get(object, name);
+      if (typeof method !== "function") {
+        throw new Error(
+          `${printInstance(instance)}: its class ${object.constructor.name} has no method ${name}, which the routing table sends to it.`,
+        );
+      }
+      return [name, method as Method];
+    }),
+  );
+}
+
+export function constructComponent({ componentClass, configuration }: DeployedComponent): object {
+  const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
+  return new constructor(...(copyPlainData(configuration, new Map()) as readonly unknown[]));
+}
+
+/**
+ * Gives each instance its own copy of the arguments' plain data, as separate processes have. A constructor may keep an argument
+ * as state. Objects with behaviour are the caller's collaborators, and are passed as they are.
+ */
+function copyPlainData(value: unknown, copies: Map<object, object>): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  const known = copies.get(value);
+  if (known !== undefined) return known;
+  const inner = (part: unknown): unknown => copyPlainData(part, copies);
+  const remember = <T extends object>(copy: T): T => (copies.set(value, copy), copy);
+  const kind = kindOf(value);
+  if (kind === "bytes") return remember(Buffer.isBuffer(value) ? Buffer.from(value) : (value as Uint8Array).slice());
+  if (kind === "map") {
+    const map = remember(new Map());
+    for (const [key, entry] of value as Map<unknown, unknown>) map.set(inner(key), inner(entry));
+    return map;
+  }
+  if (kind === "set") {
+    const set = remember(new Set());
+    for (const member of value as Set<unknown>) set.add(inner(member));
+    return set;
+  }
+  if (kind !== "record" && kind !== "array") return value;
+  const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
+  if (kind === "record" && properties.some(([, one]) => !("value" in one) || typeof one.value === "function"))
+    return value;
+  const copy = remember(
+    kind === "array" ? [] : (Object.create(Object.getPrototypeOf(value) as object | null) as object),
+  );
+  for (const [name, one] of properties) Object.defineProperty(copy, name, { ...one, value: inner(one.value) });
+  return Object.isExtensible(value) ? copy : Object.preventExtensions(copy);
+}
+
+/** Whether a method was asynchronous, which no handler may be. */
+export function isPromise(value: unknown): boolean {
+  return (
+    typeof value === "object" && value !== null && typeof (value as { readonly then?: unknown }).then === "function"
+  );
+}

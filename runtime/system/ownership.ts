@@ -1,0 +1,112 @@
+/** Finds the partition that owns each entry of a partitioned durable field, by the routing table's `owners`. */
+import { kindOf } from "../wire/codec/plainData.ts";
+import type { InstanceAddress } from "../wire/address.ts";
+import { partitionOf } from "../routing/partitionOf.ts";
+import type { ComponentRoute, KeyValue, RoutingTable } from "../routing/routingTable.ts";
+
+export type Owner = NonNullable<ComponentRoute["owners"]>[string];
+
+/** A value inside a field that belongs to one partition as a whole. */
+export interface OwnedEntry {
+  readonly container: object;
+  /** The keys that lead to the entry, outermost first. The last one is its key in `container`. */
+  readonly keys: readonly unknown[];
+  /**
+   * Usually one partition. Two when the entry is under a property name such as "1", which may have been a string or a
+   * number, and the difference matters. None when the owner function throws.
+   */
+  readonly partitions: readonly number[];
+}
+
+/** The owner function has read a key that is not known yet: the entries are deeper. */
+class FurtherIn extends Error {}
+
+/** Lists the entries of a field's stored value, with their owners among `partitions`. */
+export function listEntries(owner: Owner, held: unknown, partitions: number): readonly OwnedEntry[] {
+  const ownerOf = owner as (keys: readonly unknown[]) => KeyValue;
+  const entries: OwnedEntry[] = [];
+  /** How many keys lead to an entry; unknown until the first one is found. */
+  let depth: number | undefined;
+
+  /** Returns undefined when more keys are needed. */
+  const find = (keys: readonly unknown[]): readonly number[] | undefined => {
+    if (depth !== undefined && keys.length < depth) return undefined;
+    try {
+      const partition = partitionOf(ownerOf(depth === undefined ? watched(keys) : keys), partitions);
+      depth = keys.length;
+      return [partition];
+    } catch (error) {
+      return error instanceof FurtherIn ? undefined : [];
+    }
+  };
+  const visit = (container: unknown, outer: readonly unknown[], outerAsNumbers: readonly unknown[]): void => {
+    if (!isContainer(container)) return;
+    const keepsKeys = container instanceof Map || container instanceof Set;
+    for (const [key, inner] of entriesOf(container)) {
+      const keys = [...outer, key];
+      const asNumbers = [...outerAsNumbers, !keepsKeys && String(Number(key)) === key ? Number(key) : key];
+      const found = find(keys);
+      if (found === undefined) visit(inner, keys, asNumbers);
+      else if (keys.every((one, index) => Object.is(one, asNumbers[index]))) {
+        entries.push({ container, keys, partitions: found });
+      } else entries.push({ container, keys, partitions: [...new Set([...found, ...(find(asNumbers) ?? [])])] });
+    }
+  };
+  visit(held, [], []);
+  return entries;
+}
+
+/** Lists the entries that an instance holds in a field although another partition owns them. */
+export function listStrayEntries(
+  table: RoutingTable,
+  { role, component, partition }: InstanceAddress,
+  field: string,
+  held: unknown,
+): readonly OwnedEntry[] {
+  const route = table.roles[role]?.components[component];
+  const owner = route?.owners?.[field];
+  if (route === undefined || owner === undefined || route.partitions === 1) return [];
+  return listEntries(owner, held, route.partitions).filter(
+    ({ partitions }) => partitions.length > 0 && !partitions.includes(partition),
+  );
+}
+
+/**
+ * Returns a function that removes from a field's initial value what other partitions own, and says whether it removed
+ * anything. Every partition runs the same initialiser; without this, a stored stray entry would not prove that a key
+ * function has changed.
+ */
+export function initialTrimmer(
+  table: RoutingTable,
+  instance: InstanceAddress,
+): ((field: string, initial: unknown) => boolean) | undefined {
+  if (table.roles[instance.role]?.components[instance.component]?.owners === undefined) return undefined;
+  return (field, initial) => {
+    const strays = listStrayEntries(table, instance, field, initial);
+    for (const { container, keys } of strays) {
+      if (container instanceof Map || container instanceof Set) container.delete(keys.at(-1));
+      else Reflect.deleteProperty(container, String(keys.at(-1)));
+    }
+    return strays.length > 0;
+  };
+}
+
+export function isContainer(value: unknown): value is object {
+  return typeof value === "object" && value !== null && kindOf(value) !== "bytes";
+}
+
+/** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */
+export function entriesOf(container: object): Iterable<readonly [key: unknown, value: unknown]> {
+  return container instanceof Map || container instanceof Set ? container.entries() : Object.entries(container);
+}
+
+/** The keys as a list without an end, of which what is not known yet must not be read. */
+function watched(keys: readonly unknown[]): readonly unknown[] {
+  return new Proxy(keys, {
+    get: (target, name, receiver): unknown => {
+      if (name === "length") return Number.MAX_SAFE_INTEGER;
+      if (typeof name === "string" && /^\d+$/.test(name) && Number(name) >= target.length) throw new FurtherIn();
+      return Reflect.get(target, name, receiver);
+    },
+  });
+}

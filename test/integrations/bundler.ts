@@ -1,0 +1,40 @@
+import { relative, resolve } from "node:path";
+import { build, type BuildFailure, type Message } from "esbuild";
+import { messageOf } from "../../plugin/editor/messageOf.ts";
+import riven from "../../tools/bundler/unplugin.ts";
+import type { Door } from "./door.ts";
+
+/** The plugin of bundlers, in esbuild. It says what a build has to say: errors and warnings, each at its beginning. */
+export function openBundler(project: string): Door {
+  const printed = (kind: string, { text, location }: Message): string => {
+    const file = location === null ? "" : relative(project, resolve(location.file));
+    return `${file}:${String(location?.line)}:${String((location?.column ?? 0) + 1)} ${kind} ${JSON.stringify(text)}`;
+  };
+  const ask = async (folder: string): Promise<readonly string[]> => {
+    const { errors, warnings } = await build({
+      entryPoints: [resolve(project, folder, "run.ts")],
+      bundle: true,
+      write: false,
+      platform: "node",
+      format: "esm",
+      logLevel: "silent",
+      packages: "external",
+      plugins: [riven.esbuild()],
+    }).catch((error: unknown) => error as BuildFailure);
+    return [...errors.map((one) => printed("error", one)), ...warnings.map((one) => printed("warning", one))].sort();
+  };
+  return {
+    name: "bundler plugin",
+    expected: (findings) =>
+      findings
+        .filter(({ severity }) => severity !== "hint")
+        .map((finding) => {
+          const { code, severity, span } = finding;
+          const text = `${code} ${messageOf(finding)}`;
+          return `${span.file}:${String(span.line)}:${String(span.column)} ${severity} ${JSON.stringify(text)}`;
+        })
+        .sort(),
+    ask: (folders) => Promise.all(folders.map(ask)),
+    stop: () => Promise.resolve(),
+  };
+}

@@ -1,0 +1,114 @@
+/**
+ * Asks all doors of Riven about all protocols in test/fixtures, and says where one of them does not report what
+ * `riven check` reports:
+ *
+ *     npm run compare:doors                      every protocol: goes on for a while
+ *     npm run compare:doors -- --only NAME       those whose name contains NAME
+ *     npm run compare:doors -- --part 3/10       the third of ten parts
+ */
+import { cpSync, mkdirSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import { Workspace } from "../plugin/editor/lsp/editor.ts";
+import { installRiven } from "../plugin/editor/tsserver/installRiven.ts";
+import { openBundler } from "./bundler.ts";
+import { checkOnCommandLine } from "./commandLine.ts";
+import type { Door } from "./door.ts";
+import { openJest } from "./jest.ts";
+import { openLanguageServer } from "./languageServer.ts";
+import { openTypeScriptServer } from "./typescriptServer.ts";
+
+/** So many are open in an editor at a time. */
+const AT_ONCE = 20;
+
+const FIXTURES = join(process.cwd(), "test/fixtures");
+
+/** Copies the protocols: a folder each, and a file each for those of the language, which have no plan. */
+function copyProtocols(
+  project: Workspace,
+  choose: (names: readonly string[]) => readonly string[],
+): { readonly planned: readonly string[]; readonly unplanned: readonly string[] } {
+  const planned = choose(readdirSync(join(FIXTURES, "protocols")));
+  for (const name of planned) cpSync(join(FIXTURES, "protocols", name), project.at(name), { recursive: true });
+  const files = readdirSync(join(FIXTURES, "language")).filter((name) => name.endsWith(".ts"));
+  const unplanned = choose(files).map((name) => `language-${name.slice(0, -".ts".length)}`);
+  for (const name of unplanned) {
+    mkdirSync(project.at(name));
+    cpSync(join(FIXTURES, "language", `${name.slice("language-".length)}.ts`), project.at(`${name}/protocol.ts`));
+  }
+  return { planned, unplanned };
+}
+
+/** How many protocols a door speaks of otherwise than the command line. */
+async function compare(
+  door: Door,
+  folders: readonly string[],
+  checked: ReadonlyMap<string, readonly Finding[]>,
+): Promise<number> {
+  const begun = performance.now();
+  let different = 0;
+  for (let first = 0; first < folders.length; first += AT_ONCE) {
+    const batch = folders.slice(first, first + AT_ONCE);
+    const said = await door.ask(batch);
+    for (const [i, folder] of batch.entries()) {
+      const expected = door.expected(checked.get(folder) ?? []);
+      const missing = expected.filter((line) => !(said[i] ?? []).includes(line));
+      const added = (said[i] ?? []).filter((line) => !expected.includes(line));
+      if (missing.length + added.length === 0 && said[i]?.length === expected.length) continue;
+      different += 1;
+      const lines = [...missing.map((line) => `  does not say: ${line}`), ...added.map((line) => `  says: ${line}`)];
+      process.stdout.write(`${door.name}, ${folder}:\n${lines.join("\n")}\n`);
+    }
+    process.stderr.write(`\r${door.name}: ${String(first + batch.length)} of ${String(folders.length)}`);
+  }
+  const seconds = ((performance.now() - begun) / 1000).toFixed(0);
+  process.stderr.write("\n");
+  process.stdout.write(
+    `${door.name}: ${String(folders.length)} protocols, ${String(different)} differ, ${seconds} s\n`,
+  );
+  return different;
+}
+
+async function main(): Promise<void> {
+  const { values } = parseArgs({
+    options: { only: { type: "string", default: "" }, part: { type: "string", default: "1/1" } },
+  });
+  const [part = 1, parts = 1] = values.part.split("/").map(Number);
+  const choose = (names: readonly string[]): readonly string[] =>
+    names.filter((name) => name.includes(values.only)).filter((_, i) => i % parts === part - 1);
+  const project = new Workspace();
+  try {
+    installRiven(project.folder);
+    const { planned, unplanned } = copyProtocols(project, choose);
+    const all = [...planned, ...unplanned];
+    if (all.length === 0) throw new Error("There is no such protocol.");
+    const checked = new Map<string, readonly Finding[]>();
+    for (const folder of all) {
+      checked.set(folder, await checkOnCommandLine(project.folder, folder));
+      process.stderr.write(`\rriven check: ${String(checked.size)} of ${String(all.length)}`);
+    }
+    process.stderr.write("\n");
+    let different = 0;
+    // The last two write what is built into the folders of the protocols, so they come after those that read them.
+    const doors: readonly (readonly [open: () => Door | Promise<Door>, folders: readonly string[]])[] = [
+      [() => openLanguageServer(project), all],
+      [() => openTypeScriptServer("typescript", project), all],
+      [() => openTypeScriptServer("typescript-5.9", project), all],
+      [() => openBundler(project.folder), planned],
+      [() => openJest(project.folder), planned],
+    ];
+    for (const [open, folders] of doors) {
+      const door = await open();
+      different += await compare(door, folders, checked);
+      await door.stop();
+    }
+    const findings = [...checked.values()].flat().length;
+    process.stdout.write(`${String(findings)} findings in ${String(all.length)} protocols.\n`);
+    process.exitCode = different === 0 ? 0 : 1;
+  } finally {
+    project.remove();
+  }
+}
+
+await main();

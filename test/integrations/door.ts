@@ -1,0 +1,44 @@
+/** What all doors have in common: they say something of a protocol, in a form of their own. */
+import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import { messageOf } from "../../plugin/editor/messageOf.ts";
+
+export interface Door {
+  readonly name: string;
+  /** What this door would say of findings if it kept nothing back and added nothing. */
+  readonly expected: (findings: readonly Finding[]) => readonly string[];
+  /** What it says of protocols; their folders are relative to the project. */
+  readonly ask: (folders: readonly string[]) => Promise<readonly (readonly string[])[]>;
+  readonly stop: () => Promise<void>;
+}
+
+/** What editors show of a finding. Lines and columns begin at 1. */
+export interface Shown {
+  readonly file: string;
+  readonly severity: string;
+  readonly code: string;
+  readonly from: readonly [line: number, column: number];
+  readonly to: readonly [line: number, column: number];
+  readonly text: string;
+}
+
+/** One line for each, in an order that does not depend on the door. */
+export function printShown(all: readonly Shown[]): readonly string[] {
+  return all
+    .map(
+      ({ file, severity, code, from, to, text }) =>
+        `${file}:${from.join(":")}-${to.join(":")} ${severity} ${code} ${JSON.stringify(text)}`,
+    )
+    .sort();
+}
+
+export function shownOf(finding: Finding): Shown {
+  const { code, severity, span } = finding;
+  return {
+    file: span.file,
+    severity,
+    code,
+    from: [span.line, span.column],
+    to: [span.endLine, span.endColumn],
+    text: messageOf(finding),
+  };
+}

@@ -1,0 +1,39 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import transformer from "../../tools/bundler/jest.ts";
+import { renderFindings } from "../../plugin/diagnostics/render.ts";
+import { sourceFiles } from "../../plugin/diagnostics/sourceFiles.ts";
+import type { Door } from "./door.ts";
+
+/** The transformer of Jest, which fails with all errors in one text, as a terminal shows them. */
+export function openJest(project: string): Door {
+  const ask = (folder: string): readonly string[] => {
+    const file = join(project, folder, "run.ts");
+    try {
+      transformer.process(readFileSync(file, "utf8"), file, {
+        configString: "",
+        instrument: false,
+        supportsStaticESM: true,
+      });
+      return [];
+    } catch (error) {
+      return [withoutFixes(error instanceof Error ? error.message : String(error))];
+    }
+  };
+  return {
+    name: "Jest transformer",
+    expected: (findings) => {
+      const errors = findings.filter(({ severity }) => severity === "error");
+      return errors.length === 0
+        ? []
+        : [withoutFixes(renderFindings(errors, sourceFiles(project, process.cwd()), false))];
+    },
+    ask: (folders) => Promise.resolve(folders.map(ask)),
+    stop: () => Promise.resolve(),
+  };
+}
+
+/** Fixes are tried for `riven check`, each with a compilation of its own; a test run does not wait for that. */
+function withoutFixes(text: string): string {
+  return text.replace(/\n(?:fix: .*\n(?: {5}.*\n)*)+/g, "");
+}

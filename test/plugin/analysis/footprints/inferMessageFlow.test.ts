@@ -1,0 +1,79 @@
+import {
+  canLeadTo,
+  fifoTargets,
+  inferMessageFlow,
+  sendersOf,
+} from "../../../../plugin/analysis/footprints/inferMessageFlow.ts";
+import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
+
+const { protocol } = readSource(`
+@Role({ external: true }) export abstract class Client { abstract ok(m: { id: string }): void; }
+@Role({ external: true }) export abstract class Auditor { abstract note(m: { id: string }): void; }
+@Role() export class Leader {
+  private readonly members = peers(() => Member);
+  private readonly auditors = peers(() => Auditor);
+  @On() ask(m: { id: string }, from: Ref<Client>): void { for (const p of this.members) p.vote({ id: m.id }); }
+  @On() voted(m: { id: string }, from: Ref<Member>): void { for (const a of this.auditors) a.note({ id: m.id }); }
+  @On() silent(m: { id: string }, from: Ref<Member>): void {}
+}
+@Role() export class Member {
+  @On() vote(m: { id: string }, from: Ref<Leader>): void { from.voted({ id: m.id }); }
+}`);
+const at = (role: string, handler: string): { readonly role: string; readonly handler: string } => ({ role, handler });
+
+describe("inferMessageFlow", () => {
+  it("finds the senders of a handler from the sends, and from the type of its sender", () => {
+    const flow = inferMessageFlow(protocol);
+    expect(sendersOf(flow, "Member", "vote")).toMatchObject([{ kind: "send", role: "Leader", handler: "ask" }]);
+    expect(sendersOf(flow, "Leader", "voted")).toMatchObject([{ kind: "send", role: "Member", handler: "vote" }]);
+    expect(sendersOf(flow, "Leader", "ask")).toMatchObject([{ kind: "external", role: "Client" }]);
+    expect(sendersOf(flow, "Leader", "silent")).toEqual([]);
+  });
+
+  it("follows messages through other nodes, and through the outside world as one node", () => {
+    const flow = inferMessageFlow(protocol);
+    expect(canLeadTo(flow, at("Leader", "ask"), at("Leader", "voted"))).toBe(true);
+    expect(canLeadTo(flow, at("Leader", "voted"), at("Leader", "ask"))).toBe(true); // the auditor may talk to the client
+    expect(canLeadTo(flow, at("Leader", "silent"), at("Leader", "voted"))).toBe(false);
+    expect(canLeadTo(flow, at("Leader", "ask"), at("Leader", "silent"))).toBe(false);
+  });
+
+  it("tells handlers apart that have one name in different roles", () => {
+    const named = readSource(`
+@Role({ external: true }) export abstract class Client { abstract ok(m: { id: string }): void; }
+@Role() export class Left {
+  private readonly right = peer(() => Right);
+  @On() go(m: { id: string }, from: Ref<Client>): void { this.right.take({ id: m.id }); }
+  @On() take(m: { id: string }, from: Ref<Client>): void {}
+}
+@Role() export class Right {
+  private readonly end = peer(() => End);
+  @On() go(m: { id: string }, from: Ref<Client>): void { this.end.take({ id: m.id }); }
+  @On() take(m: { id: string }, from: Ref<Left>): void {}
+}
+@Role() export class End { @Fifo() @On() take(m: { id: string }, from: Ref<Right>): void {} }`).protocol;
+    const flow = inferMessageFlow(named);
+    expect(sendersOf(flow, "Right", "take")).toMatchObject([{ kind: "send", role: "Left", handler: "go" }]);
+    expect(canLeadTo(flow, at("Left", "go"), at("End", "take"))).toBe(true);
+    expect(canLeadTo(flow, at("Right", "go"), at("Right", "take"))).toBe(false);
+    expect(canLeadTo(flow, at("Right", "go"), at("Left", "take"))).toBe(false);
+    const orderedBy = (role: string): readonly string[] =>
+      (handlerOf(roleOf(named, role), "go").body?.effects ?? []).flatMap((effect) =>
+        effect.kind === "send" ? fifoTargets(named, effect).map((handler) => handler.role) : [],
+      );
+    expect([orderedBy("Left"), orderedBy("Right")]).toEqual([[], ["End"]]);
+  });
+
+  it("lets a handler that is not understood send anything to anyone", () => {
+    const dark = readSource(`
+@Role() export class A { @On() odd(m: { id: string }): void { eval(m.id); } }
+@Role() export class B { @On() b(m: { id: string }, from: Ref<A>): void {} }`).protocol;
+    expect(sendersOf(inferMessageFlow(dark), "B", "b")).toMatchObject([{ kind: "unknown", role: "A", handler: "odd" }]);
+  });
+
+  it("lets the outside world send what it may, whether or not its classes are understood", () => {
+    const notUnderstood = [{ why: "a base class", span: roleOf(protocol, "Client").span }];
+    const roles = protocol.roles.map((role) => (role.external ? { ...role, notUnderstood } : role));
+    expect(inferMessageFlow({ ...protocol, roles })).toEqual(inferMessageFlow(protocol));
+  });
+});

@@ -1,0 +1,72 @@
+/** Conditions that say that one of two effects does not happen, and others that look like them. */
+import { neverBoth } from "../../../../plugin/analysis/footprints/mutualExclusion.ts";
+import type { Condition } from "../../../../plugin/model/effect.ts";
+import type { Term } from "../../../../plugin/model/term.ts";
+
+const KIND: Term = { kind: "payload", path: ["kind"] };
+const SEEN: Term = { kind: "read", cell: { field: "seen", keys: [], aspect: "value" } };
+
+const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const literal = (value: string | number | boolean): Term => ({ kind: "literal", value });
+const is = (value: string | number | boolean, of: Term = KIND): Term => pure("===", of, literal(value));
+
+interface Place {
+  readonly start?: number;
+  readonly end?: number;
+  readonly negated?: boolean;
+}
+
+/** Each at a place of its own, unless it is said where. */
+let places = 0;
+function when(term: Term, place: Place = {}): Condition {
+  const start = place.start ?? (places += 10);
+  const end = place.end ?? start + 5;
+  const span = { file: "protocol.ts", start, end, line: 1, column: start, endLine: 1, endColumn: end };
+  return { term, negated: place.negated ?? false, span };
+}
+
+const BOTH = when(literal(true));
+
+it.each<[string, Condition, Condition]>([
+  ["branches of one condition", when(SEEN, { start: 3 }), when(SEEN, { start: 3, negated: true })],
+  ["one value that is two texts", when(is("a")), when(is("b"))],
+  ["one value that is two numbers", when(is(1)), when(is(2))],
+  ["a clause and the default", when(is("a")), when(pure("!", pure("||", is("a"), is("b"))))],
+])("tells apart %s", (_what, one, other) => {
+  expect(neverBoth([BOTH, one], [BOTH, other])).toBe(true);
+  expect(neverBoth([other, BOTH], [one, BOTH])).toBe(true);
+});
+
+it.each<[string, Condition, Condition]>([
+  ["one branch", when(SEEN, { start: 3 }), when(SEEN, { start: 3 })],
+  [
+    "conditions of which one begins with the other",
+    when(SEEN, { start: 3 }),
+    when(SEEN, { start: 3, end: 9, negated: true }),
+  ],
+  ["the same text twice", when(is("a")), when(is("a"))],
+  ["a text and its negation elsewhere", when(is("a")), when(is("b"), { negated: true })],
+  ["zeros of both signs", when(is(0)), when(is(-0))],
+  ["constants that are no texts and no numbers", when(is(true)), when(is(false))],
+  ["state that may have changed between two looks", when(is("a", SEEN)), when(is("b", SEEN))],
+  ["other comparisons", when(pure("!==", KIND, literal("a"))), when(pure("!==", KIND, literal("b")))],
+  ["a default that is left", when(is("a")), when(pure("!", pure("||", is("a"))), { negated: true })],
+  ["a default and a clause that is left", when(is("a"), { negated: true }), when(pure("!", pure("||", is("a"))))],
+  ["another clause than the default knows", when(is("c")), when(pure("!", pure("||", is("a"), is("b"))))],
+  ["some of several clauses", when(is("a")), when(pure("?", pure("||", is("a"), is("b"))))],
+  ["not all of several conditions", when(is("a")), when(pure("!", pure("&&", is("a"), SEEN)))],
+])("does not tell apart %s", (_what, one, other) => {
+  expect(neverBoth([BOTH, one], [BOTH, other])).toBe(false);
+  expect(neverBoth([other, BOTH], [one, BOTH])).toBe(false);
+});
+
+const SOME: Term = { kind: "choice", of: [KIND, SEEN] };
+
+it.each<[string, Term, Term, boolean]>([
+  ["one value of which little is known", SOME, SOME, true],
+  ["two looks at the state", SEEN, { ...SEEN, cell: { ...SEEN.cell } }, false],
+  ["two operators", pure("&&", KIND, SEEN), pure("||", KIND, SEEN), false],
+  ["more operands", pure("||", KIND), pure("||", KIND, SEEN), false],
+])("the branches of a helper that is called with %s", (_what, one, other, isOne) => {
+  expect(neverBoth([when(one, { start: 3 })], [when(other, { start: 3, negated: true })])).toBe(isOne);
+});

@@ -1,0 +1,75 @@
+/** Components in real TypeScript, for tests of the order analysis. */
+import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
+import type { OrderSensitivity } from "../../../../plugin/analysis/monotonicity/orderBlocker.ts";
+import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
+import { readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
+
+const AROUND = `import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "riven";
+@Role({ external: true })
+export abstract class Client { abstract done(m: { id: string; value?: unknown }): void; abstract failed(m: { id: string }): void }
+@Role()
+export class Other { @On() take(m: { id: string }): void {} }
+`;
+
+export interface Component {
+  readonly protocol: Protocol;
+  readonly role: Role;
+}
+
+/** The role `Node` with this class body; `top` goes above the class. */
+export function componentOf(body: string, top = ""): Component {
+  const { protocol } = readSource(`${AROUND}${top}${printNode("Node", body)}`);
+  return { protocol, role: roleOf(protocol, "Node") };
+}
+
+/** A role for each class body. They are read together, which takes hardly longer than one of them. */
+export function componentsOf(bodies: readonly string[]): readonly Component[] {
+  const name = (i: number): string => `Node${String(i)}`;
+  const classes = bodies.map((body, i) => printNode(name(i), body.replaceAll(/\bNode\b/g, name(i))));
+  const { protocol } = readSource(AROUND + classes.join(""));
+  return bodies.map((_, i) => ({ protocol, role: roleOf(protocol, name(i)) }));
+}
+
+function printNode(name: string, body: string): string {
+  return `
+@Role()
+export class ${name} {
+  private readonly clients = peers(() => Client);
+  private readonly others = peers(() => Other);
+  private readonly only = peer(() => Other);
+${body}
+}
+`;
+}
+
+/** What is found when all handlers arrive as repeatable forwards, but for those whose names are given. */
+export function sensitivityOf({ role }: Component, direct: readonly string[] = []): OrderSensitivity {
+  const forwarded = role.handlers.map(({ name }) => name).filter((name) => !direct.includes(name));
+  return inferOrderSensitivity(role, { forwarded });
+}
+
+/** The obstacles as lines: kind, text of the place, text of the other place. */
+export function linesOf({ protocol }: Component, { obstacles }: OrderSensitivity): readonly string[] {
+  return obstacles.map((one) => {
+    const other = one.other === undefined ? "" : ` / ${textAt(protocol, one.other)}`;
+    return `${one.kind} in ${one.handler}: ${textAt(protocol, one.span)}${other}`;
+  });
+}
+
+export interface Case {
+  readonly body: string;
+  readonly direct?: readonly string[];
+  /** Left out: it depends neither on order nor on repetition. */
+  readonly expected?: readonly string[];
+}
+
+/** One test for each component. */
+export function testEach(cases: { readonly [name: string]: Case }): void {
+  const components = componentsOf(Object.values(cases).map(({ body }) => body));
+  const rows = Object.entries(cases).flatMap(([name, one], i) =>
+    components.slice(i, i + 1).map((of) => [name, one, of] as const),
+  );
+  test.each(rows)("%s", (_, { direct, expected = [] }, component) => {
+    expect(linesOf(component, sensitivityOf(component, direct))).toEqual(expected);
+  });
+}

@@ -1,0 +1,91 @@
+/** What activations with the same key have in common. */
+import { isOfKey } from "../../../../plugin/analysis/monotonicity/keyDetermined.ts";
+import type { Column } from "../../../../plugin/model/protocol.ts";
+import type { Term } from "../../../../plugin/model/term.ts";
+import { cell, column, handler, sender, somewhere } from "../../../support/model.ts";
+
+function part(path: string, more: Partial<Column> = {}): Column {
+  return { path: path.split("."), type: "string", keyable: true, optional: false, ...more };
+}
+
+const ask = {
+  ...handler("ask", {
+    columns: [
+      "id",
+      "client",
+      "region",
+      "zone",
+      part("order"),
+      part("order.id"),
+      part("order.sku"),
+      part("order.sku.size"),
+      part("order.bag.size"),
+      part("item"),
+      part("item.id"),
+      part("note"),
+      part("note.id", { partial: true }),
+      part("other.id"),
+    ],
+  }),
+  determines: [
+    { from: "id", to: "client" },
+    { from: "order.id", to: "item.id" },
+    { from: "region", to: "zone" },
+    { from: "zone", to: "region" },
+  ],
+};
+
+const literal: Term = { kind: "literal", value: "x" };
+const entry: Term = { kind: "read", cell: cell("names", [column("id")]) };
+
+function call(name: string, injective: boolean, ...args: readonly Term[]): Term {
+  return { kind: "pure", name, args, injective };
+}
+
+function each(of: Term): Term {
+  return { kind: "element", loop: 1, of };
+}
+
+const SAME: { readonly [name: string]: readonly [Term, ...(readonly Term[])] } = {
+  "a constant": [literal],
+  "the key": [column("id"), column("id")],
+  "one of several keys": [column("region"), column("id"), column("region")],
+  "a function of the key": [call("hash", false, column("id")), column("id")],
+  "a part of a key that has its parts in it": [column("id"), call("pair", true, column("region"), column("id"))],
+  "a part of a part of such a key": [column("id"), call("pair", true, call("wrap", true, column("id")))],
+  "what the senders say follows from the key": [column("client"), column("id")],
+  "what follows from a part": [column("item", "id"), column("order", "id")],
+  "an object of which all is known": [column("item"), column("item", "id")],
+  "an object inside an object": [column("order", "sku"), column("order", "sku", "size")],
+  "an object whose only part follows": [column("item"), column("order", "id")],
+  "one of several that are known": [{ kind: "choice", of: [literal, column("id")] }, column("id")],
+  "a member of something known": [each(column("id")), column("id")],
+};
+
+const DIFFERENT: typeof SAME = {
+  "another column": [column("order", "id"), column("id")],
+  "what follows from another column": [column("client"), column("region")],
+  "two that follow from each other": [column("region"), column("id")],
+  "what decides the key": [column("id"), column("client")],
+  "a part of a key that may be the same for others": [column("id"), call("hash", false, column("id"))],
+  "an object of which a part is known": [column("order"), column("order", "id")],
+  "an object that may have other parts": [column("note"), column("note", "id")],
+  "an object without columns": [column("id"), column("other", "id")],
+  "the whole message": [{ kind: "payload", path: [] }, column("id")],
+  "the sender": [sender, column("id")],
+  "the key of a timer": [{ kind: "timerKey" }, column("id")],
+  "the state": [entry, column("id")],
+  "a function of more than the key": [call("pair", true, column("id"), column("region")), column("id")],
+  "a value that is not followed": [{ kind: "mixed", inputs: [], why: "", span: somewhere() }, column("id")],
+  "what was forwarded": [call("the names that was forwarded", false, column("id")), column("id")],
+};
+
+describe("activations with the same key", () => {
+  test.each(Object.entries(SAME))("have in common: %s", (_, [term, ...keys]) => {
+    expect(isOfKey(ask, term, keys)).toBe(true);
+  });
+
+  test.each(Object.entries(DIFFERENT))("may differ in: %s", (_, [term, ...keys]) => {
+    expect(isOfKey(ask, term, keys)).toBe(false);
+  });
+});

@@ -1,0 +1,16 @@
+/** What is found in made-up components that differ from others in one detail; see `known.ts`. */
+import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
+import { KNOWN } from "../../../fuzz/order/known.ts";
+import { handlerName, printRoles, roleName } from "../../../fuzz/order/madeUp.ts";
+import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
+import { linesOf } from "./component.ts";
+
+const { protocol } = readSource(printRoles(KNOWN));
+
+test.each(KNOWN.map((known, i) => [known.bodies.join(" | "), known, i] as const))("%s", (_, known, i) => {
+  const role = roleOf(protocol, roleName(i));
+  const forwarded = known.forwarded.flatMap((is, h) => (is ? [handlerName(h)] : []));
+  const sensitivity = inferOrderSensitivity(role, { forwarded });
+  const waiting = Object.keys(sensitivity.parks).map((name) => `${name} waits`);
+  expect([...linesOf({ protocol, role }, sensitivity), ...waiting]).toEqual(known.found);
+});

@@ -1,0 +1,192 @@
+/** Which conditions stay true once they are, whatever else comes. */
+import { viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
+import { nameCell } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
+import { cellsAsked, exactSize, isUpClosed } from "../../../../plugin/analysis/monotonicity/monotoneGuards.ts";
+import type { Term } from "../../../../plugin/model/term.ts";
+import { componentOf } from "./component.ts";
+
+const STATE = `
+  private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly votes = new Map<string, Set<string>>();
+  private readonly counts = new Map<string, number>(); private readonly below = new Map<string, number>(); private readonly highs = new Map<string, number>();
+  private readonly weight = new Counter(); private high = 0; private text = ""; private last = ""; private readonly ages = new Map<string, number>(); private maybe: number | null = null;
+  private readonly limits = { lengthy: "1", sized: -1 }; private readonly levels = new Map<string, number>();
+  private readonly weights = new GrowMap<string, Counter>(() => new Counter()); private readonly grid = new Map<string, Map<string, number>>();
+  private readonly entries = new Map<string, { acks: number }>(); private readonly rows = new Map<string, { n: number }>();
+  private readonly rates = new Map<string, Record<string, number>>();
+  @On() write(m: { id: string; n: number }, from: Ref<Other>) {
+    this.a.add(m.id); this.b.add(m.id); this.last = m.id; this.ages.set(m.id, m.n); this.weight.add(from.id, m.n);
+    const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id));
+    this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1); this.below.set(m.id, (this.below.get(m.id) ?? -2) + 1);
+    if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n);
+    if (m.n > this.high) this.high = m.n;
+    if (m.id > this.text) this.text = m.id;
+    if (m.n > (this.maybe ?? 0)) this.maybe = m.n;
+    this.levels.set(m.id, 3); this.weights.at(m.id).add(from.id, m.n);
+    const g = this.grid.get(m.id) ?? new Map<string, number>(); this.grid.set(m.id, g); g.set(m.id, (g.get(m.id) ?? 0) + 1);
+    const e = this.entries.get(m.id) ?? { acks: 0 }; this.entries.set(m.id, e); e.acks += 1;
+    if (!this.rows.has(m.id)) this.rows.set(m.id, { n: 1 });
+    const r = this.rates.get(m.id) ?? { a: 0, b: -2 }; this.rates.set(m.id, r); r[m.id] = (r[m.id] ?? 0) + 1;
+  }`;
+
+const STAY = [
+  "this.a.has(m.id)",
+  "this.a.has(m.id) && this.b.has(m.id)",
+  "this.a.has(m.id) || m.ok",
+  "this.a.size >= 2",
+  "m.n < this.a.size",
+  "!(this.a.size < 2)",
+  "this.high >= 2",
+  "!(this.high < 2)",
+  "this.counts.get(m.id)! > 1",
+  "this.weight.value > 3",
+  "this.a.has(m.id) || m.n > 3",
+  // With a default that nothing is below.
+  "(this.counts.get(m.id) ?? 0) > 1",
+  "(this.votes.get(m.id)?.size ?? 0) > 1",
+  "(this.votes.has(m.id) ? this.a.size : 0) > 1",
+  "(this.votes.has(m.id) ? this.high : undefined)! > 1",
+  "(this.votes.has(m.id) ? (this.highs.has(m.id) ? this.a.size : 0) : 0) > 1",
+  "!((this.counts.get(m.id) ?? 0) < 2)",
+  "!(this.weights.at(m.id).value < 2)",
+  "this.weight.of(m.id) > 1",
+  "(this.grid.get(m.id)?.get(m.id) ?? 0) > 1",
+  "(this.entries.get(m.id)?.acks ?? 0) > 1",
+  "(this.levels.get(m.id) ? this.a.size : 0) > 1",
+  "!((this.counts.get(m.id)! > 1 ? this.a.size : 0) < 2)",
+  // Arithmetic that keeps the order.
+  "(this.votes.has(m.id) ? this.a.size : 0) + 1 > 2",
+  "this.a.size + this.b.size > 3",
+  "this.a.size + 1 > 3",
+  "1 + this.high > 3",
+  "this.a.size + this.others.size > 5",
+  "(this.counts.get(m.id) ?? 0) + this.a.size > 3",
+  "Math.floor(this.a.size / 2) + 1 > 2",
+  "(this.a.size + 1) + 1 > 4",
+  "this.a.size - m.n > 0",
+  "this.a.size / 2 > 1",
+  "this.a.size / this.others.size > 0.5",
+  "this.a.size * 2 > this.others.size",
+  "2 * this.a.size > 3",
+  "Math.max(this.a.size, 2) > 2",
+  "Math.min(this.a.size, this.b.size) > 1",
+  "Math.ceil(this.a.size / 2) > 1",
+  // Of the members of something fixed.
+  "this.others.ids.every((id) => this.a.has(id))",
+  "this.others.ids.some((id) => this.a.has(id))",
+  "this.others.ids.filter((id) => this.a.has(id)).length > 1",
+  "!(this.others.ids.filter((id) => this.a.has(id)).length < 2)",
+  "!(this.others.ids.filter((id) => this.counts.get(id)! > 1).length < 2)",
+];
+
+/** True for a while only: as long as there are so many. */
+const EXACT = ["this.a.size === 2", "this.counts.get(m.id) === 2", "this.a.size === m.n"];
+
+const MAY_END = [
+  "!this.a.has(m.id)",
+  "this.a.has(m.id) && !this.b.has(m.id)",
+  "this.a.has(m.id) || !this.b.has(m.id)",
+  "this.a.size < 2",
+  "this.a.size <= 2",
+  "this.a.size !== 2",
+  "this.a.size + 1 === 3",
+  "this.a.size === this.b.size",
+  "this.counts.has(m.id) === m.ok",
+  "this.a.size > this.b.size",
+  "this.last > m.id",
+  "this.last === m.id",
+  "this.ages.get(m.id)! > 1",
+  // Of another entry whenever the key changes.
+  "this.a.has(this.text)",
+  "(this.votes.get(this.text)?.size ?? 0) > 1",
+  "this.counts.get(this.text)! > 1",
+  "this.votes.get(this.text)!.has(m.id)",
+  // With a default that something may be below, or before there is anything.
+  "(this.votes.has(m.id) ? this.high : null)! >= 0",
+  "(this.votes.has(m.id) ? NaN : 0) >= 0",
+  "(this.votes.has(m.id) ? -1 : 0) >= 0",
+  "(this.votes.has(m.id) ? this.high + this.a.size : 0) >= 0",
+  "!(this.counts.get(m.id)! + 1 < 2)",
+  "(this.counts.get(m.id) ?? 5) > 1",
+  "(this.below.get(m.id) ?? 0) >= 0",
+  "(this.rates.get(m.id)?.[m.id] ?? 0) >= 0",
+  "!(this.entries.get(m.id)?.acks! < 2)",
+  "this.levels.get(m.id)! + 1 > 3",
+  "(this.highs.get(m.id) ?? 0) >= 0",
+  "(this.votes.get(m.id)?.size ?? 5) > 1",
+  "(this.votes.has(m.id) ? this.a.size : 5) > 1",
+  "(this.votes.has(m.id) ? this.high : 0) >= 0",
+  "(this.votes.has(m.id) ? 3 - this.a.size : 0) > 1",
+  "(!this.votes.has(m.id) ? this.a.size : 0) > 1",
+  "(m.ok ? this.a.size : 0) > 1",
+  "!(this.counts.get(m.id)! < 2)",
+  "!(this.votes.get(m.id)?.size! < 2)",
+  "!((this.votes.has(m.id) ? this.high : undefined)! < 2)",
+  "this.maybe! >= 0",
+  "this.maybe! * 2 >= 0",
+  // Arithmetic that turns the order round, or may.
+  "this.text + this.a.size > m.id",
+  "m.id + this.a.size > m.id",
+  "1 + m.id + this.a.size > m.id",
+  "(this.votes.has(m.id) ? this.text : undefined)! + 1 > m.id",
+  "this.a.size + this.limits.lengthy > m.id",
+  "this.a.size * this.limits.sized > -3",
+  "this.high * 0 >= 0",
+  '"x" + this.text > "xb"',
+  "this.a.size + (3 - this.b.size) > 1",
+  "3 - this.a.size > 1",
+  "this.a.size - this.b.size > 0",
+  "3 / this.a.size > 1",
+  "this.a.size / m.n > 1",
+  "this.a.size * m.n > 1",
+  "m.n * this.a.size > 1",
+  "this.a.size * -1 > -3",
+  "this.a.size % 2 > 0",
+  "Math.max(this.a.size, 3 - this.b.size) > 1",
+  "Math.floor(3 - this.a.size) > 1",
+  "this.text.length > 1",
+  // Of members that are not there, or not the same for everybody.
+  "this.others.ids.filter((id) => !this.a.has(id)).length > 1",
+  "m.ids.filter((id) => this.a.has(id)).length > 1",
+  "m.ids.some((id) => this.a.has(id))",
+  "this.others.ids.slice(this.a.size).length > 1",
+];
+
+const ALL = [...STAY, ...EXACT, ...MAY_END];
+
+describe("conditions on what grows", () => {
+  const asking = ALL.map(
+    (condition, i) =>
+      `@On() ask${i}(m: { id: string; n: number; ok: boolean; ids: readonly string[] }) { if (${condition}) this.only.take({ id: m.id }); }`,
+  );
+  const { role } = componentOf([STATE, ...asking].join("\n"));
+  const { handlers, growing } = viewComponent(role, [], {});
+
+  test.each(ALL)("%s", (condition) => {
+    const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
+    const guards = view?.effects.at(-1)?.guards ?? [];
+    expect(guards).not.toEqual([]);
+    expect(guards.every(({ formula }) => isUpClosed(formula, growing))).toBe(STAY.includes(condition));
+    expect(guards.some(({ formula }) => exactSize(formula, growing) !== undefined)).toBe(EXACT.includes(condition));
+  });
+
+  test.each<[string, ...(readonly string[])]>([
+    ["this.a.has(m.id) && !this.b.has(m.id)", "has of a[m.id]", "has of b[m.id]"],
+    ["(this.votes.get(m.id)?.size ?? 5) > 1", "size of votes[m.id]"],
+    ["(this.votes.has(m.id) ? this.a.size : 5) > 1", "has of votes[m.id]", "size of a"],
+    ["(this.levels.get(m.id) ? this.a.size : 0) > 1", "has of levels[m.id]", "size of a"],
+    ["this.levels.get(m.id)! + 1 > 3", "value of levels[m.id]"],
+    ["m.ids.filter((id) => this.a.has(id)).length > 1", "has of a[each0(m.ids)]"],
+    ["this.a.has(this.text)", "has of a[value of text]"],
+  ])("%s asks about cells", (condition, ...expected) => {
+    const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
+    const cells = view?.effects.at(-1)?.guards.flatMap(({ formula }) => cellsAsked(formula, growing.meaning)) ?? [];
+    expect(cells.map((cell) => nameCell(cell).replaceAll(/payload\["(\w+)"\]/g, "m.$1"))).toEqual(expected);
+  });
+
+  test("cells are asked about in every part of a value", () => {
+    const read = (field: string): Term => ({ kind: "read", cell: { field, keys: [], aspect: "value" } });
+    const term: Term = { kind: "record", spreads: [read("a")], fields: { b: read("b") } };
+    const asked = cellsAsked({ kind: "test", test: { kind: "truth", term, negated: false } }, growing.meaning);
+    expect(asked.map(({ field }) => field)).toEqual(["a", "b"]);
+  });
+});

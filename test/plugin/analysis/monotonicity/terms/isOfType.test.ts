@@ -1,0 +1,33 @@
+import { isOfType } from "../../../../../plugin/analysis/monotonicity/terms/isOfType.ts";
+import type { Primitive, Term } from "../../../../../plugin/model/term.ts";
+import { componentOf } from "../component.ts";
+
+const { role } = componentOf("constructor(private readonly shirt: { size: string }) {} @On() h(m: { n: number }) {}");
+const TYPES: readonly Primitive[] = ["string", "number", "bigint", "boolean"];
+
+const one: Term = { kind: "literal", value: 1 };
+const text: Term = { kind: "literal", value: "a" };
+const elementOf = (name: string): Term => ({
+  kind: "element",
+  loop: 0,
+  of: { kind: "pure", name, args: [one], injective: false },
+});
+
+it.each<[string, Term, readonly Primitive[]]>([
+  ["a large integer", { kind: "literal", value: { bigint: "1" } }, ["bigint"]],
+  ["the sender", { kind: "sender" }, ["string"]],
+  ["the node itself", { kind: "self" }, ["string"]],
+  ["the key of a timer", { kind: "timerKey" }, ["string"]],
+  ["a number from either path", { kind: "choice", of: [one, one] }, ["number"]],
+  ["a number from one path only", { kind: "choice", of: [one, text] }, []],
+  ["an element of a list of numbers", elementOf("array"), ["number"]],
+  ["an element of what is made of a number", elementOf("String"), []],
+  [
+    "how many other peers there are",
+    { kind: "configuration", field: "others", path: "this.others.others.size" },
+    ["number"],
+  ],
+  ["a configured property that is called size", { kind: "configuration", field: "shirt", path: "this.shirt.size" }, []],
+])("what is known of the type of %s", (_, term, types) => {
+  expect(TYPES.filter((type) => isOfType(role, [], term, type))).toEqual(types);
+});

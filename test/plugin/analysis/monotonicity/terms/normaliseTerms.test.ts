@@ -1,0 +1,73 @@
+/** Terms in one spelling, and their names. */
+import { nameTerm, simplify } from "../../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
+import type { Aspect, Term } from "../../../../../plugin/model/term.ts";
+
+const column: Term = { kind: "payload", path: ["n"] };
+const other: Term = { kind: "payload", path: ["m"] };
+const nothing: Term = { kind: "literal", value: undefined };
+const members: Term = { kind: "configuration", field: "others", path: "this.others.ids" };
+const member: Term = { kind: "element", loop: 1, of: members };
+const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const read = (aspect: Aspect): Term => ({ kind: "read", cell: { field: "s", keys: [], aspect } });
+const record = (spread: Term): Term => ({ kind: "record", spreads: [spread], fields: {} });
+
+describe("simplify", () => {
+  test.each<[string, Term, Term]>([
+    ["one of two that are the same", pure("?:", column, other, other), other],
+    ["the same inside another call", pure("f", pure("?:", column, other, other)), pure("f", other)],
+    ["the same beside something else", pure("f", column, pure("?:", column, other, other)), pure("f", column, other)],
+    ["a member of a list that is always there", pure("?:", members, member, nothing), member],
+    ["an element of a list that is written out", pure("?:", pure("array", column), column, nothing), column],
+    ["a copy of the members", pure("array", member, members), members],
+    ["the length of a copy", pure(".length", pure("array", read("order"))), read("size")],
+    ["the length of a copy of a copy", pure(".length", pure("Array.from", pure(".keys", read("order")))), read("size")],
+  ])("%s", (_, term, expected) => {
+    expect(simplify(term)).toEqual(expected);
+  });
+
+  test.each<[string, Term]>([
+    ["one of two", pure("?:", column, column, other)],
+    ["one or nothing", pure("?:", column, other, nothing)],
+    ["one or nothing, by a function", pure("?:", pure("f", column), other, nothing)],
+    ["a member, or something else", pure("?:", members, member, column)],
+    ["a list of two", pure("array", column, members)],
+    ["a list of a member and a column", pure("array", member, column)],
+    ["a list of three", pure("array", member, members, column)],
+    ["the length of what a function makes", pure(".length", pure("f", read("order")))],
+    ["the length of a text", pure(".length", read("value"))],
+    ["how many characters there are in a text", pure(".length", pure("array", column))],
+    ["how many there are in a text of the state", pure(".length", pure("array", read("value")))],
+    ["the length of something in its order", pure(".length", read("order"))],
+  ])("leaves %s", (_, term) => {
+    expect(simplify(term)).toEqual(term);
+  });
+});
+
+describe("nameTerm", () => {
+  const again: Term = { kind: "element", loop: 2, of: members };
+
+  test.each<[string, Term, Term]>([
+    ["the same member twice, and two members", pure("f", member, member), pure("f", member, again)],
+    ["copies of two things", record(column), record(other)],
+    ["nothing, and its name", nothing, { kind: "literal", value: "undefined" }],
+    ["zeros", { kind: "literal", value: 0 }, { kind: "literal", value: -0 }],
+  ])("tells apart %s", (_, one, two) => {
+    expect(nameTerm(one, [])).not.toBe(nameTerm(two, []));
+  });
+
+  test.each<[string, Term, Term]>([
+    ["one member, whatever the loop", pure("f", member, member), pure("f", again, again)],
+  ])("is equal for %s", (_, one, two) => {
+    expect(nameTerm(one, [])).toBe(nameTerm(two, []));
+  });
+
+  it("differs for objects whose properties are in another order, which a receiver can observe", () => {
+    const nameOf = (fields: { readonly [name: string]: Term }): string =>
+      nameTerm({ kind: "record", spreads: [], fields }, []);
+    expect(nameOf({ a: column, b: other })).not.toBe(nameOf({ b: other, a: column }));
+  });
+
+  test("nothing has a name", () => {
+    expect(nameTerm(nothing, [])).toBe("undefined");
+  });
+});

@@ -1,0 +1,94 @@
+import type { Division } from "../../../../plugin/analysis/replication/divideState.ts";
+import { findStartingEntries, findUnspreadable } from "../../../../plugin/analysis/replication/divisionBlockers.ts";
+import type { Partitioning } from "../../../../plugin/model/component.ts";
+import { handlerOf, readSource, roleOf, type Read } from "../../../support/protocolInMemory.ts";
+
+/** `epoch` is copied, the rest is spread. */
+const store = (recovery: string): Read =>
+  readSource(`
+@Role({ external: true }) export abstract class Client { abstract told(m: { value: number }): void; }
+
+@Role()
+export class Store {
+  private readonly clients = peers(() => Client);
+  private readonly timers = timers<"due">();
+  private epoch = 5;
+  private readonly rows = new Map<string, number>();
+  private readonly tags = new Set<string>();
+  private readonly full = new Set<string>(["a"]);
+
+  @On() put(m: { key: string }): void { this.rows.set(m.key, 1); this.tags.add(m.key); this.full.add(m.key); }
+  @On() raise(m: { value: number }): void { this.epoch = m.value; }
+  @On() wipeRows(): void { this.rows.clear(); }
+  @On() wipeBoth(): void { this.rows.clear(); this.tags.clear(); }
+  @On() wipeFull(): void { this.full.clear(); }
+  @After("due") due(key: string): void { this.rows.delete(key); }
+  @OnRecover() back(): void { ${recovery} }
+}`);
+
+function divisionOf({ protocol }: Read, replicated: readonly string[], others: readonly string[]): Division {
+  const role = roleOf(protocol, "Store");
+  return {
+    copies: new Set(["epoch"]),
+    state: { role, fields: new Set(["rows", "tags", "full", "timers.due"]) },
+    replicated: replicated.map((name) => handlerOf(role, name)),
+    others: others.map((name) => handlerOf(role, name)),
+  };
+}
+
+const FIRST = { rows: [0], tags: [0], full: [0] };
+const ARM = "for (const key of this.rows.keys()) this.timers.due.set(5, key);";
+
+describe("entries that are used together are told apart by their first keys", () => {
+  const part = [{ kind: "column", path: ["0", "part"] }] as const;
+  const shard = [{ kind: "column", path: ["0", "shard"] }] as const;
+
+  it.each<
+    [string, readonly string[], readonly string[], Partitioning["positions"], Partitioning["owners"], readonly string[]]
+  >([
+    ["by first keys", ["raise", "wipeBoth"], ["put"], FIRST, undefined, []],
+    ["by second keys", ["wipeRows", "wipeBoth"], [], { ...FIRST, rows: [1] }, undefined, ["deeper-key"]],
+    ["by both", ["wipeRows"], [], { rows: [0, 1] }, undefined, ["deeper-key"]],
+    ["not at all", ["wipeRows"], [], {}, undefined, ["deeper-key"]],
+    ["by second keys, but one by one", ["raise"], ["put"], { rows: [1] }, undefined, []],
+    ["by second keys, in recovery", ["raise"], ["back"], { rows: [1] }, undefined, ["deeper-key"]],
+    ["in two ways", ["wipeBoth"], [], FIRST, { tags: part }, ["two-ways"]],
+    ["in two ways, neither of them by keys", ["wipeBoth"], [], FIRST, { tags: part, rows: shard }, ["two-ways"]],
+    ["in one way, which is not by keys", ["wipeBoth"], [], FIRST, { tags: part, rows: part }, []],
+    ["in two ways, one by one", ["wipeRows"], ["put"], FIRST, { tags: part }, []],
+  ])("%s", (_what, replicated, others, positions, owners, expected) => {
+    const division = divisionOf(store("for (const _ of this.rows) this.rows.clear();"), replicated, others);
+    const outcome = { partitions: 2, keys: {}, positions, ...(owners === undefined ? {} : { owners }) };
+    const found = findUnspreadable(division, outcome).map(({ kind }) => kind);
+    expect(found).toEqual(expected);
+  });
+});
+
+describe("a partition that comes back does what concerns its own entries", () => {
+  it.each([
+    ["arms a timer for each", ARM, []],
+    ["arms a timer for some", ARM.replace("this.timers", "if (this.epoch > 0) this.timers"), []],
+    ["tells somebody", 'this.clients.at("a").told({ value: 1 });', ["recovery"]],
+    ["tells somebody if a copy says so", 'if (this.epoch > 0) this.clients.at("a").told({ value: 1 });', ["recovery"]],
+    [
+      "tells somebody if there are none",
+      'for (const _ of this.rows) return; this.clients.at("a").told({ value: 1 });',
+      ["recovery"],
+    ],
+    ["changes a copy for each", "for (const key of this.rows.keys()) this.epoch = key.length;", ["recovery"]],
+  ])("%s", (_what, recovery, expected) => {
+    const outcome = { partitions: 2, keys: {}, positions: { ...FIRST, "timers.due": [0] } };
+    const found = findUnspreadable(divisionOf(store(recovery), [], ["back", "put"]), outcome);
+    expect(found.map(({ kind }) => kind)).toEqual(expected);
+  });
+});
+
+it.each([
+  ["where all partitions use all of them", ["wipeFull"], [], ["full"]],
+  ["where a partition that comes back does", ["raise"], ["back"], ["full"]],
+  ["not where each message uses one", ["raise", "wipeBoth"], ["put"], []],
+])("entries that a class starts with are in the way: %s", (_what, replicated, others, expected) => {
+  const read = store("this.full.clear();");
+  const found = findStartingEntries(read.protocol, divisionOf(read, replicated, others));
+  expect(found.map((one) => "field" in one && one.field)).toEqual(expected);
+});

@@ -1,0 +1,96 @@
+/** What would be kept as it arrives, frozen: an object that the handler has made, under whatever name and in whatever it gets there. */
+import { inferCuts } from "../../../../plugin/analysis/slicing/inferSlices.ts";
+import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
+import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
+
+const OWNED = ["votes", "done", "log"];
+
+/** Code behind `const entry = …`, all of which is to leave: `kept-copy` where `entry`, or a part of it, would be kept. */
+const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
+  // Beside another object that travels.
+  [
+    "for (const o of this.open) this.done.add(o); this.log.set(m.n, entry);",
+    ["for (const o of this.open) this.done.add(o);", "kept-copy"],
+  ],
+  // One name for two things.
+  [
+    "{ const one = entry; this.log.set(m.n, one); } { const one = m.id; this.done.add(one); }",
+    ["{ const one = m.id; this.done.add(one); }", "kept-copy"],
+  ],
+  // In functions, where it is called something else.
+  ["if (this.put(m.n, entry)) this.done.add(m.id);", ["this.done.add(m.id);", "kept-copy"]],
+  [
+    "if ([entry].some((one) => { this.log.set(m.n, one); return true; })) this.done.add(m.id);",
+    ["this.done.add(m.id);", "kept-copy"],
+  ],
+  [
+    "const put = (one: Entry): boolean => { this.log.set(m.n, one); return true; }; if (put(entry)) this.done.add(m.id);",
+    ["this.done.add(m.id);", "no-data"],
+  ],
+  [
+    "const put = (one: Entry): string[] => { this.log.set(m.n, one); return []; }; for (const x of put(entry)) this.done.add(x);",
+    ["this.done.add(x);", "no-data"],
+  ],
+  [
+    "if (((one: Entry): boolean => { this.log.set(m.n, one); return true; })(entry)) this.done.add(m.id);",
+    ["this.done.add(m.id);", "kept-copy"],
+  ],
+  ["const put = (one: Entry): void => { this.log.set(m.n, one); }; put(entry);", ["no-data"]],
+  // In a collection.
+  ["const all: Entry[] = []; all.push(entry); for (const one of all) this.log.set(m.n, one);", ["kept-copy"]],
+  [
+    "const all: string[][] = []; all.push(entry.acks); for (const acks of all) this.log.set(m.n, { value: m.id, acks });",
+    ["kept-copy"],
+  ],
+  [
+    "const all: Entry[] | string[] = []; all.push(entry as never); for (const one of all) this.log.set(m.n, one as Entry);",
+    ["kept-copy"],
+  ],
+  // Texts and numbers are no objects, whatever they are taken from and put into.
+  ...[
+    "const n = entry.acks.length; for (const p of this.members) this.log.set(n, { value: p.id, acks: [] });",
+    "for (const id of [m.id]) { const n = [entry.acks.length].filter((x) => x > 1).length; this.log.set(n, { value: id, acks: [] }); }",
+    "const ids: string[] = []; ids.push(entry.value); this.log.set(m.n, { value: m.id, acks: ids });",
+    "const ids: string[] = []; const same: readonly string[] = ids; ids.push(entry.value); this.votes.set(m.id, new Set(same));",
+    "const one = this.log.get(m.n); if (one !== undefined) one.value = entry.value;",
+  ].map((body) => [body, [body]] as const),
+];
+
+const leader = ([body]: (typeof CASES)[number], i: number): string => `@Role() export class Leader${String(i)} {
+  private readonly votes = new Map<string, Set<string>>();
+  private readonly done = new Set<string>();
+  private readonly log = new Map<number, Entry>();
+  private readonly open = new Set<string>();
+  private epoch = 0;
+  private readonly members = peers(() => Member);
+  @On() go(m: { id: string; n: number; value: string }, from: Ref<Client>): void {
+    const entry: Entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; ${body}
+  }
+  @On() touch(m: { id: string }): void { this.open.add(m.id); }
+  private put(n: number, one: Entry): boolean { this.log.set(n, one); return true; }
+}`;
+
+const { protocol } = readSource(`
+interface Entry { value: string; acks: string[] }
+@Role({ external: true }) export abstract class Client { abstract heard(m: { id: string }): void; }
+@Role() export class Member { @On() tell(m: { id: string }): void {} }
+${CASES.map(leader).join("\n")}`);
+
+test.each(CASES.map(([body, found], i) => [body, found, i] as const))("%s", (_, found, i) => {
+  const role = roleOf(protocol, `Leader${String(i)}`);
+  const handler = handlerOf(role, "go");
+  const effects = (handler.body?.effects ?? []).filter((effect) =>
+    OWNED.includes(inferEffectFootprint(effect).writes?.field ?? ""),
+  );
+  const { cuts, refused } = inferCuts(
+    protocol,
+    role,
+    handler,
+    effects.map(({ id }) => id),
+    OWNED,
+  );
+  expect([
+    ...cuts.map(({ region }) => textAt(protocol, region.span)),
+    ...refused.map(({ obstacle }) => obstacle.kind),
+  ]).toEqual(found);
+});

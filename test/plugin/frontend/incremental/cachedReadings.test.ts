@@ -1,0 +1,82 @@
+/** A protocol that is read with what earlier readings have left is the same as one that is read for the first time. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { SourceFile } from "ts-morph";
+import { KeptReadings } from "../../../../plugin/frontend/incremental/cachedReadings.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
+import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
+
+const FIXTURES = join(process.cwd(), "test/fixtures/protocols");
+/** `RIVEN_KEPT=all` takes every fixture; a few minutes. */
+const names =
+  process.env["RIVEN_KEPT"] === "all"
+    ? readdirSync(FIXTURES)
+    : [
+        "base-classes-in-other-files",
+        "bins-by-a-function-inside-a-handler",
+        "accounts-spread-behind-a-deduplicator",
+        "acceptor-with-a-durable-sorted-log",
+      ];
+
+/** What people do to a file, each to the text as it was. Some leave it broken. */
+const edits: readonly ((text: string, method: string) => string)[] = [
+  (text, method) => text.replace(method, `${method}\n    const edit = 1;\n    void edit;`),
+  (text, method) => text.replace(method, `${method}\n    const edit: string = 1;`),
+  (text) => `// a line more\n${text}`,
+  (text, method) => text.replace(method, `${method} this.`),
+  (text, method) => text.replace(method, `${method} Object.assign(this, {});`),
+  (text) => text.replace(/readonly (\w+): string/, "readonly $1: number"),
+  (text, method) => text.replace(method, `${method} /* `),
+];
+
+describe("KeptReadings", () => {
+  it.each(names)("changes nothing: %s", (name) => {
+    const folder = join(FIXTURES, name);
+    const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+    const open = openInMemory(
+      Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])),
+    );
+    const kept = new KeptReadings();
+    const check = (): void => {
+      expect(readProtocol({ ...open, kept })).toEqual(readProtocol(open));
+      expect(validateLanguage({ ...open, kept })).toEqual(validateLanguage(open));
+    };
+    check();
+    const edited = (file: SourceFile, text: string): void => {
+      file.replaceWithText(text);
+      check();
+    };
+    for (const file of open.sources) {
+      const text = file.getFullText();
+      const methods = [...text.matchAll(/^ {2}.*\): void \{$/gm)].map(([line]) => line);
+      for (const [i, edit] of edits.entries()) edited(file, edit(text, methods[i % methods.length] ?? "{"));
+      edited(file, text);
+    }
+  });
+
+  it("lowers only the handler that was edited", () => {
+    const open = openInMemory({
+      "protocol.ts": `import { On, Role } from "riven";
+@Role() export class Shelf {
+  private readonly books = new Map<string, number>();
+  @On() put(m: { title: string }): void {
+    this.books.set(m.title, 1);
+  }
+  @On() take(m: { title: string }): void {
+    this.books.delete(m.title);
+  }
+}
+`,
+    });
+    const kept = new KeptReadings();
+    const bodies = (): readonly unknown[] =>
+      readProtocol({ ...open, kept }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
+    const [put, take] = bodies();
+    const [file] = open.sources;
+    file?.replaceWithText(file.getFullText().replace(".delete(m.title);", ".delete(`${m.title}!`);"));
+    const [putAgain, takeAgain] = bodies();
+    expect(putAgain).toBe(put);
+    expect(takeAgain).not.toEqual(take);
+  });
+});

@@ -1,0 +1,40 @@
+/** What is read from somebody else's program is what our own project gives: findings, fixes and components. */
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { Project } from "ts-morph";
+import { openForeign } from "../../../../plugin/frontend/project/openForeign.ts";
+import { isProtocolFile, PLAN_FILE } from "../../../../plugin/frontend/config/protocolFolder.ts";
+import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
+
+const root = join(__dirname, "../../../..");
+const fixtures = join(root, "test/fixtures/protocols");
+const project = new Project({ tsConfigFilePath: join(root, "tsconfig.json"), skipAddingFilesFromTsConfig: true });
+
+/** Accepted and refused ones, with several files, with imports from outside of the folder. */
+const folders = [
+  ...readdirSync(fixtures)
+    .filter((_, i) => i % 50 === 0)
+    .map((name) => join(fixtures, name)),
+  join(root, "samples/lock-server"),
+];
+
+const opened = folders.map((folder): OpenProject => {
+  const open = (name: string) => project.addSourceFileAtPath(join(folder, name));
+  const plan = existsSync(join(folder, PLAN_FILE)) ? open(PLAN_FILE) : undefined;
+  return { root, folder, project, sources: readdirSync(folder).filter(isProtocolFile).map(open), plan };
+});
+
+test.each(opened.map((open) => [open.folder.slice(root.length + 1), open] as const))("%s", (_name, open) => {
+  const program = project.getProgram().compilerObject;
+  const foreign = openForeign(program, {
+    root,
+    folder: open.folder,
+    files: open.sources.map((file) => file.getFilePath()),
+    plan: open.plan?.getFilePath(),
+  });
+  const fixes = open === opened[0]; // each that is tried is a compilation
+  const [theirs, ours] = [foreign, open].map((one) => compileProject(one, { fixes }));
+  expect(theirs?.findings).toEqual(ours?.findings);
+  expect(theirs?.files).toEqual(ours?.files);
+});

@@ -1,0 +1,56 @@
+/** Messages that wait for an entry: the runtime finds them by columns, and looks for them when a forward brings the entry. */
+import { applySource, codesOf, componentOf, textAt } from "../../../support/protocolInMemory.ts";
+
+const ferry = (bought: string, boarding: string, more = ""): string => `
+@Role({ external: true }) export abstract class Driver {
+  abstract open(m: { car: string }): void;
+  abstract sold(m: { n: number }): void;
+}
+@Role() export class Ferry {
+  private sold = 0;
+  private readonly permits = new Map<string, boolean>();
+  private readonly checked = new Map<string, boolean>();
+  @On() buy(m: { car: string }, from: Ref<Driver>): void {
+    this.sold += 1;
+    this.permits.set(${bought}, true);
+    from.sold({ n: this.sold });
+  }
+  @On() board(m: { car: string }, from: Ref<Driver>): void { if (this.permits.has(${boarding})) from.open({ car: m.car }); }
+  ${more}
+}`;
+
+it("wake when the entry comes, and not when something else does", () => {
+  const check = "@On() check(m: { car: string }): void { this.sold -= 1; this.checked.set(m.car, true); }";
+  const applied = applySource(
+    ferry("m.car", "m.car", check),
+    'plan(Ferry, { ramp: { moves: ["permits", "checked", "board"] } })',
+  );
+  expect(codesOf(applied)).toEqual([]);
+  const car = [{ kind: "column", path: ["car"] }];
+  const { forwards, parks } = componentOf(applied, "Ferry", "ramp");
+  expect(parks).toEqual({ board: { field: "permits", key: car } });
+  expect(forwards.map(({ handler, wakes }) => [handler, wakes])).toEqual([
+    ["buy", [{ field: "permits", key: car }]],
+    ["check", undefined],
+  ]);
+});
+
+it.each([
+  [
+    "a message that enters there too brings it",
+    "m.car",
+    "m.car",
+    "@On() grant(m: { car: string }): void { this.permits.set(m.car, true); }",
+    ', "grant"',
+  ],
+  ["it is looked for under a function of a column", "m.car", "m.car.toUpperCase()", "", ""],
+  ["it is brought under a function of a column", "m.car.toUpperCase()", "m.car", "", ""],
+])("cannot wait when %s", (_why, bought, boarding, more, moves) => {
+  const applied = applySource(
+    ferry(bought, boarding, more),
+    `plan(Ferry, { ramp: { moves: ["permits", "board"${moves}] } })`,
+  );
+  expect(applied.findings.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
+    ["RVN217", `this.permits.has(${boarding})`],
+  ]);
+});

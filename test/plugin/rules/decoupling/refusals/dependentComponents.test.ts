@@ -1,0 +1,62 @@
+/** Where state would be needed on both sides of a split: each field once, at what asks, with what changes it. */
+import { applySource, textAt } from "../../../../support/protocolInMemory.ts";
+
+const shop = (body: string): string => `
+@Role({ external: true }) export abstract class Client { abstract count(m: { n: number }): void; }
+@Role() export class Shop {
+  private refused = 0;
+  private total = 0;
+  private readonly book: string[] = [];
+  private readonly notes = new Map<string, string>();
+  ${body}
+}`;
+
+const ADD = `@On() add(m: { id: string }): void { this.notes.set(m.id, "x"); this.book.push(m.id); this.total += 1; }`;
+const SEE = `@On() see(m: { id: string }, from: Ref<Client>): void { from.count({ n: this.book.length }); }`;
+const [PUSH, SET] = ["this.book.push(m.id)", 'this.notes.set(m.id, "x")'];
+
+it.each<[string, string, readonly (readonly [at: string, changed: string])[]]>([
+  ["what stays reads", "this.refused = this.book.length;", [["this.book.length", PUSH]]],
+  [
+    "what stays reads twice",
+    "this.refused = this.book.length; this.total = this.book.length;",
+    [["this.book.length", PUSH]],
+  ],
+  [
+    "what stays depends on, where what goes could not be cut out either",
+    "if (this.book.length > 3) this.refused += 1; else this.book.push(m.id);",
+    [["this.book.length", PUSH]],
+  ],
+  [
+    "what stays reads, and does nothing with",
+    "const unused = this.notes.size + this.book.length; this.refused += 1;",
+    [
+      ["this.notes.size", SET],
+      ["this.book.length", PUSH],
+    ],
+  ],
+])("refuses to take away %s", (_what, put, refused) => {
+  check(put, refused, "notes", "book");
+});
+
+it("refuses to take away what stays depends on, and names who goes and changes it", () => {
+  check(
+    'if (this.book.length > 3) this.refused += 1; else this.notes.set(m.id, "y");',
+    [["this.book.length", PUSH]],
+    "notes",
+    "book",
+    "add",
+  );
+});
+
+function check(put: string, refused: readonly (readonly string[])[], ...moves: readonly string[]): void {
+  const source = shop(`${SEE} ${ADD} @On() put(m: { id: string }): void { ${put} }`);
+  const { findings, protocol } = applySource(source, `plan(Shop, { office: { moves: ${JSON.stringify(moves)} } })`);
+  expect(findings.map(({ code }) => code)).toEqual(refused.map(() => "RVN216"));
+  expect(
+    findings.map(({ span, related: [first] }) => [
+      textAt(protocol, span),
+      first === undefined ? "" : textAt(protocol, first.span),
+    ]),
+  ).toEqual(refused);
+}

@@ -1,0 +1,26 @@
+/** Who has no order among themselves, and where. */
+import { refuseTwoSequences } from "../../../../../plugin/rules/decoupling/refusals/sequenceRefusals.ts";
+import type { SplitCut } from "../../../../../plugin/rules/split.ts";
+import { region, role } from "../../../../support/model.ts";
+import { decoupling } from "../../refusals/steps.ts";
+
+const cutOf = (handler: string): SplitCut => ({
+  name: `${handler}Book`,
+  handler,
+  cut: { region: region("statement", [0]), whole: false, effects: [0], live: [], references: [], hoisted: [] },
+  part: { handler, request: undefined, effects: [0], field: "book" },
+  whole: false,
+});
+
+it("names the handlers once each, and the components that they are in", () => {
+  const node = role([], []);
+  const split = {
+    cuts: ["buy", "dine", "buy"].map(cutOf),
+    senders: [],
+    receiver: { component: "office", role: node },
+  };
+  const from = ["main", "galley"].map((name) => ({ name, handlers: [], left: [], forwarded: [] }));
+  expect(refuseTwoSequences(decoupling(node), split, from).map(({ message }) => message)).toEqual([
+    "`office` would be forwarded to from `main` and `galley`: `buy` and `dine` have no order among themselves there.",
+  ]);
+});

@@ -1,0 +1,131 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { Mailbox } from "../../../runtime/host/mailbox.ts";
+import type { Delivery } from "../../../runtime/transport/transport.ts";
+
+function delivery(to: number): Delivery {
+  return { to, handler: "h", from: { role: "R", id: "r" }, payload: new Uint8Array(0) };
+}
+
+/** An open mailbox with so many messages, each of which costs so many microseconds, and what each of its turns has handled. */
+function filled(count: number, microseconds: number): { mailbox: Mailbox; turns: number[][] } {
+  const turns: number[][] = [];
+  const handled: number[] = [];
+  let cpu = 0;
+  const mailbox = new Mailbox(
+    ({ to }) => {
+      handled.push(to);
+      cpu += microseconds;
+    },
+    () => turns.push(handled.splice(0)),
+    (milliseconds) => {
+      const end = cpu + milliseconds * 1000;
+      return () => cpu >= end;
+    },
+  );
+  for (let to = 0; to < count; to++) mailbox.push(delivery(to));
+  mailbox.open();
+  return { mailbox, turns };
+}
+
+describe("a mailbox with a large batch", () => {
+  it.each([
+    ["one turn when it is little work", 1, [800]],
+    ["turns that are worth their writes when it is more", 20, [300, 300, 200]],
+    ["no more than eight turns, however much it is", 1e6, [100, 100, 100, 100, 100, 100, 100, 100]],
+  ])("takes %s", async (_, microseconds, lengths) => {
+    const { mailbox, turns } = filled(800, microseconds);
+    while (mailbox.depth > 0) await turn();
+    expect(turns.map(({ length }) => length)).toEqual(lengths);
+  });
+
+  it("handles the rest of it before what has come meanwhile", async () => {
+    const { mailbox, turns } = filled(20, 1000);
+    await turn();
+    mailbox.push(delivery(20));
+    expect(mailbox.depth).toBe(13);
+    while (mailbox.depth > 0) await turn();
+    expect(turns.flat()).toEqual(Array.from({ length: 21 }, (_, to) => to));
+  });
+
+  it("lets no more input in while it is flooded", async () => {
+    const { mailbox, turns } = filled(200_000, 1000);
+    await turn();
+    expect([mailbox.depth, turns.length]).toEqual([0, 1]);
+  });
+
+  it("does not handle the rest of it when it is closed", async () => {
+    const { mailbox, turns } = filled(20, 1000);
+    await turn();
+    mailbox.close();
+    await turn();
+    expect([mailbox.depth, turns.flat().length]).toEqual([0, 8]);
+  });
+});
+
+describe("a mailbox", () => {
+  it("handles all that waits in one turn, and ends the turn once", async () => {
+    const log: string[] = [];
+    const mailbox = new Mailbox(
+      ({ to }) => log.push(`handle ${String(to)}`),
+      () => log.push("end"),
+    );
+    mailbox.open();
+    mailbox.push(delivery(1));
+    mailbox.push(delivery(2));
+    expect([mailbox.depth, log]).toEqual([2, []]);
+    await turn();
+    expect([mailbox.depth, log]).toEqual([0, ["handle 1", "handle 2", "end"]]);
+  });
+
+  it("leaves what arrives meanwhile to the next turn, so that input and output get theirs", async () => {
+    const log: string[] = [];
+    const mailbox = new Mailbox(
+      ({ to }) => {
+        log.push(`handle ${String(to)}`);
+        if (to < 3) mailbox.push(delivery(to + 1));
+      },
+      () => log.push("end"),
+    );
+    mailbox.open();
+    mailbox.push(delivery(1));
+    await turn();
+    expect(log).toEqual(["handle 1", "end"]);
+    await turn();
+    await turn();
+    expect(log).toEqual(["handle 1", "end", "handle 2", "end", "handle 3", "end"]);
+  });
+
+  it("lets everything wait until it is opened, and again when it is closed", async () => {
+    const log: string[] = [];
+    const mailbox = new Mailbox(
+      ({ to }) => log.push(`handle ${String(to)}`),
+      () => log.push("end"),
+    );
+    mailbox.push(delivery(1));
+    mailbox.wake();
+    await turn();
+    expect(log).toEqual([]);
+    mailbox.open();
+    await turn();
+    expect(log).toEqual(["handle 1", "end"]);
+    mailbox.push(delivery(2));
+    mailbox.close();
+    await turn();
+    expect(log.filter((line) => line.startsWith("handle"))).toEqual(["handle 1"]);
+  });
+
+  it("has a turn when there is only something to send", async () => {
+    let ends = 0;
+    const mailbox = new Mailbox(
+      () => undefined,
+      () => ends++,
+    );
+    mailbox.open();
+    await turn();
+    ends = 0;
+    mailbox.wake();
+    mailbox.wake();
+    await turn();
+    expect(ends).toBe(1);
+  });
+});

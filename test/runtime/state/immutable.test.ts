@@ -1,0 +1,94 @@
+import { Durable, On, Role } from "../../../decorators/index.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { ComponentHost, type ActivationFailure } from "../../../runtime/host/componentHost.ts";
+import { isImmutable } from "../../../runtime/state/immutable.ts";
+import { instances, system } from "../../../runtime/system/system.ts";
+import type { Storage } from "../../../runtime/storage/storage.ts";
+
+const freeze = Object.freeze;
+
+it.each<readonly [what: string, value: object, immutable: boolean]>([
+  ["a frozen record", freeze({ a: 1, b: "x" }), true],
+  ["frozen throughout", freeze({ a: freeze({ b: freeze({}) }) }), true],
+  ["a record that is not", { a: 1 }, false],
+  ["a frozen record around one that is not", freeze({ a: {} }), false],
+  ["a frozen record around a collection", freeze({ a: freeze(new Map()) }), false],
+  ["a frozen record with bytes", freeze({ a: new Uint8Array(1) }), false],
+  ["a frozen record that lacks a value", freeze({ a: undefined }), false],
+  ["a frozen array", freeze([1]), false],
+  ["an instance of a class", freeze(new Error("x")), false],
+  ["more than is looked at", freeze(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`p${i}`, i]))), false],
+])("knows whether anything in it can change: %s", (_, value, immutable) => {
+  expect(isImmutable(value)).toBe(immutable);
+});
+
+@Role({ external: true })
+abstract class Writer {
+  abstract written(): void;
+}
+
+@Role()
+class Archive {
+  @Durable() private readonly letters = new Map<string, { text: string; by: { name: string } }>();
+
+  @On() keep(m: { id: string; letter: { text: string; by: { name: string } } }): void {
+    this.letters.set(m.id, m.letter);
+  }
+
+  @On() forge(m: { id: string }): void {
+    const letter = this.letters.get(m.id);
+    if (letter !== undefined) letter.by.name = "somebody else";
+  }
+}
+
+class Idle extends Writer {
+  request(): string {
+    return "";
+  }
+  written(): void {}
+}
+
+it("keeps what came in a message as it came, and as unchangeable, in a crash too", () => {
+  const deployment = deploy(system({ name: "archive", roles: [instances(Archive, 1)], clients: { driver: Idle } }), {
+    clients: 1,
+  });
+  const [instance] = deployment.instances;
+  const client = deployment.nodes.find(({ role }) => role === "Writer");
+  if (instance === undefined || client === undefined) throw new Error("There is an archive, and somebody who writes.");
+  const failures: ActivationFailure[] = [];
+  const records: Uint8Array[] = [];
+  const storage: Storage = {
+    recover: () => [...records],
+    append: (record) => records.push(record),
+    snapshot: (record) => records.splice(0, records.length, record),
+    sync: (done) => {
+      done();
+    },
+  };
+  const start = (): ComponentHost =>
+    new ComponentHost({
+      deployment,
+      instance,
+      storage: () => storage,
+      emit: () => undefined,
+      onFailure: (failure) => failures.push(failure),
+      onDeadLetter: () => undefined,
+    });
+  const letter = { text: "hello", by: { name: "me" } };
+  const tell = (host: ComponentHost, handler: string, payload: object): unknown =>
+    host.deliver({ handler, from: client, payload: encodePayload(payload) });
+  const lettersOf = (host: ComponentHost): unknown => [
+    ...(host.look() as { readonly letters: ReadonlyMap<string, unknown> }).letters,
+  ];
+
+  const first = start();
+  tell(first, "keep", { id: "a", letter });
+  tell(first, "forge", { id: "a" });
+  expect(failures).toHaveLength(1);
+  const second = start();
+  expect(lettersOf(second)).toEqual([["a", letter]]);
+  tell(second, "forge", { id: "a" });
+  expect(failures).toHaveLength(2);
+  expect(lettersOf(second)).toEqual([["a", letter]]);
+});

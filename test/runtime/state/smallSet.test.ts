@@ -1,0 +1,22 @@
+import fc from "fast-check";
+import { FewOf } from "../../../runtime/state/smallSet.ts";
+
+// Members that a Set tells apart in its own way are among them: NaN is itself, and -0 is 0.
+const member = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.constantFrom(Number.NaN, -0, undefined, "0", null));
+
+it("has what a Set has, in the same order, with few members and with many", () => {
+  fc.assert(
+    fc.property(fc.array(member, { maxLength: 60 }), (members) => {
+      const few = new FewOf<unknown>();
+      const set = new Set<unknown>();
+      for (const one of members) {
+        expect(few.has(one)).toBe(set.has(one));
+        few.add(one);
+        set.add(one);
+        expect(few.has(one)).toBe(true);
+        expect(few.size).toBe(set.size);
+      }
+      expect([...few].map((one) => (Object.is(one, -0) ? 0 : one))).toEqual([...set]);
+    }),
+  );
+});

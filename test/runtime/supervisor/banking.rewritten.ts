@@ -1,3 +1,0 @@
-import { rewrittenBanking } from "../node/banking.ts";
-
-export default rewrittenBanking;

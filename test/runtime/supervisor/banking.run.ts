@@ -1,3 +1,0 @@
-import { banking } from "../node/banking.ts";
-
-export default banking;

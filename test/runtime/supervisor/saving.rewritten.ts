@@ -1,3 +1,0 @@
-import { partitionedSaving } from "../node/vault.ts";
-
-export default partitionedSaving;

@@ -1,3 +1,0 @@
-import { saving } from "../node/vault.ts";
-
-export default saving;

@@ -1,0 +1,174 @@
+import fc from "fast-check";
+import { decodeMessage, decodePayload, ReadingPlace } from "../../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload, WritingPlace } from "../../../../runtime/wire/codec/payloadEncoder.ts";
+import { PayloadError } from "../../../../runtime/wire/codec/payloadError.ts";
+import { MAX_NESTING } from "../../../../runtime/wire/codec/plainData.ts";
+
+/** So many records of the same properties are enough for code of their own, at every depth. */
+const PLENTY = 80;
+
+const name = fc.constantFrom("id", "client", "value", "operation", "żółć", "__proto__", "constructor", "0", "a-b", "");
+const value = fc.oneof(
+  fc.string({ unit: "binary" }).filter((text) => !/\p{Surrogate}/u.test(text)),
+  fc.string(),
+  fc.double({ noNaN: true }),
+  fc.integer(),
+  fc.bigInt(),
+  fc.constantFrom(null, undefined, true, -0),
+  fc.uint8Array({ maxLength: 40 }),
+);
+
+/** Records of few names, so that what is learned from some often fits others, or nearly does. */
+const record = fc.letrec<{ record: object; inside: unknown }>((tie) => ({
+  record: fc.array(fc.tuple(name, tie("inside")), { maxLength: 4 }).map((entries) => {
+    const made = {};
+    for (const [key, content] of entries) {
+      Object.defineProperty(made, key, { value: content, enumerable: true, configurable: true, writable: true });
+    }
+    return made;
+  }),
+  inside: fc.oneof(
+    { maxDepth: 3 },
+    value,
+    tie("record"),
+    fc.array(tie("record"), { maxLength: 3 }),
+    fc.array(fc.tuple(fc.string(), tie("record")), { maxLength: 3 }).map((entries) => new Map(entries)),
+  ),
+})).record;
+
+interface Places {
+  readonly writing: WritingPlace;
+  readonly reading: ReadingPlace;
+}
+
+function taught(payload: unknown): Places {
+  const places = { writing: new WritingPlace(), reading: new ReadingPlace() };
+  const bytes = encodePayload(payload);
+  for (let i = 0; i < PLENTY; i++) {
+    encodePayload(payload, places.writing);
+    decodePayload(bytes, places.reading);
+  }
+  return places;
+}
+
+/** What is thrown, or what comes out: as bytes, which tell all there is to tell. */
+function outcome(run: () => unknown): unknown {
+  try {
+    return encodePayload(run());
+  } catch (error) {
+    if (error instanceof PayloadError) return error.message;
+    throw error;
+  }
+}
+
+describe("what is learned about payloads", () => {
+  it("changes neither their bytes nor what comes out of these, whatever it was learned from", () => {
+    fc.assert(
+      fc.property(record, fc.array(record, { maxLength: 4 }), (known, others) => {
+        const { writing, reading } = taught(known);
+        for (const payload of [known, ...others, ...others.map((other) => ({ ...known, ...other }))]) {
+          const bytes = encodePayload(payload);
+          expect(encodePayload(payload, writing)).toStrictEqual(bytes);
+          expect(encodePayload(decodePayload(bytes, reading))).toStrictEqual(bytes); // tells all there is to tell
+        }
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("changes nothing of what is passed on, be it of the last payload or of the one before", () => {
+    fc.assert(
+      fc.property(record, record, (first, second) => {
+        const received = [first, second]
+          .map((payload) => ({ payload, ...taught({ payload }) }))
+          .map(({ payload, reading }) => decodePayload(encodePayload({ payload }), reading));
+        expect(encodePayload(received)).toStrictEqual(encodePayload([{ payload: first }, { payload: second }]));
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("passes bytes on as they are now, for these cannot be frozen", () => {
+    const known = { inner: { bytes: Uint8Array.of(1) } };
+    const received = decodePayload(encodePayload(known), taught(known).reading) as typeof known;
+    received.inner.bytes[0] = 2;
+    expect(encodePayload(received)).toStrictEqual(encodePayload({ inner: { bytes: Uint8Array.of(2) } }));
+  });
+
+  it("does not let what is passed on be nested too deeply", () => {
+    const known = { a: { b: { c: 1 } } };
+    let nested = decodePayload(encodePayload(known), taught(known).reading);
+    for (let depth = 2; depth < MAX_NESTING; depth++) nested = [nested];
+    expect(() => encodePayload(nested)).toThrow(PayloadError);
+  });
+
+  it("makes no difference to damaged bytes", () => {
+    const damage = fc.record({ at: fc.nat(), byte: fc.nat(255), length: fc.nat() });
+    const known = {
+      id: "ballot-1",
+      value: { client: "client-1", list: [{ n: 1 }, { n: 0.5 }] },
+      payload: new Uint8Array(9),
+    };
+    const { reading } = taught(known);
+    const whole = encodePayload(known);
+    fc.assert(
+      fc.property(fc.array(damage, { minLength: 1, maxLength: 3 }), (damages) => {
+        let bytes = whole.slice();
+        for (const { at, byte, length } of damages) {
+          bytes[at % bytes.length] = byte;
+          if (length % 3 === 0) bytes = bytes.slice(0, 1 + (length % bytes.length));
+        }
+        expect(outcome(() => decodeMessage(bytes, reading))).toStrictEqual(outcome(() => decodeMessage(bytes)));
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+
+  it("lets nothing pass that is refused otherwise", () => {
+    const { writing } = taught({ id: "a", run: 1 });
+    expect(() => encodePayload({ id: "a", run: () => 1 }, writing)).toThrow(/payload\.run is a function/);
+    expect(encodePayload({ id: "a", run: undefined }, writing)).toStrictEqual(encodePayload({ id: "a" }));
+  });
+
+  it("looks for accessors until the shape is known, and then sends what they yield", () => {
+    const computed = {
+      id: "a",
+      get run() {
+        return 1;
+      },
+    };
+    expect(() => encodePayload(computed, new WritingPlace())).toThrow(/payload\.run is an accessor/);
+    expect(encodePayload(computed, taught({ id: "a", run: 1 }).writing)).toStrictEqual(
+      encodePayload({ id: "a", run: 1 }),
+    );
+  });
+
+  it("refuses an accessor that sends something itself", () => {
+    const sends = {
+      get id() {
+        return encodePayload("b").length;
+      },
+    };
+    expect(() => encodePayload(sends, taught({ id: 1 }).writing)).toThrow(/An accessor in a payload sends/);
+    expect(encodePayload("still works")).toHaveLength(12);
+  });
+
+  it("yields frozen records like any other", () => {
+    const { reading } = taught({ id: "a", inside: { n: 1 } });
+    const received = decodePayload(encodePayload({ id: "b", inside: { n: 2 } }), reading) as { inside: { n: number } };
+    expect([Object.isFrozen(received), Object.isFrozen(received.inside)]).toEqual([true, true]);
+  });
+
+  it("goes with the times: places where other records come from now on learn these", () => {
+    const { writing, reading } = taught({ old: 1, id: "a" });
+    const before = reading.planFor(2);
+    for (let i = 0; i < 2_000; i++) {
+      const payload = { id: i, young: { n: i } };
+      const bytes = encodePayload(payload, writing);
+      expect(decodePayload(bytes, reading)).toStrictEqual(payload);
+    }
+    expect(reading.planFor(2)).toBeDefined();
+    expect(reading.planFor(2)).not.toBe(before);
+    expect(writing.planFor(2)?.({ id: 1, young: 2 }, ["id", "young"], 0)).toBe(true);
+  });
+});

@@ -1,0 +1,35 @@
+/** A program that compares for much longer than any test, for the tests that stop it. Arguments: where results go, and data. */
+import { fileURLToPath } from "node:url";
+import { compare } from "../../../tools/bench/compare.ts";
+import { baseAndRewritten } from "../../../tools/bench/contenders.ts";
+import { writeResult } from "../../../tools/bench/resultFiles.ts";
+import rewritten from "../cluster/supervisor/banking.rewritten.ts";
+import system from "../cluster/supervisor/banking.run.ts";
+
+const [, , results = "", data] = process.argv;
+const pathOf = (file: string): string => fileURLToPath(new URL(`../cluster/supervisor/${file}`, import.meta.url));
+
+await compare({
+  name: "banking",
+  contenders: baseAndRewritten(
+    { system, path: pathOf("banking.run.ts") },
+    { system: rewritten, path: pathOf("banking.rewritten.ts") },
+    [1],
+  ),
+  settings: {
+    cpuShare: 0.2,
+    pairs: 100,
+    seconds: 0.05,
+    warmUpSeconds: 0.05,
+    clients: 2,
+    clientProcesses: 1,
+    seeds: [],
+  },
+  limited: true,
+  data,
+  command: "test",
+  log: () => undefined,
+  progress: () => undefined,
+  save: (comparison) => writeResult(results, comparison),
+  onStopped: (reason) => process.stderr.write(reason),
+});

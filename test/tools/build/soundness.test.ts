@@ -1,0 +1,59 @@
+/**
+ * Rewrites that the static checker once accepted although they were wrong, one for each kind of fault. None has a `run.ts`.
+ * A build must refuse each of them, statically or by a counterexample, unless the compiler now rewrites it correctly.
+ */
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { buildBudget, verifyOutput } from "../../../tools/build/verifyOutput.ts";
+import { compile } from "../../../plugin/pipeline.ts";
+import { verifyGenerated } from "../../support/generatedClients.ts";
+import { clearWorkshop, judgeStatically } from "../../support/judges.ts";
+import { writeTemporaryProject } from "../../support/temporaryProject.ts";
+
+const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
+
+/** The compiler's output for these is right, so a build must pass. */
+const CORRECT = new Set([
+  "maximum-lowered-in-the-same-forward",
+  "maximum-of-two-kinds",
+  "shares-that-add-up-to-one",
+  "slot-that-is-no-number",
+  "typed-array-in-a-forward",
+]);
+
+/** These need the default libraries and options of a real project, or a second load of their modules. */
+const ON_DISK = new Set([
+  "address-that-does-not-parse",
+  "bytes-written-by-an-encoder",
+  "first-of-an-empty-list",
+  "key-salted-when-the-module-loads",
+]);
+
+afterAll(clearWorkshop);
+
+async function errorsOf(name: string): Promise<readonly string[]> {
+  const folder = join(FIXTURES, name);
+  const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));
+  if (ON_DISK.has(name)) {
+    const root = writeTemporaryProject(files, {
+      lib: ["es2023", "esnext.decorators", "dom"],
+      noUncheckedIndexedAccess: false,
+    });
+    const compiled = compile(root);
+    const findings = [...compiled.findings, ...verifyOutput(compiled).findings];
+    rmSync(root, { recursive: true });
+    return findings.filter(({ severity }) => severity === "error").map(({ code }) => code);
+  }
+  const judged = judgeStatically({ files });
+  if (judged.errors.length > 0) return judged.errors.map(({ code }) => code);
+  const { counterexample, runs } = await verifyGenerated({ name, files }, judged, buildBudget(judged.protocol));
+  if (counterexample === undefined) expect(runs).toBeGreaterThan(0);
+  return counterexample === undefined ? [] : ["RVN432"];
+}
+
+it.each(readdirSync(FIXTURES))("%s", async (name) => {
+  const errors = await errorsOf(name);
+  // A type error or a crashed verifier would refuse the build for the wrong reason.
+  expect(errors.filter((code) => ["RVN100", "RVN430", "RVN436"].includes(code))).toEqual([]);
+  expect(errors.length > 0 ? "refused" : "built").toBe(CORRECT.has(name) ? "built" : "refused");
+});

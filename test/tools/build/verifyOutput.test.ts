@@ -1,0 +1,217 @@
+/** `riven build`, `verify` and `run` on protocols without a `run.ts`, in projects on disk. */
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { openCacheEntry, type CacheEntry } from "../../../tools/build/verificationCache.ts";
+import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
+import { BuiltProtocols } from "../../../tools/bundler/builtProtocols.ts";
+import { writeTemporaryProject } from "../../support/temporaryProject.ts";
+import { riven, type Ended } from "../cli/riven.ts";
+
+/** The rewrite is wrong when `key.ts` does not keep its word, which the static checker takes on trust. */
+const PROTOCOL = `
+import { injective, On, Role, type Ref } from "riven";
+import { encode } from "./key.ts";
+
+const keyOf = injective(encode);
+
+@Role({ external: true })
+export abstract class Visitor {
+  abstract counted(m: { n: number }): void;
+}
+
+@Role()
+export class Pages {
+  private readonly visits = new Map<string, number>();
+
+  @On() visit(m: { page: string }, from: Ref<Visitor>): void {
+    const n = (this.visits.get(keyOf(m.page)) ?? 0) + 1;
+    this.visits.set(keyOf(m.page), n);
+    from.counted({ n });
+  }
+}`;
+const PLAN = `
+import { plan } from "riven";
+import { Pages } from "./protocol.ts";
+export default plan(Pages, { main: { by: "page", into: 2 } });`;
+const RIGHT = "export const encode = (page: string): string => `/${page}`;";
+const WRONG = "export const encode = (page: string): string => String(page.length);";
+
+const roots: string[] = [];
+afterAll(() => {
+  for (const root of roots) rmSync(root, { recursive: true });
+});
+
+function project(key: string): { readonly root: string; readonly run: (...argv: string[]) => Promise<Ended> } {
+  const root = writeTemporaryProject({ "protocol.ts": PROTOCOL, "riven.plan.ts": PLAN, "key.ts": key });
+  mkdirSync(join(root, "node_modules"));
+  roots.push(root);
+  return { root, run: (...argv) => riven(argv, { cwd: root }) };
+}
+
+it("writes nothing for a counterexample, and says how to inspect it", async () => {
+  const { root, run } = project(WRONG);
+  const refused = await run("build");
+  expect(refused.exitCode).toBe(1);
+  expect(refused.out).toMatch(/RVN432[^]*sends visit\(\{ page: "\w" \}\)[^]*Nothing was written/);
+  expect(existsSync(join(root, "rewritten"))).toBe(false);
+
+  const forced = await run("build", "--no-verify");
+  expect(forced).toMatchObject({ exitCode: 0, out: expect.stringContaining("not verified: --no-verify") as string });
+  const [, command = ""] = /`riven (verify[^`]*)`/.exec(refused.out) ?? [];
+  const saving = ["--save", "found.json", "--save-test", "found.test.ts"];
+  expect(await run(...command.split(/\s+/), ...saving)).toMatchObject({ exitCode: 1, err: "" });
+  expect((await run("verify", "--replay", "found.json")).out).toMatch(/^violated cycle/);
+  expect(readFileSync(join(root, "found.test.ts"), "utf8")).toMatch(
+    /generateWorkload\(\{.*\}, \[roles0\], "generated"\)/,
+  );
+});
+
+it("caches a pass for builds and bundlers, until a file that the protocol loads changes", async () => {
+  const { root, run } = project(RIGHT);
+  expect((await run("build")).out).toMatch(/^verified: \d+ runs with generated clients matched the original\.\n/);
+  const { result } = JSON.parse((await run("build", "--json")).out) as { readonly result: object };
+  expect(result).toMatchObject({ written: [], verification: { verdict: "verified", cached: true } });
+  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: true, findings: [] });
+
+  // The output is the same as before, so only the cache's list of inputs can notice this.
+  writeFileSync(join(root, "key.ts"), WRONG);
+  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: false, findings: [{ code: "RVN432" }] });
+});
+
+it("does not reuse a pass for a file that was saved meanwhile, or for an import that now resolves elsewhere", () => {
+  const { root } = project(RIGHT);
+  const [input, base] = [join(root, "key.ts"), join(root, "base.json")];
+  const aliasTo = (file: string): void =>
+    writeFileSync(base, JSON.stringify({ compilerOptions: { paths: { key: [file] } } }));
+  aliasTo("./key.ts");
+  writeFileSync(join(root, "tsconfig.json"), '{ "extends": "./base.json" }');
+  writeFileSync(join(root, "protocol.ts"), PROTOCOL.replace("./key.ts", "key"));
+  const job = { rewrittenModule: join(root, "rewritten/index.ts") } as VerificationJob;
+  const report = { inputs: [input] } as Partial<VerificationReport> as VerificationReport;
+  const openAt = (time: number): CacheEntry => {
+    const clock = jest.spyOn(Date, "now").mockReturnValue(time);
+    const entry = openCacheEntry(root, job);
+    clock.mockRestore();
+    return entry;
+  };
+  const saved = statSync(input).ctimeMs;
+
+  openAt(saved - 1).store(report);
+  expect(openAt(saved + 1).pass).toBeUndefined();
+  openAt(saved + 1).store(report);
+  expect(openAt(saved + 1).pass).toEqual(report);
+  aliasTo("./other.ts");
+  expect(openAt(saved + 1).pass).toBeUndefined();
+});
+
+it("falls back to default nodes when run.ts is broken, and warns", async () => {
+  const { root, run } = project(WRONG);
+  writeFileSync(join(root, "run.ts"), 'throw new Error("unfinished");');
+  const { out, exitCode } = await run("build");
+  expect(exitCode).toBe(1);
+  expect(out).toMatch(/RVN432/);
+  expect(out).toMatch(/RVN435[^]*run\.ts could not be used: unfinished/);
+});
+
+it("verifies and runs without a run.ts", async () => {
+  const { run } = project(RIGHT);
+  await run("build", "--no-verify");
+  const verified = await run("verify", "--seeds", "20");
+  expect(verified.out).toMatch(/^verified .*\n[^]*runs of the boundary workload also matched/);
+  for (const transport of ["memory", "tcp"]) {
+    const { out, exitCode } = await run(
+      "run",
+      "--transport",
+      transport,
+      "--seconds",
+      "0.5",
+      "--warm-up",
+      "0.1",
+      "--json",
+    );
+    expect(exitCode).toBe(0);
+    expect((JSON.parse(out) as { result: { commands: number } }).result.commands).toBeGreaterThan(0);
+  }
+});
+
+describe("a role that is not rewritten", () => {
+  async function buildBeside(other: string, files: { readonly [path: string]: string } = {}): Promise<Ended> {
+    const { root, run } = project(RIGHT);
+    const imports = 'import { On, Role, type Ref } from "riven";\nimport { Visitor } from "./protocol.ts";\n';
+    for (const [path, text] of Object.entries({ "other.ts": imports + other, ...files })) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      writeFileSync(join(root, path), text);
+    }
+    return run("build", "--json");
+  }
+
+  function parse({ out }: Ended): object {
+    return JSON.parse(out) as object;
+  }
+
+  it("may keep an argument as state, refuse other arguments, and talk to a role with a message called request", async () => {
+    const built = await buildBeside(`
+      @Role({ external: true }) export abstract class Worker { abstract request(m: { job: number }): void; }
+      @Role() export class Pool {
+        constructor(private readonly free: number[] = [1, 2, 3], replicas = 3) {
+          if (replicas % 2 === 0) throw new Error("The number of replicas is odd.");
+        }
+        @On() take(_m: {}, from: Ref<Worker | Visitor>): void { this.free.pop(); }
+        @On() idle(_m: {}, from: Ref<Worker>): void { from.request({ job: this.free.pop() ?? 0 }); }
+      }
+      @Role() export class Queue {
+        constructor(private readonly jobs: number[]) {}
+        @On() next(_m: {}, from: Ref<Visitor>): void { from.counted({ n: this.jobs.pop() ?? 0 }); }
+      }`);
+    const verification = { verdict: "verified", workloads: ["generated", "boundary"] };
+    expect(parse(built)).toMatchObject({ exitCode: 0, result: { verification } });
+  });
+
+  it.each([
+    [
+      "recurses",
+      "const down = (n: number): number => (n > 0 ? down(n - 1) + 1 : 0); from.counted({ n: down(m.size) });",
+    ],
+    ["exhausts the memory", "if (m.size === 1e9) from.counted({ n: new Array<number>(m.size).fill(0).length });"],
+  ])("is a warning with the payload when it %s", async (_, body) => {
+    const built = await buildBeside(
+      `@Role() export class Files { @On() create(m: { size: number }, from: Ref<Visitor>): void { ${body} } }`,
+    );
+    expect(parse(built)).toMatchObject({ exitCode: 0, findings: [{ code: "RVN434" }] });
+    expect(built.out).toContain("handled create({ size: ");
+  });
+
+  it("is a warning that names the handler when a package reads the clock for it", async () => {
+    const built = await buildBeside(
+      `import { log } from "logger";
+       @Role() export class Audit { @On() record(m: { id: string }, _from: Ref<Visitor>): void { if (m.id === "b") log(); } }`,
+      packageOf("logger", "export const log = () => void new Date();", "export declare const log: () => void;"),
+    );
+    expect(parse(built)).toMatchObject({ exitCode: 0, findings: [{ code: "RVN435" }] });
+    expect(built.out).toContain("Audit.record calls new Date()");
+  });
+});
+
+it("refuses a key that an installed package salts when it loads", async () => {
+  const plan = `import { plan } from "riven";
+    import { SALT } from "salt";
+    import { Pages } from "./protocol.ts";
+    export const salted = (page: string): string => SALT + page;
+    export default plan(Pages, { main: { by: { visit: (m) => salted(m.page) }, into: 2 } });`;
+  const root = writeTemporaryProject({
+    "protocol.ts": PROTOCOL,
+    "key.ts": RIGHT,
+    "riven.plan.ts": plan,
+    ...packageOf("salt", "export const SALT = String(Math.random());", "export declare const SALT: string;"),
+  });
+  roots.push(root);
+  expect((await riven(["build"], { cwd: root })).out).toMatch(/^error RVN433/);
+});
+
+function packageOf(name: string, code: string, types: string): { readonly [path: string]: string } {
+  return {
+    [`node_modules/${name}/package.json`]: JSON.stringify({ name, type: "module", main: "index.js" }),
+    [`node_modules/${name}/index.js`]: code,
+    [`node_modules/${name}/index.d.ts`]: types,
+  };
+}

@@ -1,0 +1,73 @@
+/**
+ * Bundles `main.ts` of a folder with esbuild and with Rollup, in a process of its own, as a build script would: rewritten, as
+ * written, and with a plan that is wrong. Prints what went wrong with each, as JSON.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { build, transform, type BuildFailure } from "esbuild";
+import { rollup, type Plugin, type RollupError } from "rollup";
+import riven, { type RivenOptions } from "../../../tools/bundler/unplugin.ts";
+
+const [folder = ""] = process.argv.slice(2);
+const input = join(folder, "main.ts");
+const repository = join(import.meta.dirname, "..", "..", "..");
+
+/** What other plugins do in a project with Rollup: find packages, and take the types out. */
+const typescript: Plugin = {
+  name: "typescript",
+  resolveId: (id) => {
+    if (id === "riven") return join(repository, "decorators", "index.ts");
+    return id === "riven/runtime" ? join(repository, "runtime", "index.ts") : undefined;
+  },
+  transform: async (code, id) => {
+    const compiled = await transform(code, { loader: "ts", sourcefile: id, sourcemap: true, target: "node20" });
+    return { code: compiled.code, map: compiled.map };
+  },
+};
+
+async function withEsbuild(name: string, options?: RivenOptions): Promise<unknown> {
+  try {
+    await build({
+      entryPoints: [input],
+      outfile: join(folder, `esbuild-${name}.mjs`),
+      bundle: true,
+      platform: "node",
+      format: "esm",
+      target: "node20",
+      sourcemap: true,
+      logLevel: "silent",
+      packages: "external",
+      plugins: [riven.esbuild(options)],
+    });
+    return null;
+  } catch (error) {
+    return (error as BuildFailure).errors.map(({ text, location }) => ({ text, line: location?.line }));
+  }
+}
+
+async function withRollup(name: string): Promise<unknown> {
+  try {
+    const bundle = await rollup({
+      input,
+      external: (id) => !/^[./]/.test(id) && !id.startsWith("riven"),
+      plugins: [riven.rollup(), typescript],
+      onLog: () => undefined,
+    });
+    await bundle.write({ file: join(folder, `rollup-${name}.mjs`), sourcemap: true, inlineDynamicImports: true });
+    return null;
+  } catch (error) {
+    const { message, loc } = error as RollupError;
+    return [{ text: message, line: loc?.line }];
+  }
+}
+
+const both = async (name: string): Promise<unknown> => ({
+  esbuild: await withEsbuild(name),
+  rollup: await withRollup(name),
+});
+
+const rewritten = await both("rewritten");
+const asWritten = await withEsbuild("as-written", { rewrite: false });
+const plan = join(folder, "echo", "riven.plan.ts");
+writeFileSync(plan, readFileSync(plan, "utf8").replace('"id"', '"nothing"'));
+process.stdout.write(JSON.stringify({ rewritten, asWritten, wrong: await both("wrong") }));

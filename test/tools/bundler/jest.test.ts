@@ -1,0 +1,74 @@
+/** A project whose tests run in Jest with `riven/jest`, as CommonJS and as ES modules; and when a result may be reused. */
+import { execFileSync } from "node:child_process";
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import transformer from "../../../tools/bundler/jest.ts";
+import { lineAt, makeProject, OWN_SYSTEMS, repository } from "./project.ts";
+
+let folder: string;
+
+beforeAll(() => (folder = makeProject()));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const program = `
+  import { test } from "@jest/globals";
+  import { appendFileSync } from "node:fs";
+  import { runOwnSystems } from "./ownSystems.ts";
+  import { runEcho } from "./application.ts";
+  test("echo", async () => {
+    const own = await runOwnSystems();
+    appendFileSync("ran.jsonl", JSON.stringify({ isModule: typeof require === "undefined", own, ...(await runEcho()) }) + "\\n");
+  });
+`;
+
+test("a test gets the rewritten protocol, in modules of both kinds, and failures lead to the source", () => {
+  writeFileSync(join(folder, "echo.test.ts"), program);
+  const project = {
+    rootDir: folder,
+    transform: {
+      // The first that fits; another one goes on for everything else.
+      [`^${folder}/.*\\.ts$`]: join(repository, "tools", "bundler", "jest.ts"),
+      "\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript", decorators: true } } }],
+    },
+    moduleNameMapper: {
+      "^riven$": join(repository, "decorators", "index.ts"),
+      "^riven/runtime$": join(repository, "runtime", "index.ts"),
+    },
+    cacheDirectory: join(folder, "cache"),
+  };
+  const projects = [project, { ...project, id: "modules", extensionsToTreatAsEsm: [".ts"] }];
+  writeFileSync(join(folder, "jest.config.json"), JSON.stringify({ projects }));
+  const jest = join(repository, "node_modules", "jest", "bin", "jest.js");
+  // The transformer is TypeScript here, which only tsx can load.
+  const argv = ["--experimental-vm-modules", "--import", "tsx", jest, "--runInBand", "--config", "jest.config.json"];
+  execFileSync(process.execPath, argv, { cwd: folder, stdio: "pipe" });
+
+  const ran = readFileSync(join(folder, "ran.jsonl"), "utf8").trim().split("\n");
+  const results = ran.map((line) => JSON.parse(line) as { readonly isModule: boolean; readonly failsAt: string });
+  expect(results.map(({ isModule }) => isModule).sort()).toEqual([false, true]);
+  for (const result of results) {
+    expect(result).toMatchObject({ rewritten: true, own: OWN_SYSTEMS });
+    expect(lineAt(folder, result.failsAt)).toContain("this.heard.get(m.id)");
+  }
+});
+
+test("a result is reused until something changes that it depends on", () => {
+  const options = { configString: "", instrument: false, supportsStaticESM: false };
+  const [system, protocol] = [join(folder, "echo", "run.ts"), join(folder, "echo", "protocol.ts")];
+  const keyOf = (file: string): string => transformer.getCacheKey(readFileSync(file, "utf8"), file, options);
+  const importer = join(folder, "ownSystems.ts");
+  const keys = [system, protocol, importer].map(keyOf);
+  writeFileSync(join(folder, "unrelated.ts"), "export {};\n");
+  expect([system, protocol, importer].map(keyOf)).toEqual(keys);
+
+  appendFileSync(join(folder, "echo", "riven.plan.ts"), "// another plan\n");
+  expect(keyOf(system)).not.toBe(keys[0]);
+  expect(keyOf(protocol)).toBe(keys[1]);
+  expect(keyOf(importer)).not.toBe(keys[2]);
+
+  const before = keyOf(system);
+  rmSync(join(folder, "echo", "rewritten"), { recursive: true, force: true });
+  mkdirSync(join(folder, "echo", "rewritten"));
+  writeFileSync(join(folder, "echo", "rewritten", "index.ts"), "");
+  expect(keyOf(system)).not.toBe(before);
+});

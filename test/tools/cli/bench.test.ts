@@ -1,0 +1,20 @@
+import { Command } from "commander";
+import { declareBench } from "../../../tools/cli/commands/bench.ts";
+
+/** What is made of `riven bench --cpu …`. */
+function cpuOf(...args: readonly string[]): unknown {
+  const program = new Command();
+  let cpu: unknown;
+  declareBench(program, (command) => {
+    cpu = command.opts()["cpu"];
+    return Promise.resolve();
+  });
+  program.parse(["bench", ...args], { from: "user" });
+  return cpu;
+}
+
+test("each process gets a part of a core, or no limit", () => {
+  expect(cpuOf()).toBe(0.1);
+  expect(cpuOf("--cpu", "5%")).toBe(0.05);
+  expect(cpuOf("--cpu", "none")).toBe("none");
+});

@@ -1,0 +1,29 @@
+/** The command line, in this process. */
+import { join } from "node:path";
+import type { Io } from "../../../tools/cli/io.ts";
+import { main } from "../../../tools/cli/main.ts";
+
+export interface Ended {
+  readonly exitCode: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+export const repository = join(__dirname, "..", "..", "..");
+
+/** Runs `riven ...argv` in a folder: the repository unless said. */
+export async function riven(argv: readonly string[], changes: Partial<Io> = {}): Promise<Ended> {
+  let [out, err] = ["", ""];
+  const exitCode = await main(argv, {
+    out: (text) => (out += text),
+    err: (text) => (err += text),
+    cwd: repository,
+    colour: false,
+    watched: false,
+    version: "1.2.3",
+    interrupted: () => new Promise(() => undefined),
+    importModule: async (file) => (await import(file)) as unknown,
+    ...changes,
+  });
+  return { exitCode, out, err };
+}

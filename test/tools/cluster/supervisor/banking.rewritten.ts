@@ -1,0 +1,3 @@
+import { rewrittenBanking } from "../../../runtime/host/banking.ts";
+
+export default rewrittenBanking;

@@ -1,0 +1,3 @@
+import { banking } from "../../../runtime/host/banking.ts";
+
+export default banking;

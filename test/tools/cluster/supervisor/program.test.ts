@@ -1,0 +1,97 @@
+import { fork } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { FromChild, RunPlan, ToChild } from "../../../../tools/cluster/supervisor/ipc.ts";
+import { writeProgram } from "../../../../tools/cluster/supervisor/program.ts";
+
+let project: string;
+beforeEach(() => {
+  project = mkdtempSync(join(tmpdir(), "riven-test-"));
+});
+afterEach(() => {
+  rmSync(project, { recursive: true });
+});
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(project, name)), { recursive: true });
+    writeFileSync(join(project, name), text);
+  }
+}
+
+/** What a process of the program says when the module that it imports throws. */
+async function complaintOf(modulePath: string): Promise<string> {
+  const program = await writeProgram([modulePath], join(project, "tsconfig.json"));
+  const child = fork(program.file, [], {
+    execArgv: ["--enable-source-maps"],
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
+  });
+  const run: RunPlan = {
+    modulePath,
+    rewrittenPath: undefined,
+    schema: undefined,
+    clients: 1,
+    inflight: 1,
+    partitions: undefined,
+    data: project,
+    giveUpSeconds: undefined,
+  };
+  const plan = { name: "a", kind: "protocol", instances: [], port: 0, life: 0, incarnation: 0 } as const;
+  child.send({ kind: "become", run, process: plan } satisfies ToChild);
+  const said = await new Promise<FromChild>((resolve) => child.once("message", resolve));
+  await new Promise((resolve) => child.once("close", resolve));
+  program.release();
+  expect(existsSync(program.file)).toBe(false);
+  return said.kind === "failed" ? said.message : said.kind;
+}
+
+describe("the program of a run", () => {
+  it("leaves modules their places, names and aliases, and packages where they are installed", async () => {
+    write({
+      "tsconfig.json": `{ "compilerOptions": { "paths": { "#twin": ["./lib/twin.ts"] } } }`,
+      "lib/twin.ts": "export class Twin {}\nexport const place: string = import.meta.url;\n",
+      "node_modules/letter/package.json": `{ "name": "letter", "type": "module", "exports": "./letter.js" }`,
+      "node_modules/letter/letter.js": `import { readFileSync } from "node:fs";
+        export const text = readFileSync(new URL("./letter.txt", import.meta.url), "utf8");`,
+      "node_modules/letter/letter.txt": "Dear reader",
+      "system.ts": `import { text } from "letter";
+        import { place, Twin as Other } from "#twin";
+        class Twin {}
+        throw new Error([place, import.meta.filename, Twin.name, Other.name, text].join(" "));`,
+    });
+    const system = join(project, "system.ts");
+    expect(await complaintOf(system)).toBe(
+      `${pathToFileURL(join(project, "lib/twin.ts")).href} ${system} Twin Twin Dear reader`,
+    );
+  });
+
+  it("prefers a source to the JavaScript that tsc once left beside it", async () => {
+    write({
+      "tsconfig.json": `{ "compilerOptions": { "paths": { "#lib/*": ["./*"] } } }`,
+      "age.ts": 'export const age = "fresh";',
+      "age.js": 'export const age = "stale";',
+      "system.ts": `import { age } from "./age.js";
+        import { age as aliased } from "#lib/age.js";
+        throw new Error(age + " " + aliased);`,
+    });
+    expect(await complaintOf(join(project, "system.ts"))).toBe("fresh fresh");
+  });
+
+  it("says what to do about a module that is found too late to be compiled", async () => {
+    write({
+      "tsconfig.json": "{}",
+      "late.tsx": "export {};\n",
+      "system.ts": 'await import(new URL("late.tsx", import.meta.url).href);\nexport {};\n',
+    });
+    expect(await complaintOf(join(project, "system.ts"))).toMatch(/late\.tsx.*a path that is written out/);
+  });
+
+  it("names the place of what cannot be compiled, and leaves nothing behind", async () => {
+    write({ "system.ts": 'import "./missing.ts";\n' });
+    await expect(writeProgram([join(project, "system.ts")], undefined)).rejects.toThrow(
+      /system\.ts:1:8: Could not resolve "\.\/missing\.ts"$/,
+    );
+  });
+});

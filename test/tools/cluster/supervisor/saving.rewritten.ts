@@ -1,0 +1,3 @@
+import { partitionedSaving } from "../../../runtime/durability/vault.ts";
+
+export default partitionedSaving;

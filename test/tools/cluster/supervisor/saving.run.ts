@@ -1,0 +1,3 @@
+import { saving } from "../../../runtime/durability/vault.ts";
+
+export default saving;

@@ -1,0 +1,41 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { repository, riven } from "../cli/riven.ts";
+
+const sample = join(repository, "samples", "rset", "functional");
+let cwd: string;
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), "riven-viz-"));
+});
+afterEach(() => rmSync(cwd, { recursive: true, force: true }));
+
+test("writes a page that is named after the protocol", async () => {
+  expect(await riven(["viz", sample], { cwd })).toEqual({ exitCode: 0, out: "wrote functional.html\n", err: "" });
+  expect(readFileSync(join(cwd, "functional.html"), "utf8")).toMatch(
+    /^<!doctype html>.*<title>functional · Riven<\/title>/s,
+  );
+});
+
+test("prints what documents take in, and writes nothing then", async () => {
+  const { exitCode, out } = await riven(["viz", sample, "--format", "mermaid", "--view", "before"], { cwd });
+  expect(exitCode).toBe(0);
+  expect(out).toMatch(/^flowchart LR\n {2}c0\[/);
+  expect(readdirSync(cwd)).toEqual([]);
+});
+
+test.each([
+  [["--seed", "7"], "--seed is for --run."],
+  [["--run", "--format", "svg"], "Only the page has runs."],
+  [["--replay", "nothing.json"], "There is no file nothing.json."],
+])("refuses what it would ignore or cannot read: %j", async (options, said) => {
+  const { exitCode, err } = await riven(["viz", ...options], { cwd });
+  expect(exitCode).toBe(2);
+  expect(err).toContain(said);
+});
+
+test("says at once where it cannot write", async () => {
+  const { exitCode, err } = await riven(["viz", sample, "--out", "nowhere/page.html"], { cwd });
+  expect(exitCode).toBe(2);
+  expect(err).toContain("There is no folder nowhere to write nowhere/page.html to.");
+});

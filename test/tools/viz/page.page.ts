@@ -1,0 +1,125 @@
+/**
+ * The page in a real browser: `npm run test:page`. It needs Chromium, from the PATH or from the variable CHROMIUM, and
+ * leaves pictures of what it saw in test/.tmp/page, for people to look at.
+ */
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { chromium, type Browser, type Page } from "playwright-core";
+import { builtPage } from "../../../tools/viz/builtPage.ts";
+import { fillPage } from "../../../tools/viz/fillPage.ts";
+import { computeLayout } from "../../../tools/viz/layout/computeLayout.ts";
+import { repository, riven } from "../cli/riven.ts";
+import { pictureOf } from "./pictureOf.ts";
+
+const pictures = join(repository, "test", ".tmp", "page");
+const file = join(pictures, "voting.html");
+const fileOfRun = join(pictures, "run.html");
+let browser: Browser;
+let page: Page;
+/** What should not happen: errors, and requests for anything but the page. */
+let complaints: string[];
+
+beforeAll(async () => {
+  mkdirSync(pictures, { recursive: true });
+  const picture = pictureOf("voting");
+  writeFileSync(file, fillPage(builtPage().page, picture, await computeLayout(picture)));
+  browser = await chromium.launch({ executablePath: findChromium() });
+}, 60_000);
+afterAll(() => browser.close());
+
+beforeEach(async () => {
+  complaints = [];
+  page = await browser.newPage({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
+  page.on("pageerror", (error) => complaints.push(String(error)));
+  page.on("console", (message) => complaints.push(message.text()));
+  page.on("request", (request) => {
+    if (![file, fileOfRun].some((one) => request.url().split("#")[0] === pathToFileURL(one).href))
+      complaints.push(`asks for ${request.url()}`);
+  });
+  await page.goto(pathToFileURL(file).href);
+});
+afterEach(async () => {
+  await page.close();
+  expect(complaints).toEqual([]);
+});
+
+function findChromium(): string {
+  const names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  const found =
+    process.env["CHROMIUM"] ??
+    folders.flatMap((folder) => names.map((name) => join(folder, name))).find((path) => existsSync(path));
+  if (found === undefined)
+    throw new Error(
+      "These tests need Chromium: install it (Debian: apt-get install chromium), or name it in CHROMIUM.",
+    );
+  return found;
+}
+
+const details = (): ReturnType<Page["locator"]> => page.locator(".details");
+/** The page draws itself anew in a moment after what was done to it. */
+const shows = (text: string): Promise<void> => details().filter({ hasText: text }).waitFor();
+const screenshot = (name: string): Promise<Buffer> => page.screenshot({ path: join(pictures, `${name}.png`) });
+
+test("shows both views, and what was done", async () => {
+  expect(await page.locator("svg.diagram").count()).toBe(2);
+  await shows("What was rewritten");
+  await screenshot("overview");
+  await page.emulateMedia({ colorScheme: "dark" });
+  await screenshot("dark");
+});
+
+test("a click on a handler shows where its lines run, and the address remembers it", async () => {
+  await page.keyboard.press("2");
+  await page.locator("svg.diagram").nth(1).waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "propose", exact: true }).click();
+  expect(page.url()).toContain("#handler/Leader.propose");
+  await shows("runs in broadcaster");
+  await screenshot("handler");
+  await page.reload();
+  await shows("runs in broadcaster");
+  await page.keyboard.press("Escape");
+  await shows("What was rewritten");
+});
+
+test("finds things by keyboard alone", async () => {
+  await page.keyboard.press("/");
+  await page.locator("input:focus").waitFor();
+  await page.keyboard.type("collec");
+  await shows("Leader.collector");
+  await page.keyboard.press("Tab"); // the switch of colours
+  await page.keyboard.press("Tab"); // the diagram's scrolling region, or the first thing on it
+  await page.locator(".details a").first().press("Enter");
+  expect(page.url()).toContain("#card/Leader.collector");
+});
+
+test("the switch turns the colours, against the system's", async () => {
+  const ground = (): Promise<string> => page.evaluate("getComputedStyle(document.body.parentElement).backgroundColor");
+  const before = await ground();
+  await page.getByRole("button", { name: "Dark colours" }).click();
+  expect(await ground()).not.toBe(before);
+});
+
+test("a run is stepped through, by buttons and by keys", async () => {
+  expect(await riven(["viz", "samples/voting", "--run", "--out", fileOfRun])).toMatchObject({ exitCode: 0 });
+  await page.goto(pathToFileURL(fileOfRun).href);
+  const isAt = (moment: number): Promise<void> =>
+    page.locator(".moment").nth(moment).and(page.locator(".present")).waitFor();
+  await page.locator(".moment .icon").nth(8).click();
+  await isAt(8);
+  const before = await details().innerText();
+  await page.getByRole("button", { name: "On", exact: true }).click();
+  await isAt(9);
+  expect(await details().innerText()).not.toBe(before);
+  await screenshot("run");
+  await page.keyboard.press("ArrowLeft");
+  await isAt(8);
+  expect(await details().innerText()).toBe(before);
+}, 60_000);
+
+test("on a narrow screen nothing but the diagram is wider than the page", async () => {
+  await page.setViewportSize({ width: 380, height: 800 });
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(380);
+  await page.screenshot({ path: join(pictures, "narrow.png"), fullPage: true });
+});

@@ -1,0 +1,64 @@
+/**
+ * Runs the verifier in a process of its own. The author's code then cannot print into the build's output, end its process or
+ * exhaust its memory, and Jest's synchronous transformer can wait for the result.
+ */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { extname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { VerificationJob, VerificationReport } from "../verify/worker/job.ts";
+
+const here = import.meta.url;
+const MAIN = fileURLToPath(new URL(`../verify/worker/verifierMain${extname(here)}`, here));
+
+/** The watchdog covers handlers and constructors. This limit is for what it cannot see, such as a module that never loads. */
+const TIMEOUT_MINUTES = 5;
+const TIMED_OUT = `The verifier did not end within ${String(TIMEOUT_MINUTES)} minutes.`;
+/** A runaway allocation fills a small heap sooner. */
+const HEAP_MEGABYTES = 1536;
+/** One fatal message ends two processes, one for the rewritten protocol and one for the original, in each of five passes. */
+const MOST_RESTARTS = 10;
+
+/** Returns the report, or a sentence that says why the process gave none. */
+export function spawnVerifier(job: VerificationJob): VerificationReport | string {
+  const directory = mkdtempSync(join(tmpdir(), "riven-verifier-"));
+  const activationFile = join(directory, "activation");
+  const fatal: string[] = [];
+  try {
+    for (;;) {
+      writeFileSync(activationFile, "");
+      const result = spawnOnce({ ...job, fatal }, activationFile);
+      const running = readFileSync(activationFile, "utf8").trim();
+      if (typeof result !== "string" || running === "" || result === TIMED_OUT || fatal.push(running) > MOST_RESTARTS)
+        return result;
+    }
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+function spawnOnce(job: VerificationJob, activationFile: string): VerificationReport | string {
+  // In Riven's own repository the verifier is TypeScript.
+  const loader = MAIN.endsWith(".ts") ? ["--import", pathToFileURL(createRequire(here).resolve("tsx")).href] : [];
+  const { output, stderr, error, status, signal } = spawnSync(
+    process.execPath,
+    [...loader, `--max-old-space-size=${String(HEAP_MEGABYTES)}`, MAIN, activationFile],
+    {
+      input: JSON.stringify(job),
+      stdio: ["pipe", "ignore", "pipe", "pipe"],
+      encoding: "utf8",
+      maxBuffer: Infinity,
+      timeout: TIMEOUT_MINUTES * 60_000,
+      killSignal: "SIGKILL",
+    },
+  );
+  const text = (output as typeof output | null)?.[3] ?? "";
+  if (status === 0 && text !== "") return JSON.parse(text) as VerificationReport;
+  if ((error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT") return TIMED_OUT;
+  if (error !== undefined && status === null && signal === null)
+    return `The verifier could not be started: ${error.message}`;
+  const cause = /^(?:FATAL ERROR|# Fatal|\w*Error\b).*$/m.exec(stderr)?.[0].trim();
+  return `The verifier's process ended with ${signal ?? `exit code ${String(status)}`}${cause === undefined ? "." : `: ${cause}`}`;
+}

@@ -1,0 +1,93 @@
+/** Tests the compiler's output against the original before it is written. The command line, bundlers and Jest share this step. */
+import { join } from "node:path";
+import type { WorkloadSpec } from "../../decorators/schema.ts";
+import type { Finding } from "../../plugin/diagnostics/index.ts";
+import {
+  type CompileResult,
+  deriveWorkload,
+  findModule,
+  nearestConfig,
+  outputIndex,
+  roleModules,
+} from "../../plugin/internal.ts";
+import type { Protocol } from "../../plugin/model/index.ts";
+import type { VerificationJob, VerificationReport } from "../verify/worker/job.ts";
+import type { UnstableRoute } from "../verify/worker/routingStability.ts";
+import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
+import { spawnVerifier } from "./spawnVerifier.ts";
+import { openCacheEntry } from "./verificationCache.ts";
+
+/** The budget grows with the number of handlers, because a larger protocol has longer runs and more paths. */
+const BUDGET = { perHandler: 1500, least: 7500, most: 36_000 };
+const ROUTING_BUDGET = 1500;
+const SHRINK_RUNS = 300;
+
+export interface VerifiedOutput {
+  /** The output must not be written if one of them is an error. */
+  readonly findings: readonly Finding[];
+  /** Absent when nothing is rewritten, or the verifier's process failed. */
+  readonly report?: VerificationReport;
+  readonly cached: boolean;
+}
+
+/**
+ * Verifies the files of a successful compilation, without writing them.
+ *
+ * @param onStart Is called before a verification that the cache cannot answer.
+ */
+export function verifyOutput(compiled: CompileResult, onStart?: () => void): VerifiedOutput {
+  const { root, folder, protocol, files, schema, plans } = compiled;
+  if (schema === undefined || plans.length === 0 || files.length === 0) return { findings: [], cached: false };
+  const overlay = Object.fromEntries(files.map(({ path, text }) => [join(root, path), text]));
+  const job = {
+    ...jobFor(folder, deriveWorkload(folder, protocol, schema), roleModules(root, protocol)),
+    rewrittenModule: outputIndex(folder, (path) => Object.hasOwn(overlay, path)),
+    overlay,
+    budget: buildBudget(protocol),
+    shrink: SHRINK_RUNS,
+  };
+  const entry = openCacheEntry(folder, job);
+  const known = entry.pass;
+  if (known === undefined) onStart?.();
+  const report = known ?? spawnVerifier(job);
+  if (typeof report === "string") return { findings: [diagnoseFailure(report, compiled)], cached: false };
+  const findings = diagnoseReport(report, compiled);
+  // What could not be loaded is missing from the inputs, so its repair would go unnoticed.
+  const isPass = report.skipped.length === 0 && findings.every(({ severity }) => severity !== "error");
+  if (known === undefined && isPass) entry.store(report);
+  return { findings, report, cached: known !== undefined };
+}
+
+/** Returns the number of steps that a build simulates. `npm run bench:build` measures what they cost. */
+export function buildBudget({ roles }: Protocol): number {
+  const handlers = roles.flatMap((role) => (role.external ? [] : role.handlers)).length;
+  return Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perHandler * handlers));
+}
+
+/**
+ * Checks only that the routing table on disk gives the same keys when it is loaded again.
+ *
+ * @returns The first unstable route; undefined when there is none, or the check could not be made.
+ */
+export function findUnstableRoute(
+  folder: string,
+  spec: WorkloadSpec,
+  modules: readonly string[],
+): UnstableRoute | undefined {
+  const report = spawnVerifier({ ...jobFor(folder, spec, modules), overlay: {}, budget: ROUTING_BUDGET, shrink: 0 });
+  return typeof report === "string" ? undefined : report.unstableRoute;
+}
+
+function jobFor(
+  folder: string,
+  spec: WorkloadSpec,
+  modules: readonly string[],
+): Omit<VerificationJob, "overlay" | "budget" | "shrink"> {
+  return {
+    spec,
+    tsconfig: nearestConfig(folder),
+    roleModules: modules,
+    runModule: findModule(folder, "run.ts"),
+    rewrittenModule: outputIndex(folder),
+  };
+}

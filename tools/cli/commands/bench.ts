@@ -1,0 +1,153 @@
+import { existsSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { InvalidArgumentError, Option, type Command } from "commander";
+import { compare } from "../../bench/compare.ts";
+import { renderSummary } from "../../bench/renderSummary.ts";
+import { readResult, renderResult, writeResult } from "../../bench/resultFiles.ts";
+import type { Comparison } from "../../bench/result.ts";
+import { baseAndRewritten } from "../../bench/contenders.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { existingFolder } from "../folder.ts";
+import { benchFile, loadBenchSystem, loadRewritten, rewrittenFile } from "../loadModules.ts";
+import { Mistake, theUsersErrors } from "../../usageError.ts";
+import { MOST_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
+import type { Outcome } from "../outcome.ts";
+
+interface BenchOptions {
+  readonly partitions?: readonly number[];
+  /** The part of a core that each process gets. */
+  readonly cpu: number | "none";
+  readonly pairs: number;
+  readonly together?: true;
+  readonly seconds: number;
+  readonly warmUp: number;
+  readonly clients: number;
+  readonly clientProcesses: number;
+  readonly data?: string;
+  readonly out?: string;
+  readonly render?: string;
+}
+
+export function declareBench(program: Command, run: Run): void {
+  withSharedOptions(program.command("bench"))
+    .summary("measure how much more the rewritten protocol can take")
+    .description(
+      "Runs the protocol as written and rewritten, in turns, each instance as a process of its own over TCP with the same small " +
+        "part of a core, and raises the load until throughput stops rising. Besides it measures the CPU that the busiest process " +
+        "needs for a command. Writes a result file, a table and plots, also when it is stopped. docs/reference/benchmarks.md " +
+        "says how to read them.",
+    )
+    .argument("[folder]", "the folder of the protocol", ".")
+    .option(
+      "--partitions <n,...>",
+      "the numbers of partitions to compare; those of the plan unless said",
+      partitionCounts,
+    )
+    .addOption(
+      new Option("--cpu <percent>", "the part of a core that each process gets; none for no limit")
+        .argParser(cpuShare)
+        .default(0.1, "10%"),
+    )
+    .option("--pairs <n>", "how often everything is measured, in turns", wholeNumber(1, 1000), 5)
+    .option("--together", "all at once instead: steadier on a shared machine, if it has room for all")
+    .option("--seconds <s>", "the length of a window", seconds, 3)
+    .option("--warm-up <s>", "how long to run before measuring, while the code gets compiled", seconds, 5)
+    .option("--clients <n>", "clients", wholeNumber(1, 10_000), 64)
+    .option("--client-processes <n>", "over how many processes they are shared out", wholeNumber(1, 64), 1)
+    .option("--data <dir>", "where durable state is kept meanwhile: /dev/shm measures without a disk")
+    .option("--out <dir>", "where the results go; riven-bench/<name of the system> unless said")
+    .option("--render <dir>", "measure nothing: make the table and the plots again from the result in a directory")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven bench samples/voting\n  riven bench samples/paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
+        "  riven bench samples/voting --cpu none --pairs 1\n  riven bench --render riven-bench/voting",
+    )
+    .action((folder: string, options: BenchOptions, command: Command) =>
+      run(command, (context) =>
+        options.render === undefined ? measure(folder, options, context) : renderAgain(options.render, context),
+      ),
+    );
+}
+
+async function measure(folder: string, options: BenchOptions, context: Context): Promise<Outcome> {
+  const { io, progress } = context;
+  const path = existingFolder(folder, io.cwd);
+  const system = await loadBenchSystem(path, io);
+  const rewritten = await loadRewritten(path, io);
+  const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
+  const data = options.data === undefined ? undefined : existingFolder(options.data, io.cwd);
+  const { pairs, warmUp, clients, clientProcesses, cpu } = options;
+  const comparison = await theUsersErrors(() =>
+    compare({
+      name: system.name,
+      contenders: baseAndRewritten(
+        { system, path: benchFile(path) },
+        { system: rewritten, path: rewrittenFile(path) },
+        options.partitions ?? [],
+      ),
+      settings: {
+        cpuShare: cpu === "none" ? 1 : cpu,
+        pairs,
+        together: options.together === true,
+        seconds: options.seconds,
+        warmUpSeconds: warmUp,
+        clients,
+        clientProcesses,
+        seeds: [],
+      },
+      limited: cpu !== "none",
+      data,
+      command: describeCommand(relative(io.cwd, path), options),
+      log: (line) => io.err(`${line}\n`),
+      progress,
+      save: (soFar) => {
+        writeResult(directory, soFar);
+      },
+      onStopped: (reason) =>
+        io.err(`\n${reason}\nWhat was measured until then is in ${relative(io.cwd, directory)}.\n`),
+    }),
+  );
+  return report(comparison, directory, context);
+}
+
+async function renderAgain(out: string, context: Context): Promise<Outcome> {
+  const directory = existingFolder(out, context.io.cwd);
+  if (!existsSync(join(directory, "result.json")))
+    throw new Mistake(
+      `There is no result.json in ${out}.`,
+      "Name the directory that riven bench wrote its results to.",
+    );
+  return report(await theUsersErrors(() => readResult(directory)), directory, context);
+}
+
+async function report(comparison: Comparison, directory: string, { io }: Context): Promise<Outcome> {
+  const files = await renderResult(directory);
+  const written = files.map((file) => relative(io.cwd, file));
+  return {
+    findings: [],
+    root: io.cwd,
+    text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
+    result: { ...comparison, written },
+    failed: comparison.stoppedBecause !== null,
+  };
+}
+
+function describeCommand(folder: string, { partitions, cpu, pairs, together, data }: BenchOptions): string {
+  const share = cpu === "none" ? cpu : `${String(Math.round(cpu * 1000) / 10)}%`;
+  const where = data === undefined ? "" : ` --data ${data}`;
+  return `riven bench ${folder}${partitions === undefined ? "" : ` --partitions ${partitions.join(",")}`} --cpu ${share} --pairs ${String(pairs)}${together === true ? " --together" : ""}${where}`;
+}
+
+function partitionCounts(text: string): readonly number[] {
+  return text.split(",").map(wholeNumber(1, MOST_PARTITIONS));
+}
+
+/** Not undefined where there is no limit: the parser of arguments takes that for an empty text. */
+function cpuShare(text: string): number | "none" {
+  if (text === "none") return text;
+  const percent = Number(text.replace(/%$/, ""));
+  if (!/^\d+(\.\d+)?%?$/.test(text) || percent < 1 || percent > 100) {
+    throw new InvalidArgumentError("It has to be from 1% to 100% of a core, or none.");
+  }
+  return percent / 100;
+}

@@ -1,0 +1,128 @@
+import { join } from "node:path";
+import { Option, type Command } from "commander";
+import { verifyOutput } from "../../build/verifyOutput.ts";
+import {
+  compareEmitted,
+  compile,
+  type CompileResult,
+  type Difference,
+  type EmittedFile,
+  ForeignFileError,
+  OUTPUT_FOLDER,
+  relativePath,
+  writeEmitted,
+  type WriteReport,
+} from "../../../plugin/internal.ts";
+import { count } from "../../../plugin/diagnostics/index.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { existingFolder, shown } from "../folder.ts";
+import { Mistake } from "../../usageError.ts";
+import type { Outcome } from "../outcome.ts";
+import { describeVerification } from "../verify/describeVerification.ts";
+import { buildAgain } from "../watch/buildAgain.ts";
+
+interface BuildOptions {
+  readonly check?: true;
+  readonly watch?: true;
+  readonly verify: boolean;
+}
+
+export function declareBuild(program: Command, run: Run): void {
+  withSharedOptions(program.command("build"))
+    .summary("write the rewritten protocol")
+    .description(
+      "Applies the plan of a protocol and writes one TypeScript file per component, the routing table and source maps " +
+        "to rewritten/, beside the protocol. First it tests that output against the original in the simulator. " +
+        "If the static checker refuses a step or the verifier finds a counterexample, nothing is written.",
+    )
+    .argument("[folder]", "the folder of the protocol", ".")
+    .option("--check", "write nothing; fail when what is there differs from what would be built")
+    .option("--no-verify", "skip the test against the original")
+    .addOption(
+      new Option("--watch", "build again whenever the protocol, its plan or what they import changes").conflicts([
+        "check",
+        "json",
+      ]),
+    )
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven build samples/voting\n  riven build samples/voting --check\n  riven build samples/voting --watch",
+    )
+    .action((folder: string, options: BuildOptions, command: Command) =>
+      run(command, (context) => build(folder, options, context)),
+    );
+}
+
+function build(folder: string, options: BuildOptions, context: Context): Outcome | Promise<Outcome> {
+  const path = existingFolder(folder, context.io.cwd);
+  const write = (compiled: CompileResult): Outcome => verifyAndWrite(path, compiled, options, context);
+  return options.watch === true ? buildAgain(path, write, context) : write(compile(path));
+}
+
+function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
+  const onStart = (): void => context.progress("verifying the rewritten protocol against the original ...");
+  const verified = options.verify ? verifyOutput(compiled, onStart) : undefined;
+  const findings = [...compiled.findings, ...(verified?.findings ?? [])];
+  const outcome = writeOrCompare(path, { ...compiled, findings }, options.check === true, context);
+  const isRewritten = compiled.plans.length > 0 && compiled.files.length > 0;
+  const { text, result } = describeVerification(verified, context);
+  return {
+    ...outcome,
+    text: [isRewritten ? text : "", outcome.text].filter((part) => part !== "").join("\n\n"),
+    result: { ...outcome.result, verification: isRewritten ? result : null },
+  };
+}
+
+function writeOrCompare(
+  path: string,
+  { root, findings, files }: CompileResult,
+  checkOnly: boolean,
+  { io }: Context,
+): Outcome {
+  const about = { findings, root };
+  if (findings.some(({ severity }) => severity === "error")) {
+    return { ...about, text: "Nothing was written.", result: { written: [], removed: [], outOfDate: [] } };
+  }
+  const folderBelowRoot = relativePath(root, join(path, OUTPUT_FOLDER));
+  const place = (file: string): string => shown(join(root, file), io.cwd);
+  if (checkOnly) {
+    const differences = compareEmitted(root, folderBelowRoot, files).map((one) => ({ ...one, path: place(one.path) }));
+    const text = differences.length === 0 ? upToDate(files.length) : staleOutput(differences, shown(path, io.cwd));
+    const outOfDate = differences.map((one) => one.path);
+    return { ...about, text, result: { written: [], removed: [], outOfDate }, failed: outOfDate.length > 0 };
+  }
+  const report = writeOrExplain(root, folderBelowRoot, files, place);
+  const [written, removed] = [report.written.map(place), report.removed.map(place)];
+  const lines = [...written.map((file) => `wrote   ${file}`), ...removed.map((file) => `removed ${file}`)];
+  const text = lines.length === 0 ? upToDate(files.length) : lines.join("\n");
+  return { ...about, text, result: { written, removed, outOfDate: [] } };
+}
+
+function writeOrExplain(
+  root: string,
+  folder: string,
+  files: readonly EmittedFile[],
+  place: (file: string) => string,
+): WriteReport {
+  try {
+    return writeEmitted(root, folder, files);
+  } catch (error) {
+    if (!(error instanceof ForeignFileError)) throw error;
+    throw new Mistake(
+      `${place(error.path)} was not written by Riven, and the output would replace it. Nothing was written.`,
+      "Move the file elsewhere, or delete it.",
+    );
+  }
+}
+
+function upToDate(files: number): string {
+  return `${count(files, "file")}, all up to date.`;
+}
+
+function staleOutput(differences: readonly Difference[], folder: string): string {
+  return [
+    "What is there is not what would be built:",
+    ...differences.map(({ kind, path }) => `  ${kind.padEnd(7)} ${path}`),
+    `Run riven build ${folder} and commit what it writes.`,
+  ].join("\n");
+}

@@ -1,0 +1,91 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Command } from "commander";
+import { replaceFiles } from "../../../plugin/internal.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { existingFolder, shown } from "../folder.ts";
+import { planInit } from "../init/planInit.ts";
+import { Mistake } from "../../usageError.ts";
+import type { Outcome } from "../outcome.ts";
+
+interface InitCommandOptions {
+  /** A folder, or false with --no-example. */
+  readonly example?: string | false;
+  readonly dryRun?: true;
+}
+
+export function declareInit(program: Command, run: Run): void {
+  withSharedOptions(program.command("init"))
+    .summary("add Riven to a project")
+    .description(
+      "Adds the dependency to package.json, the editor plugin to tsconfig.json where the project's TypeScript takes it, and " +
+        "a small protocol to start from. What is there stays as it is, comments included; a second run changes nothing.",
+    )
+    .argument("[folder]", "the folder of the project, with its package.json", ".")
+    .option("--example <folder>", "where the example goes; src/voting unless said, or voting where there is no src")
+    .option("--no-example", "without an example")
+    .option("--dry-run", "write nothing; say what would be done")
+    .addHelpText("after", "\nExamples:\n  riven init --dry-run\n  riven init\n  riven init --example protocols/voting")
+    .action((folder: string, options: InitCommandOptions, command: Command) =>
+      run(command, (context) => init(folder, options, context)),
+    );
+}
+
+function init(folder: string, options: InitCommandOptions, { io }: Context): Outcome {
+  const path = existingFolder(folder, io.cwd);
+  const standard = existsSync(join(path, "src")) ? "src/voting" : "voting";
+  const example = options.example === false ? undefined : (options.example ?? standard);
+  const { changes, hasPlugins } = planInit(path, { example, version: io.version });
+  const dryRun = options.dryRun === true;
+  if (!dryRun) write(path, changes);
+  const place = (file: string): string => shown(join(path, file), io.cwd);
+  const width = Math.max(...changes.map((change) => place(change.path).length));
+  const lines = changes.map((change) => `${place(change.path).padEnd(width)}  ${change.what}`);
+  const text =
+    changes.length === 0
+      ? "Riven is set up here already; nothing was changed."
+      : [dryRun ? "This would be written:" : "Written:", ...lines.map((line) => `  ${line}`)].join("\n");
+  const hasExample = changes.some((change) => /\/run\.m?ts$/.test(change.path));
+  const next =
+    dryRun || changes.length === 0
+      ? ""
+      : nextSteps(hasExample && example !== undefined ? place(example) : "") + editorStep(hasPlugins);
+  const result = { dryRun, written: changes.map((change) => place(change.path)) };
+  return { findings: [], root: path, text: text + next, result };
+}
+
+function write(folder: string, changes: readonly { readonly path: string; readonly text: string }[]): void {
+  try {
+    replaceFiles(folder, changes);
+  } catch (error) {
+    throw new Mistake(`Nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+function nextSteps(example: string): string {
+  const steps = [
+    ["npm install", ""],
+    [`npx riven check ${example}`, "what Riven has to say about it"],
+    [`npx riven build ${example}`, "writes the protocol as the plan wants it, to read and to commit"],
+    [`npx riven verify ${example}`, "runs it against the original"],
+    [`npx riven run ${example}`, "runs it under load, and measures it"],
+  ] as const;
+  const shownSteps = example === "" ? steps.slice(0, 1) : steps;
+  const width = Math.max(...shownSteps.map(([command]) => command.length));
+  const lines = shownSteps.map(([command, why]) => `  ${command.padEnd(width)}  ${why}`.trimEnd());
+  return `\n\nNext:\n${lines.join("\n")}`;
+}
+
+/** No setting can take this step for the user: VS Code runs a workspace's TypeScript only with consent. */
+function editorStep(hasPlugins: boolean): string {
+  const lines = hasPlugins
+    ? [
+        "VS Code shows Riven's diagnostics only when it uses the project's TypeScript. Open a source file and choose",
+        '"Allow" when it asks, or run "TypeScript: Select TypeScript Version" and choose "Use Workspace Version".',
+      ]
+    : [
+        "The editor plugin needs TypeScript 5.9 or 6 in this project: install it, and run riven init again.",
+        "The language server works with any version; see node_modules/riven/docs/reference/editor.md.",
+      ];
+  return `\n\nEditor:\n${lines.map((line) => `  ${line}`).join("\n")}`;
+}

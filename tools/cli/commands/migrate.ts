@@ -1,0 +1,85 @@
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Command } from "commander";
+import { deploy, digest } from "../../../runtime/index.ts";
+import { migrate, type MigrateResult, type Migration, type RoleMigration } from "../../maintenance/migrate.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { existingFolder, shown } from "../folder.ts";
+import type { Io } from "../io.ts";
+import { loadDefault, loadRewritten, loadSystem } from "../loadModules.ts";
+import { Mistake } from "../../usageError.ts";
+import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
+import type { Outcome } from "../outcome.ts";
+import { maintainData } from "../repartition/maintainData.ts";
+
+interface MigrateCommandOptions {
+  readonly data: string;
+  readonly with?: string;
+  readonly base?: true;
+  readonly partitions?: number;
+  readonly dryRun?: true;
+}
+
+const SHAPE =
+  "A migration has a function for each role that changes: export default { Store: (stored) => ({ ...stored, … }) }.";
+
+export function declareMigrate(program: Command, run: Run): void {
+  withSharedOptions(program.command("migrate"))
+    .summary("convert durable state to changed fields and types")
+    .description(
+      "Applies your function to the stored fields of each node, while nothing runs on the data directory, and checks the " +
+        "result against the current types. What was there is kept in a backup directory. If it is interrupted, nothing " +
+        `has happened, or the next command finishes it. ${SHAPE} docs/reference/durability.md says more.`,
+    )
+    .argument("[folder]", "the folder of the protocol, with the new types", ".")
+    .requiredOption("--data <dir>", "the data directory, as given to riven run")
+    .option("--with <file>", "the migration; without one, stored values are kept, and must have the new types")
+    .option("--base", "for a system that runs as written")
+    .option("--partitions <n>", "as given to riven run", wholeNumber(1, MOST_PARTITIONS))
+    .option("--dry-run", "convert and check everything, and change nothing")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven migrate samples/twopc --data /tmp/twopc --with migrations/decisions.ts\n" +
+        "  riven migrate samples/twopc --data /tmp/twopc --base --with migrations/decisions.ts --dry-run",
+    )
+    .action((folder: string, options: MigrateCommandOptions, command: Command) =>
+      run(command, (context) => migrateData(folder, options, context)),
+    );
+}
+
+async function migrateData(folder: string, options: MigrateCommandOptions, context: Context): Promise<Outcome> {
+  const { io } = context;
+  const path = existingFolder(folder, io.cwd);
+  const system = await loadSystem(path, io);
+  const rewritten = options.base === true ? undefined : await loadRewritten(path, io);
+  const migration = options.with === undefined ? undefined : await loadMigration(resolve(io.cwd, options.with), io);
+  const [data, dryRun] = [resolve(io.cwd, options.data), options.dryRun === true];
+  return maintainData(
+    context,
+    dryRun,
+    () =>
+      migrate({ deployment: deploy(system, { rewritten, partitions: options.partitions }), data, migration, dryRun }),
+    (result) => renderMigration(result, dryRun),
+  );
+}
+
+async function loadMigration(file: string, io: Io): Promise<Migration> {
+  const exported = await loadDefault(file, io, SHAPE);
+  const entries = typeof exported === "object" && exported !== null ? Object.entries(exported) : [];
+  const roles = entries.filter((entry): entry is [string, RoleMigration] => typeof entry[1] === "function");
+  if (roles.length === 0 || roles.length < entries.length) {
+    throw new Mistake(`The default export of ${shown(file, io.cwd)} is not a migration.`, SHAPE);
+  }
+  return { digest: digest(readFileSync(file, "utf8").replaceAll("\r\n", "\n")), roles: new Map(roles) };
+}
+
+function renderMigration({ nodes, alreadyApplied, backup }: MigrateResult, dryRun: boolean): string {
+  if (alreadyApplied) return "This migration has been applied already, and was not applied again.";
+  const lines = nodes.map(
+    ({ node, fields, removed }) =>
+      `${node}: ${fields.join(", ") || "no fields"}${removed.length === 0 ? "" : `; removed: ${removed.join(", ")}`}`,
+  );
+  if (dryRun) return [...lines, "Nothing was changed: this was a dry run."].join("\n");
+  if (backup === undefined) return "There is nothing to migrate: the stored state has the current types.";
+  return [...lines, `The state is migrated. What was there is in ${backup}; remove it when all is well.`].join("\n");
+}

@@ -1,0 +1,125 @@
+import { basename, resolve } from "node:path";
+import { Option, type Command } from "commander";
+import { countFindings, sourceFiles } from "../../../plugin/diagnostics/index.ts";
+import { compile } from "../../../plugin/internal.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { shown } from "../folder.ts";
+import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
+import { Mistake } from "../../usageError.ts";
+import type { Outcome } from "../outcome.ts";
+import { checkTarget, writeFiles } from "../verify/outputs.ts";
+import { builtPage } from "../../viz/builtPage.ts";
+import { fillPage } from "../../viz/fillPage.ts";
+import { computeLayout } from "../../viz/layout/computeLayout.ts";
+import type { View } from "../../viz/layout/scene.ts";
+import { toMermaid } from "../../viz/mermaid.ts";
+import { openFile } from "../../viz/openFile.ts";
+import { describePicture } from "../../viz/picture/describePicture.ts";
+import type { Picture } from "../../viz/picture/picture.ts";
+import { folderOf, recordAsked, type RunOptions } from "../viz/recordRequestedRun.ts";
+
+const FORMATS = ["html", "svg", "mermaid"] as const;
+
+interface VizOptions extends RunOptions {
+  readonly out?: string;
+  readonly open?: true;
+  readonly format: (typeof FORMATS)[number];
+  readonly view: View;
+  readonly json?: true;
+}
+
+export function declareViz(program: Command, run: Run): void {
+  withSharedOptions(program.command("viz"))
+    .summary("show a protocol before and after its rewrite, as a page or a picture")
+    .description(
+      "Makes one HTML file that shows the roles, their components and partitions, who sends what to whom, which rule moved " +
+        "what and why that is safe, and what was refused. It works offline. For documents there are SVG and Mermaid.",
+    )
+    .argument(
+      "[folder]",
+      "the folder of the protocol; unless said, the working directory, or what the --replay file says",
+    )
+    .option("--out <file>", "where to write; unless said, a page goes to <folder>.html here, anything else is printed")
+    .option("--open", "open the page in the browser")
+    .addOption(new Option("--format <format>", "what to make").choices(FORMATS).default("html"))
+    .addOption(
+      new Option("--view <view>", "of which an SVG or Mermaid picture is")
+        .choices(["before", "after"])
+        .default("after"),
+    )
+    .option("--run", "with a simulated run of the rewritten protocol, to step through")
+    .addOption(
+      new Option("--replay <file>", "with the run of a counterexample that riven verify --save has kept").conflicts(
+        "run",
+      ),
+    )
+    .option("--seed <n>", "of the run", wholeNumber(0), 1)
+    .option("--clients <n>", "in the run", wholeNumber(1, 16), 2)
+    .option("--operations <n>", "of each client in the run", wholeNumber(1, 16), 1)
+    .option("--partitions <n>", "of every partitioned component in the run", wholeNumber(1, MOST_PARTITIONS))
+    .option("--faults", "messages are lost in the run, and nodes crash and come back")
+    .addHelpText("after", EXAMPLES)
+    .action((folder: string | undefined, options: VizOptions, command: Command) =>
+      run(command, (context) => {
+        checkRunOptions(command, options);
+        return show(folder, options, context);
+      }),
+    );
+}
+
+/** What would be ignored is a mistake. */
+function checkRunOptions(command: Command, { run, replay, format, json }: VizOptions): void {
+  for (const option of ["seed", "clients", "operations", "partitions", "faults"])
+    if (run !== true && command.getOptionValueSource(option) === "cli") throw new Mistake(`--${option} is for --run.`);
+  if ((run === true || replay !== undefined) && format !== "html" && json !== true)
+    throw new Mistake("Only the page has runs.", `Leave out --format ${format}.`);
+}
+
+const EXAMPLES = `
+Examples:
+  riven viz samples/voting --open
+  riven viz samples/voting --out docs/voting.html
+  riven viz samples/voting --run --seed 7 --open
+  riven viz --replay lost-vote.json --open
+  riven viz samples/voting --format svg --view before --out docs/before.svg
+  riven viz samples/voting --format mermaid`;
+
+async function show(folder: string | undefined, options: VizOptions, { io, progress }: Context): Promise<Outcome> {
+  const path = folderOf(folder, options, io);
+  const name = basename(path);
+  // Who asks for JSON has no use for a page beside it.
+  const file = options.out ?? (options.format === "html" && options.json !== true ? `${name}.html` : undefined);
+  if (file !== undefined) checkTarget(file, io.cwd);
+  progress("reading the protocol, and asking what could be rewritten ...");
+  // Pictures have no room for what a page says.
+  const whole = options.format === "html" || options.json === true;
+  const compiled = compile(path, { explore: whole, emit: whole });
+  const { root, protocol, findings } = compiled;
+  if (protocol.roles.length === 0) return { findings, root, text: "", result: null };
+  const names = { name, folder: shown(path, io.cwd), file: sourceFiles(root, path).name };
+  const picture = { ...describePicture(compiled, names), run: await recordAsked(path, options, io) };
+  progress("drawing ...");
+  const text = await draw(picture, options);
+  if (file === undefined) return { findings: [], root, text: text.trimEnd(), result: { picture, written: null } };
+  writeFiles([{ path: resolve(io.cwd, file), text }]);
+  const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));
+  const said = [
+    `wrote ${shown(resolve(io.cwd, file), io.cwd)}`,
+    ...(opened ? [] : ["Nothing here opens files; open it in a browser."]),
+    // What is wrong belongs to `check`; the page has the errors too.
+    ...(findings.length === 0 ? [] : [`${countFindings(findings)}; riven check ${shown(path, io.cwd)} shows them.`]),
+  ];
+  return {
+    findings: [],
+    root,
+    text: said.join("\n"),
+    result: { picture, written: shown(resolve(io.cwd, file), io.cwd) },
+  };
+}
+
+async function draw(picture: Picture, { format, view }: VizOptions): Promise<string> {
+  if (format === "mermaid") return toMermaid(picture, view);
+  const { page, renderStill } = builtPage();
+  const layouts = await computeLayout(picture);
+  return format === "svg" ? renderStill(picture, layouts, view) : fillPage(page, picture, layouts);
+}

@@ -1,0 +1,139 @@
+/** What `riven init` would change in a project. Nothing is written here, and what is there already is left alone. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  compilerOptionsIn,
+  defaultEnding,
+  folderWith,
+  installedTypeScript,
+  nearestConfig,
+  needsMtsInCommonJs,
+} from "../../../plugin/internal.ts";
+import { shown } from "../folder.ts";
+import { Mistake } from "../../usageError.ts";
+import { isObject, parseObject, withValue } from "./editJson.ts";
+import { exampleFiles } from "./example.ts";
+
+export interface Change {
+  /** Relative to the project, with forward slashes. */
+  readonly path: string;
+  readonly text: string;
+  /** What it does, for people. */
+  readonly what: string;
+}
+
+export interface InitPlan {
+  readonly changes: readonly Change[];
+  /** Whether the project's TypeScript can load the editor plugin. */
+  readonly hasPlugins: boolean;
+}
+
+export interface InitOptions {
+  /** Where the example goes, relative to the project; undefined: there shall be none. */
+  readonly example: string | undefined;
+  /** Of this package. */
+  readonly version: string;
+}
+
+/**
+ * @param folder Absolute path of the project.
+ * @throws Mistake when there is no package.json, or a file that has to be changed is not understood.
+ */
+export function planInit(folder: string, { example, version }: InitOptions): InitPlan {
+  const manifest = readText(folder, "package.json");
+  if (manifest === undefined) throw new Mistake("There is no package.json here.", "Run npm init first.");
+  const declared = parseObject(manifest, "package.json");
+  const hasPlugins = takesPlugins(folder, declared);
+  const changes = [
+    ...addDependency(manifest, version),
+    ...configureTypeScript(folder, join(folder, example ?? "src"), hasPlugins),
+    ...(hasPlugins ? chooseTypeScript(folder) : []),
+    ...(example === undefined ? [] : addExample(folder, example, declared["type"] === "module")),
+  ];
+  return { changes, hasPlugins };
+}
+
+const DEPENDENCIES = ["dependencies", "devDependencies", "peerDependencies", "optionalDependencies"];
+
+function addDependency(text: string, version: string): readonly Change[] {
+  const manifest = parseObject(text, "package.json");
+  if (manifest["name"] === "riven" || dependencyIn(manifest, "riven") !== undefined) return [];
+  const changed = withValue(text, ["dependencies", "riven"], `^${version}`);
+  return [{ path: "package.json", text: changed, what: "riven is a dependency" }];
+}
+
+function dependencyIn(manifest: { readonly [key: string]: unknown }, name: string): unknown {
+  return DEPENDENCIES.map((kind) => manifest[kind]).find((listed) => isObject(listed) && name in listed);
+}
+
+/** Whether editors run a TypeScript server for the project that takes plugins: that of TypeScript 7 takes none. */
+function takesPlugins(folder: string, manifest: { readonly [key: string]: unknown }): boolean {
+  const listed = dependencyIn(manifest, "typescript");
+  const wanted = isObject(listed) ? listed["typescript"] : undefined;
+  const major = installedTypeScript(folder) ?? (typeof wanted === "string" ? /\d+/.exec(wanted)?.[0] : undefined);
+  return major !== undefined && Number(major) < 7;
+}
+
+const NEW_CONFIG = `{
+  "compilerOptions": {
+    "target": "es2022",
+    "module": "nodenext",
+    "strict": true,
+    "allowImportingTsExtensions": true,
+    "noEmit": true,
+    "skipLibCheck": true
+  }
+}
+`;
+
+/** @param sources Absolute path of the folder for protocols. Editors read plugins from the configuration that covers it. */
+function configureTypeScript(folder: string, sources: string, hasPlugins: boolean): readonly Change[] {
+  const config = existsSync(join(folder, "tsconfig.json")) ? nearestConfig(sources) : undefined;
+  const path = config === undefined ? "tsconfig.json" : shown(config, folder);
+  const present = readText(folder, path);
+  const text = present ?? NEW_CONFIG;
+  const own = parseObject(text, path)["compilerOptions"];
+  // A list of plugins replaces the one that is inherited, so that has to be repeated.
+  const listed = (isObject(own) ? own["plugins"] : undefined) ?? compilerOptionsIn(sources)["plugins"];
+  const plugins: readonly unknown[] = Array.isArray(listed) ? listed : [];
+  const isListed = plugins.some((plugin) => isObject(plugin) && plugin["name"] === "riven");
+  const what = "lists the editor plugin";
+  if (hasPlugins && !isListed) {
+    const changed = withValue(text, ["compilerOptions", "plugins"], [...plugins, { name: "riven" }]);
+    return [{ path, text: changed, what }];
+  }
+  return present === undefined ? [{ path, text, what: "how TypeScript reads the protocols" }] : [];
+}
+
+/** The server only finds plugins beside the TypeScript of the project, and VS Code has one of its own. */
+function chooseTypeScript(folder: string): readonly Change[] {
+  const path = ".vscode/settings.json";
+  const present = readText(folder, path) ?? "{}\n";
+  const settings = parseObject(present, path);
+  // A project that has chosen its TypeScript keeps the choice, under the old name of the setting or the new one.
+  if ("typescript.tsdk" in settings || "js/ts.tsdk.path" in settings) return [];
+  // In a workspace, TypeScript is installed at the root.
+  const owner = folderWith("node_modules/typescript", folder) ?? folder;
+  const located = withValue(
+    present,
+    ["typescript.tsdk"],
+    `${shown(owner, folder)}/node_modules/typescript/lib`.replace(/^\.\//, ""),
+  );
+  const text = withValue(located, ["typescript.enablePromptUseWorkspaceTsdk"], true);
+  return [{ path, text, what: "VS Code offers to use the project's TypeScript, which loads the plugin" }];
+}
+
+function addExample(folder: string, example: string, isEsm: boolean): readonly Change[] {
+  if (existsSync(join(folder, example))) return [];
+  const hasConfig = existsSync(join(folder, "tsconfig.json"));
+  const options = compilerOptionsIn(join(folder, example));
+  // `npm init -y` followed by `tsc --init` makes such a project.
+  const extension = hasConfig && !isEsm && needsMtsInCommonJs(options) ? ".mts" : ".ts";
+  const files = exampleFiles(hasConfig ? defaultEnding(options) : ".ts", extension);
+  return files.map(({ name, text, what }) => ({ path: `${example}/${name}`, text, what }));
+}
+
+function readText(folder: string, path: string): string | undefined {
+  const file = join(folder, path);
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+}

@@ -1,0 +1,191 @@
+/** Loads the user's modules that commands run: `run.ts` or the roles themselves, and `rewritten/index.ts`. */
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { WorkloadSpec } from "../../decorators/schema.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
+import { generateSystem } from "../workload/generateSystem.ts";
+import {
+  deriveSchema,
+  deriveWorkload,
+  findModule,
+  openProject,
+  outputIndex,
+  readProtocol,
+  roleModules,
+} from "../../plugin/internal.ts";
+import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
+import { shown } from "./folder.ts";
+import type { Io } from "./io.ts";
+import { Mistake, theUsersErrors } from "../usageError.ts";
+
+/** The absolute path of the module that describes a system. */
+export function systemFile(folder: string): string {
+  return findModule(folder, "run.ts") ?? join(folder, "run.ts");
+}
+
+/** The absolute path of the module that describes a system to be measured: one of its own, where there is one. */
+export function benchFile(folder: string): string {
+  return findModule(folder, "bench.ts") ?? systemFile(folder);
+}
+
+/** The absolute path of the module that `riven build` writes for the runtime. */
+export function rewrittenFile(folder: string): string {
+  return outputIndex(folder);
+}
+
+/** Loads the system of `run.ts`. Without that file, it generates one with default nodes and generated clients. */
+export function loadSystem(folder: string, io: Io): Promise<SystemDefinition> {
+  return loadSystemFrom(systemFile(folder), io);
+}
+
+/** Loads the system of `bench.ts`, or else the one of {@link loadSystem}. */
+export function loadBenchSystem(folder: string, io: Io): Promise<SystemDefinition> {
+  return loadSystemFrom(benchFile(folder), io);
+}
+
+/** What the source of a protocol says about running it. */
+export interface ProtocolSource {
+  readonly spec: WorkloadSpec;
+  /** The absolute paths of the modules that declare roles. */
+  readonly modules: readonly string[];
+}
+
+/** The workloads of a protocol: that of `run.ts`, if there is one, and the generated ones. */
+export interface LoadedWorkloads {
+  readonly workloads: readonly [Workload, ...Workload[]];
+  /** Undefined when `run.ts` describes roles that are declared outside its folder. */
+  readonly source: ProtocolSource | undefined;
+}
+
+/** @param wanted Selects one workload. */
+export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadName): Promise<LoadedWorkloads> {
+  const file = systemFile(folder);
+  const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
+  const source = declared === undefined ? requireSource(file, io) : readSource(folder);
+  const modules = source === undefined ? [] : await importAll(source.modules, io);
+  const all: readonly Workload[] =
+    source === undefined
+      ? [{ name: "declared", system: declared as SystemDefinition }]
+      : (await theUsersErrors(() => workloadsOf(source.spec, modules, declared))).map(({ name, system }) => ({
+          name,
+          system: withModules(system, source),
+        }));
+  const [first, ...others] = all.filter(({ name }) => wanted === undefined || name === wanted);
+  if (first !== undefined) return { workloads: [first, ...others], source };
+  throw new Mistake(
+    `There is no ${String(wanted)} workload in ${shown(folder, io.cwd)}.`,
+    `The workloads there are: ${all.map(({ name }) => name).join(", ")}. The declared one needs a run.ts.`,
+  );
+}
+
+async function loadSystemFrom(file: string, io: Io): Promise<SystemDefinition> {
+  if (existsSync(file)) {
+    const declared = await loadDeclared(file, io);
+    const source = readSource(dirname(file));
+    return source === undefined ? declared : { ...declared, schema: source.spec.schema };
+  }
+  const source = requireSource(file, io);
+  const modules = await importAll(source.modules, io);
+  return withModules(await theUsersErrors(() => generateSystem(source.spec, modules, "load")), source);
+}
+
+/** Records where a generated system's roles are, for child processes and saved tests. */
+function withModules(system: SystemDefinition, { modules }: ProtocolSource): SystemDefinition {
+  return system.generated === undefined ? system : { ...system, generated: { ...system.generated, modules } };
+}
+
+async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
+  const exported = await loadDefault(file, io, "It says which nodes there are: export default system({ … }).");
+  if (isSystemDefinition(exported)) return exported;
+  throw new Mistake(
+    `The default export of ${shown(file, io.cwd)} is not a system.`,
+    'It has to be: export default system({ name, roles, clients }), with system from "riven/runtime".',
+  );
+}
+
+/** Reads the source, not the last build, so that the schema describes the classes that are about to run. */
+function readSource(folder: string): ProtocolSource | undefined {
+  const opened = openProject(folder);
+  if (opened.findings !== undefined) return undefined;
+  const protocol = readProtocol(opened.project);
+  const spec = deriveWorkload(folder, protocol, deriveSchema(opened.project, protocol));
+  return { spec, modules: roleModules(opened.project.root, protocol) };
+}
+
+function requireSource(file: string, io: Io): ProtocolSource {
+  const source = readSource(dirname(file));
+  if (source !== undefined) return source;
+  throw new Mistake(
+    `There is no ${shown(file, io.cwd)}, and no protocol from which to generate a system.`,
+    `Run riven check ${shown(dirname(file), io.cwd)} to see why.`,
+  );
+}
+
+async function importAll(files: readonly string[], io: Io): Promise<readonly object[]> {
+  const modules: object[] = [];
+  for (const file of files) {
+    const module = (await importFile(file, io)) as object;
+    // A CommonJS module has its exports under `default`.
+    const exported = property(module, "default");
+    modules.push(module, ...(isObject(exported) ? [exported] : []));
+  }
+  return modules;
+}
+
+/** The default export of `rewritten/index.ts`: the classes of the components, and the routing table. */
+export async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
+  const build = `Run riven build ${shown(folder, io.cwd)} first.`;
+  const exported = await loadDefault(rewrittenFile(folder), io, build);
+  if (!isRewrittenSystem(exported)) {
+    throw new Mistake(
+      `The default export of ${shown(rewrittenFile(folder), io.cwd)} is not a rewritten system.`,
+      build,
+    );
+  }
+  return exported;
+}
+
+/** Loads the default export of one of the user's modules. */
+export async function loadDefault(file: string, io: Io, whatItIs: string): Promise<unknown> {
+  if (!existsSync(file)) throw new Mistake(`There is no ${shown(file, io.cwd)}.`, whatItIs);
+  return defaultExport(await importFile(file, io));
+}
+
+function importFile(file: string, io: Io): Promise<unknown> {
+  return io.importModule(file).catch((error: unknown) => {
+    throw new Mistake(`${shown(file, io.cwd)} could not be loaded: ${describe(error)}`);
+  });
+}
+
+/** Through the wrapper that a CommonJS module gets when it is imported, if there is one. */
+function defaultExport(module: unknown): unknown {
+  const exported = property(module, "default");
+  return property(exported, "default") ?? exported;
+}
+
+/** The message of an error of the user's own code, and where it comes from. */
+function describe(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const place = /^\s+at .*$/m.exec(error.stack ?? "")?.[0].trim();
+  return place === undefined ? error.message : `${error.message}\n  ${place}`;
+}
+
+function isSystemDefinition(value: unknown): value is SystemDefinition {
+  return (
+    typeof property(value, "name") === "string" &&
+    Array.isArray(property(value, "roles")) &&
+    [property(value, "clients")].flat().every((entry) => typeof property(entry, "driver") === "function")
+  );
+}
+
+function isRewrittenSystem(value: unknown): value is RewrittenSystem {
+  return isObject(property(value, "components")) && isObject(property(property(value, "routing"), "roles"));
+}
+
+function property(value: unknown, name: string): unknown {
+  return isObject(value) ? value[name] : undefined;
+}
+
+function isObject(value: unknown): value is { readonly [name: string]: unknown } {
+  return typeof value === "object" && value !== null;
+}

@@ -1,0 +1,41 @@
+#!/usr/bin/env node
+import { createRequire } from "node:module";
+import { isatty } from "node:tty";
+import { pathToFileURL } from "node:url";
+
+const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
+
+/** In the repository this file is TypeScript, run by tsx; in the package it is JavaScript, run by Node. */
+const underTsx = import.meta.url.endsWith(".ts");
+
+const argv = process.argv.slice(2);
+
+if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
+  // The server has the compiler in a thread of its own. Loading it here too would cost a second and a hundred megabytes.
+  const { serveStandardStreams } = await import("../../plugin/editor/lsp/serveStandardStreams.ts");
+  await serveStandardStreams(version);
+} else {
+  process.exitCode = await runCommand();
+}
+
+async function runCommand(): Promise<number> {
+  const [{ main }, { importUserModule }] = await Promise.all([import("./main.ts"), import("./importUserModule.ts")]);
+  return main(argv, {
+    out: (text) => process.stdout.write(text),
+    err: (text) => process.stderr.write(text),
+    cwd: process.cwd(),
+    colour: isatty(1) && process.env["NO_COLOR"] === undefined,
+    watched: isatty(2),
+    columns: isatty(1) ? process.stdout.columns : undefined,
+    version,
+    importModule: (file) => (underTsx ? import(pathToFileURL(file).href) : importUserModule(file)),
+    interrupted,
+  });
+}
+
+/** Whoever insists, with a second signal, ends the process at once. */
+function interrupted(): Promise<void> {
+  return new Promise((resolve) => {
+    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => resolve());
+  });
+}

@@ -1,0 +1,33 @@
+/** A measured run, for people. */
+import { type Colours, count, renderTable } from "../../../plugin/diagnostics/index.ts";
+import { printRunResult } from "../../cluster/printRunResult.ts";
+import type { ProcessResult, RunResult } from "../../cluster/runResult.ts";
+
+export function renderRun(run: RunResult, colours: Colours): string {
+  return [
+    printRunResult(run),
+    renderTable([COLUMNS, ...run.processes.map(processRow)]),
+    ...complaints(run.processes).map((line) => colours.red(line)),
+  ].join("\n");
+}
+
+const COLUMNS = ["process", "CPU µs per command", "activations", "messages per write"];
+
+function processRow(process: ProcessResult): readonly string[] {
+  return [
+    process.name,
+    process.cpuMicrosecondsPerCommand.toFixed(1),
+    String(process.activations),
+    process.messagesPerWrite.toFixed(1),
+  ];
+}
+
+/** What a healthy run has none of. */
+function complaints(processes: readonly ProcessResult[]): readonly string[] {
+  return processes.flatMap(({ name, failures, deadLetters, dropped, rejected = 0 }) => [
+    ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed and had no effect`] : []),
+    ...(rejected > 0 ? [`${name}: ${count(rejected, "message")} rejected`] : []),
+    ...(deadLetters > 0 ? [`${name}: ${count(deadLetters, "message")} to nobody`] : []),
+    ...(dropped > 0 ? [`${name}: ${count(dropped, "message")} dropped`] : []),
+  ]);
+}

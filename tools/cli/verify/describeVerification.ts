@@ -1,0 +1,48 @@
+/** What `riven build` prints about its verification, besides diagnostics. */
+import type { VerifiedOutput } from "../../build/verifyOutput.ts";
+import { count, wrap } from "../../../plugin/diagnostics/index.ts";
+import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
+import type { Context } from "../context.ts";
+import { hasGaps, renderReach } from "./renderReach.ts";
+
+/** @param verified Undefined when `--no-verify` skipped the verification. */
+export function describeVerification(
+  verified: VerifiedOutput | undefined,
+  { colours, io }: Context,
+): { readonly text: string; readonly result: object } {
+  if (verified === undefined)
+    return { text: "not verified: --no-verify skipped the test against the original.", result: { verdict: "skipped" } };
+  const { report, findings, cached } = verified;
+  const { inputs: _inputs, ...details } = report ?? { inputs: [] };
+  const isRefused = findings.some(({ severity }) => severity === "error");
+  if (isRefused || report?.reach === undefined || report.runs === 0) {
+    const diagram = report?.counterexample?.diagram;
+    return {
+      text: diagram === undefined ? "" : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
+      result: { verdict: isRefused && report !== undefined ? "counterexample" : "not verified", cached, ...details },
+    };
+  }
+  const { reach, runs, unfinishedRuns, workloads, caveats } = report;
+  const verdict =
+    hasGaps(reach) || unfinishedRuns > 0 || caveats.length > 0 || report.isCutShort === true
+      ? "partly verified"
+      : "verified";
+  const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
+  const lines = [
+    wrap(
+      `${colours.green(verdict)}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`,
+    ),
+    ...(unfinishedRuns === 0
+      ? []
+      : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
+    ...(report.isCutShort === true
+      ? ["  Slow or runaway activations ended the runs before the budget was spent."]
+      : []),
+    // The other caveats are diagnostics.
+    ...renderReach(
+      reach,
+      caveats.filter(({ kind }) => kind === "assumption"),
+    ),
+  ];
+  return { text: lines.join("\n"), result: { verdict, cached, ...details } };
+}

@@ -1,0 +1,61 @@
+/** States what a passed verification did not exercise. */
+import { count, wrap } from "../../../plugin/diagnostics/index.ts";
+import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
+
+/** More names than this are counted, not listed; `--json` has all of them. */
+const MOST_NAMES = 8;
+
+/** Whether some handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
+export function hasGaps({
+  unreachedHandlers,
+  unreachedForwards,
+  unreachedPartitions,
+  handlers,
+  rejected,
+}: Reach): boolean {
+  const unreached = unreachedHandlers.length + unreachedForwards.length + unreachedPartitions.length;
+  return (
+    unreached > 0 || rejected !== undefined || handlers.some(({ activations, failures }) => failures === activations)
+  );
+}
+
+/** Returns one indented item for each gap, failing handler and caveat. */
+export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly string[] {
+  const unreached = (noun: string, names: readonly string[]): readonly string[] => {
+    const more = names.length > MOST_NAMES ? `, and ${String(names.length - MOST_NAMES)} more` : "";
+    return names.length === 0
+      ? []
+      : [`No run reached ${count(names.length, noun)}: ${names.slice(0, MOST_NAMES).join(", ")}${more}.`];
+  };
+  const failing = reach.handlers
+    .filter(({ failures }) => failures > 0)
+    .map(({ handler, activations, failures, example = "" }) => {
+      const share = failures === activations ? "all" : `${String(failures)} of`;
+      return `${handler} threw in ${share} ${count(activations, "activation")}, in the original too. For example, ${example}`;
+    });
+  return [
+    ...unreached("handler", reach.unreachedHandlers),
+    ...unreached("forward", reach.unreachedForwards),
+    ...unreached("partition", reach.unreachedPartitions),
+    ...failing,
+    ...renderRejected(reach.rejected),
+    ...caveats.map(renderCaveat),
+  ].map((item) => wrap(item, "  ", "    "));
+}
+
+/** Returns one item about the rejected messages, if there were any. */
+export function renderRejected(rejected: Rejected | undefined): readonly string[] {
+  if (rejected === undefined) return [];
+  return [`Input validation rejected ${count(rejected.messages, "message")}. For example, ${rejected.example}`];
+}
+
+function renderCaveat({ kind, handler, summary }: Caveat): string {
+  switch (kind) {
+    case "runaway":
+      return `warning: ${handler} can run without bound, in the original too. The watchdog stopped it after ${summary}.`;
+    case "host call":
+      return `warning: Runs were discarded, because ${summary}`;
+    case "assumption":
+      return `Runs were discarded in which generated clients led to this: ${summary}`;
+  }
+}

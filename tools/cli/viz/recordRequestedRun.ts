@@ -1,0 +1,41 @@
+/** The run that the command line asks for: one of a seed, or one that was kept in a file. */
+import { dirname, resolve } from "node:path";
+import { Reruns } from "../../verify/counterexample/recordedRun.ts";
+import { existingFolder } from "../folder.ts";
+import type { Io } from "../io.ts";
+import { loadRewritten, loadWorkloads } from "../loadModules.ts";
+import { theUsersErrors } from "../../usageError.ts";
+import { readCounterexample } from "../verify/replayFile.ts";
+import type { Recording } from "../../viz/run/recording.ts";
+import { recordRun } from "../../viz/run/recordRun.ts";
+
+/** As on the command line. */
+export interface RunOptions {
+  readonly run?: true;
+  readonly replay?: string;
+  readonly seed: number;
+  readonly clients: number;
+  readonly operations: number;
+  readonly partitions?: number;
+  readonly faults?: true;
+}
+
+/** The folder of the protocol: as said, or as the file says. */
+export function folderOf(folder: string | undefined, { replay }: RunOptions, { cwd }: Io): string {
+  if (folder !== undefined || replay === undefined) return existingFolder(folder ?? ".", cwd);
+  return existingFolder(resolve(cwd, dirname(replay), readCounterexample(replay, cwd).protocol), cwd);
+}
+
+/** @param folder Absolute. */
+export async function recordAsked(folder: string, options: RunOptions, io: Io): Promise<Recording | null> {
+  const { run, replay, seed, clients, operations, partitions, faults = false } = options;
+  if (run !== true && replay === undefined) return null;
+  const kept = replay === undefined ? undefined : readCounterexample(replay, io.cwd);
+  const [{ system }] = (await loadWorkloads(folder, io, kept?.workload)).workloads;
+  const rewritten = await loadRewritten(folder, io);
+  return theUsersErrors(() => {
+    if (kept !== undefined) return recordRun({ system, rewritten, ...kept });
+    const asked = { system, rewritten, clients, operations, partitions, faults };
+    return recordRun({ system, rewritten, setup: new Reruns({ system, rewritten }).setupOf(asked, seed) });
+  });
+}

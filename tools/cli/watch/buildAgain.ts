@@ -1,0 +1,52 @@
+import { Engine } from "../../../plugin/editor/index.ts";
+import type { CompileResult } from "../../../plugin/internal.ts";
+import type { Context } from "../context.ts";
+import { shown } from "../folder.ts";
+import { Mistake } from "../../usageError.ts";
+import type { Outcome } from "../outcome.ts";
+import { ProtocolChanges } from "./changes.ts";
+
+/**
+ * Builds a protocol, and again whenever something changes that it is made from, until somebody interrupts. Nothing that is
+ * wrong with the protocol ends it.
+ *
+ * @param folder Absolute.
+ * @param write Writes what was compiled, and says what it did.
+ */
+export async function buildAgain(
+  folder: string,
+  write: (compiled: CompileResult) => Outcome,
+  { io, show, progress }: Context,
+): Promise<Outcome> {
+  const interrupted = io.interrupted().then(() => undefined);
+  const changes = new ProtocolChanges(folder);
+  const engine = new Engine();
+  const build = (): Outcome => {
+    progress(`building ${shown(folder, io.cwd)} ...`);
+    try {
+      return write(engine.check(folder));
+    } catch (error) {
+      engine.reset();
+      return { findings: [], root: folder, text: `error: ${describe(error)}`, result: null };
+    }
+  };
+  try {
+    show(build());
+    io.err(`Watching ${shown(folder, io.cwd)} and what it imports; Ctrl-C ends.\n`);
+    for (;;) {
+      const burst = await Promise.race([changes.next(), interrupted]);
+      if (burst === undefined) break;
+      engine.changedOnDisk(burst);
+      show(build());
+    }
+  } finally {
+    await changes.close();
+  }
+  return { findings: [], root: folder, text: "", result: null };
+}
+
+/** A failure of the compiler has its stack, as always; what the user can put right has none. */
+function describe(error: unknown): string {
+  if (error instanceof Mistake) return [error.message, error.remedy ?? ""].join("\n").trimEnd();
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}

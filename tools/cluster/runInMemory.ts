@@ -1,0 +1,105 @@
+import { setTimeout as elapse } from "node:timers/promises";
+import { ClientPool } from "./clients/clientPool.ts";
+import {
+  type DataDirectory,
+  deploy,
+  type Deployment,
+  type DeploymentOptions,
+  issuingInstances,
+  type Log,
+  MemoryTransport,
+  NodeRuntime,
+  type SystemDefinition,
+  takeDataDirectory,
+} from "../../runtime/index.ts";
+import { HeldSignals } from "./heldSignals.ts";
+import { ProcessMeter } from "./processMeter.ts";
+import { summariseRun, type Load, type RunResult } from "./runResult.ts";
+
+export interface RunOptions extends DeploymentOptions {
+  /** Operations in flight of each logical client; 16 unless said. */
+  readonly inflight?: number | undefined;
+  /** Before the measured window; 0.5 unless said. */
+  readonly warmUpSeconds?: number | undefined;
+  /** The measured window; 2 unless said. */
+  readonly seconds?: number | undefined;
+  /** Takes lines about failures; standard error unless said. */
+  readonly log?: Log | undefined;
+  /**
+   * The directory for durable state, which is there again in the next run. Unless said it is a temporary one, removed at
+   * the end.
+   */
+  readonly data?: string | undefined;
+  /**
+   * After how long a client gives an operation up, and issues another one: processes that crash forget operations. Never
+   * unless said.
+   */
+  readonly giveUpSeconds?: number | undefined;
+}
+
+export const RUN_DEFAULTS = { clients: 4, inflight: 16, warmUpSeconds: 0.5, seconds: 2 } as const;
+
+export function logToStandardError(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+/**
+ * Runs a system, as written or rewritten, in this process, under closed-loop clients, and measures it.
+ *
+ * @throws Error when the deployment does not fit the system or the data, or a class cannot be constructed.
+ */
+export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
+  const clients = options.clients ?? RUN_DEFAULTS.clients;
+  const deployment = deploy(system, { rewritten: system.rewritten, ...options, clients });
+  const load = { clients: issuingInstances(deployment).length, inflight: options.inflight ?? RUN_DEFAULTS.inflight };
+  const data = await takeDataDirectory(deployment, options.data);
+  const interruption = new AbortController();
+  // Logs that outlive the run must be sealed before a signal ends the process.
+  const signals = options.data === undefined ? undefined : new HeldSignals(() => interruption.abort());
+  try {
+    return await runDeployment(deployment, load, options, data, interruption.signal);
+  } catch (error) {
+    signals?.throwIfAny();
+    throw error;
+  } finally {
+    data.release();
+    signals?.release();
+  }
+}
+
+async function runDeployment(
+  deployment: Deployment,
+  load: Load,
+  options: RunOptions,
+  data: DataDirectory,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const runtime: NodeRuntime = new NodeRuntime({
+    deployment,
+    instances: deployment.instances,
+    transport: (receive, events) => new MemoryTransport(receive, events),
+    log: options.log ?? logToStandardError,
+    data: data.path,
+    onResult: (host, result) => {
+      pool.complete(host, result);
+    },
+  });
+  const pool = new ClientPool(runtime.hosts, options.giveUpSeconds);
+  const meter = new ProcessMeter(runtime, "everything", "everything");
+  try {
+    data.recordLogs();
+    runtime.start();
+    pool.load({ kind: "closed", inflight: load.clients * load.inflight });
+    await elapse((options.warmUpSeconds ?? RUN_DEFAULTS.warmUpSeconds) * 1000, undefined, { signal });
+    pool.meter.begin();
+    meter.begin();
+    await elapse((options.seconds ?? RUN_DEFAULTS.seconds) * 1000, undefined, { signal });
+    const processes = [meter.end()];
+    const loads = [pool.meter.end()];
+    return summariseRun(deployment, "memory", load, { processes, loads });
+  } finally {
+    pool.stop();
+    await runtime.settle();
+    await runtime.stop();
+  }
+}

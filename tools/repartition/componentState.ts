@@ -1,0 +1,89 @@
+/** The state of a component, on however many partitions it lies. */
+import { type ComponentRoute, type InstanceAddress, listEntries, type LogExchange } from "../../runtime/index.ts";
+import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
+import { RepartitionRefusal } from "./refusal.ts";
+import { isSameValue, splitField, uniteField } from "./partitionField.ts";
+
+/**
+ * Puts together what lies on the partitions. Journals follow one another: between partitions there is no order.
+ *
+ * @param replicates the fields of which every partition had a copy
+ * @throws RepartitionRefusal when partitions disagree.
+ */
+export function uniteComponent(replicates: readonly string[], parts: readonly PartitionState[]): PartitionState {
+  const names = new Set(parts.flatMap(({ fields }) => [...fields.keys()]));
+  const united = [...names].map((name) => {
+    // A replaced partition of a coordinated component has the replicated fields only.
+    const values = parts.filter(({ fields }) => fields.has(name)).map(({ fields }) => fields.get(name));
+    return [name, replicates.includes(name) ? theSame(name, values) : uniteField(name, values)] as const;
+  });
+  return { fields: new Map(united), journals: parts.flatMap(({ journals }) => journals) };
+}
+
+/** @throws RepartitionRefusal when two partitions have the same entry, which uniting them would hide. */
+export function refuseDuplicates({ owners }: ComponentRoute, parts: readonly PartitionState[]): void {
+  for (const [name, owner] of Object.entries(owners ?? {})) {
+    const seen = new Set<string>();
+    for (const { keys } of parts.flatMap(({ fields }) => listEntries(owner, fields.get(name), 1))) {
+      const identity = JSON.stringify(keys.map((key) => [typeof key, String(key)]));
+      if (seen.has(identity)) {
+        throw new RepartitionRefusal(`${name} has the entry ${keys.map(String).join(", ")} on two partitions.`);
+      }
+      seen.add(identity);
+    }
+  }
+}
+
+/**
+ * Stages the logs of a component's partitions, and reads them back. The log of its coordinator says that it has started
+ * before, and nothing else.
+ *
+ * @returns how many entries of partitioned fields each partition has.
+ * @throws RepartitionRefusal when the state cannot be split.
+ */
+export function stageComponent(
+  exchange: LogExchange,
+  component: Omit<InstanceAddress, "partition">,
+  route: ComponentRoute,
+  state: PartitionState,
+): readonly number[] {
+  const entries = Array.from({ length: route.partitions }, () => 0);
+  const split = [...state.fields].map(([name, whole]) => {
+    if (route.partitions === 1 && route.owners?.[name] === undefined) return { name, parts: [whole] };
+    if (route.replicates?.includes(name) === true) return { name, parts: entries.map(() => whole) };
+    const { parts, owners } = splitField(name, requireOwner(route, name), whole, route.partitions);
+    for (const owner of owners) entries[owner] = (entries[owner] ?? 0) + 1;
+    return { name, parts };
+  });
+  const written = entries.map((_, partition) => {
+    const fields = new Map(split.map(({ name, parts }) => [name, parts[partition]]));
+    const records = encodePartitionState({ fields, journals: partition === 0 ? state.journals : [] });
+    return exchange.stage({ ...component, partition }, records);
+  });
+  if (route.coordinator !== undefined) {
+    const address = { ...component, component: route.coordinator, partition: 0 };
+    exchange.stage(address, encodePartitionState({ fields: new Map(), journals: [] }));
+  }
+  const read = written.flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])));
+  if (!exchange.isDryRun && !isSameValue(state, uniteComponent(route.replicates ?? [], read))) {
+    throw new Error("What was written is not what was read. Nothing was changed; please report this.");
+  }
+  return entries;
+}
+
+function requireOwner({ owners }: ComponentRoute, field: string): NonNullable<ComponentRoute["owners"]>[string] {
+  const owner = owners?.[field];
+  if (owner !== undefined) return owner;
+  throw new RepartitionRefusal(
+    `The routing table does not say to which partition the entries of ${field} belong. Build the protocol again: riven build.`,
+  );
+}
+
+function theSame(name: string, values: readonly unknown[]): unknown {
+  const different = values.findIndex((value) => !isSameValue(value, values[0]));
+  if (different < 0) return values[0];
+  throw new RepartitionRefusal(
+    `Every partition has a copy of ${name}, and the one of partition ${String(different)} differs from that of the first. ` +
+      "Start the system once with the number of partitions that it had, so that they become the same.",
+  );
+}

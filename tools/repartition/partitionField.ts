@@ -1,0 +1,103 @@
+/** One field of a component whose entries lie on several partitions: put together, and taken apart again. */
+import { entriesOf, isContainer, kindOf, listEntries, type OwnedEntry, type Owner } from "../../runtime/index.ts";
+import { RepartitionRefusal } from "./refusal.ts";
+
+/**
+ * Splits a field among partitions. Each gets its own entries, and everything that surrounds entries, because handlers
+ * may rely on an outer container being there.
+ *
+ * @throws RepartitionRefusal when the owner of an entry cannot be determined.
+ */
+export function splitField(
+  name: string,
+  owner: Owner,
+  whole: unknown,
+  partitions: number,
+): { readonly parts: readonly unknown[]; readonly owners: readonly number[] } {
+  const entries = listEntries(owner, whole, partitions);
+  const owners = entries.map((entry) => onlyOwner(name, entry));
+  const ownersByKey = new Map<object, Map<unknown, number | undefined>>();
+  for (const [index, { container, keys }] of entries.entries()) {
+    const known = ownersByKey.get(container) ?? new Map<unknown, number | undefined>();
+    ownersByKey.set(container, known.set(keys.at(-1), owners[index]));
+  }
+  const partOf = (value: unknown, partition: number): unknown => {
+    if (!isContainer(value)) return value;
+    const part = emptyLike(value);
+    const owned = ownersByKey.get(value);
+    for (const [key, inner] of entriesOf(value)) {
+      if (owned === undefined) put(part, key, partOf(inner, partition));
+      else if (owned.get(key) === partition) put(part, key, inner);
+    }
+    return part;
+  };
+  return { parts: Array.from({ length: partitions }, (_, partition) => partOf(whole, partition)), owners };
+}
+
+function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEntry): number {
+  if (first !== undefined && second === undefined) return first;
+  const entry = keys.map(String).join(", ");
+  throw new RepartitionRefusal(
+    first === undefined
+      ? `The key function of ${name} throws for the stored entry ${entry}.`
+      : `${name} is a record or an array, which does not say whether the key ${entry} is a string or a number. ` +
+          "Keep it in a Map, and convert the stored state with riven migrate.",
+  );
+}
+
+/**
+ * Merges what a field holds on each partition. It needs no key function, for the one that placed the entries may be gone.
+ *
+ * @throws RepartitionRefusal when two partitions hold different values in one place.
+ */
+export function uniteField(name: string, values: readonly unknown[], keys: readonly unknown[] = []): unknown {
+  const [first] = values;
+  if (values.every((value, index) => index === 0 || isSameValue(first, value))) return first;
+  const containers = values.filter(isContainer);
+  if (!isContainer(first) || containers.filter((one) => kindOf(one) === kindOf(first)).length < values.length) {
+    const place = keys.length === 0 ? "" : ` for the entry ${keys.map(String).join(", ")}`;
+    throw new RepartitionRefusal(`${name} has different values${place} on two partitions.`);
+  }
+  const byKey = new Map<unknown, unknown[]>();
+  for (const container of containers) {
+    for (const [key, inner] of entriesOf(container)) byKey.set(key, [...(byKey.get(key) ?? []), inner]);
+  }
+  const whole = emptyLike(first);
+  if (Array.isArray(whole)) whole.length = Math.max(...containers.map((array) => (array as unknown[]).length));
+  for (const [key, inner] of byKey) put(whole, key, uniteField(name, inner, [...keys, key]));
+  return whole;
+}
+
+/** Compares stored values, ignoring the order of entries. Unlike `isDeepStrictEqual`, it takes any depth. */
+export function isSameValue(left: unknown, right: unknown): boolean {
+  const compared = new Map<object, Set<object>>();
+  const pending = [[left, right]];
+  for (let pair = pending.pop(); pair !== undefined; pair = pending.pop()) {
+    const [a, b] = pair;
+    if (Object.is(a, b) || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0)) continue;
+    if (!isContainer(a) || !isContainer(b) || kindOf(a) !== kindOf(b)) return false;
+    const partners = compared.get(a) ?? new Set<object>();
+    if (partners.has(b)) continue;
+    compared.set(a, partners.add(b));
+    const others = new Map(entriesOf(b));
+    for (const [key, inner] of entriesOf(a)) {
+      pending.push([inner, others.get(key)]);
+      if (!others.delete(key)) return false;
+    }
+    if (others.size > 0 || (Array.isArray(a) && a.length !== (b as unknown[]).length)) return false;
+  }
+  return true;
+}
+
+function emptyLike(container: object): object {
+  if (container instanceof Map) return new Map();
+  if (container instanceof Set) return new Set();
+  if (Array.isArray(container)) return new Array<unknown>(container.length);
+  return Object.getPrototypeOf(container) === null ? (Object.create(null) as object) : {};
+}
+
+function put(container: object, key: unknown, value: unknown): void {
+  if (container instanceof Map) container.set(key, value);
+  else if (container instanceof Set) container.add(key);
+  else Object.defineProperty(container, String(key), { value, enumerable: true, configurable: true, writable: true });
+}

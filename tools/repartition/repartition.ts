@@ -1,0 +1,99 @@
+/**
+ * Moves durable state to other partitions, while nothing runs: reads the logs of all partitions, gives each entry to the
+ * partition that owns it under the new number, writes new logs, reads them back, and puts them in place of the old ones,
+ * which are kept. Up to one moment nothing has changed, and after it everything has; see exchange.ts.
+ */
+import {
+  componentName,
+  type Deployment,
+  describeProblems,
+  exchangeLogs,
+  type ExchangeOptions,
+  type ExchangeResult,
+  inspectData,
+  layoutOf,
+  type LogExchange,
+} from "../../runtime/index.ts";
+import { refuseDuplicates, stageComponent, uniteComponent } from "./componentState.ts";
+import { naming, RepartitionRefusal } from "./refusal.ts";
+import { takePartitions } from "./readPartitions.ts";
+
+export interface RepartitionOptions extends ExchangeOptions {
+  /** With the partitions that there are to be. */
+  readonly deployment: Deployment;
+  /** Only the components of this name. */
+  readonly component?: string | undefined;
+  readonly progress?: ((text: string) => void) | undefined;
+}
+
+export interface RepartitionResult extends ExchangeResult {
+  readonly moves: readonly ComponentMove[];
+}
+
+export interface ComponentMove {
+  /** `Role/id#component` */
+  readonly component: string;
+  readonly from: number;
+  readonly to: number;
+  /** How many entries of spread fields each new partition has. */
+  readonly entries: readonly number[];
+  readonly journalRecords: number;
+}
+
+/**
+ * @throws Error when there is no data, something uses it, or it belongs to something else; RepartitionRefusal when it cannot
+ *   be moved as it is. Nothing has changed then.
+ */
+export function repartition(options: RepartitionOptions): Promise<RepartitionResult> {
+  return exchangeLogs(options, (exchange) => {
+    const { deployment, data, progress } = options;
+    const { stored } = exchange;
+    const wanted = layoutOf(deployment);
+    const misplaced = findMisplaced(options, exchange);
+    const components = { ...stored.components };
+    const moves: ComponentMove[] = [];
+    for (const [index, address] of misplaced.entries()) {
+      const name = componentName(address);
+      const [before, after] = [stored.components[name], wanted.components[name]];
+      const route = deployment.table.roles[address.role]?.components[address.component];
+      if (before === undefined || after === undefined || route === undefined) continue;
+      progress?.(`${name} (${String(index + 1)} of ${String(misplaced.length)}) ...`);
+      components[name] = after;
+      naming(name, () => {
+        const parts = takePartitions(exchange, data, address);
+        if (parts.length === 0) return;
+        // Under other keys or copies, what is an entry now may have been the container of several.
+        if (before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join()) {
+          refuseDuplicates(route, parts);
+        }
+        const state = uniteComponent(before.replicates, parts);
+        const entries = stageComponent(exchange, address, route, state);
+        const journalRecords = state.journals.length;
+        moves.push({ component: name, from: before.partitions, to: after.partitions, entries, journalRecords });
+      });
+    }
+    return { layout: misplaced.length === 0 ? undefined : { ...stored, components }, result: { moves } };
+  });
+}
+
+/** Lists the components whose state must move. @throws Error when no component has the name that was given. */
+function findMisplaced(
+  { deployment, data, component: only }: RepartitionOptions,
+  { stored }: LogExchange,
+): Deployment["instances"] {
+  const names = new Set(deployment.instances.map(({ component }) => component));
+  if (only !== undefined && !names.has(only)) {
+    throw new Error(`There is no component ${only}. There are: ${[...names].join(", ")}.`);
+  }
+  const problems = inspectData(deployment, data, stored);
+  const others = problems.filter(({ kind }) => kind !== "misplaced");
+  const refusal = describeProblems(others, deployment, data);
+  if (refusal !== undefined) throw others[0]?.kind === "lost" ? new RepartitionRefusal(refusal) : new Error(refusal);
+  const misplaced = new Set(problems.flatMap((problem) => (problem.kind === "misplaced" ? problem.component : [])));
+  return deployment.instances.filter(
+    (instance) =>
+      instance.partition === 0 &&
+      misplaced.has(componentName(instance)) &&
+      (only === undefined || only === instance.component),
+  );
+}

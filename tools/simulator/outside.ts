@@ -1,0 +1,74 @@
+/** The external nodes of a run: what they do, and what they see. */
+import {
+  type Choose,
+  decodePayload,
+  type DeployedInstance,
+  type Incoming,
+  type Outgoing,
+} from "../../runtime/index.ts";
+import type { ExternalStep, LogicalMessage, OperationCounts, Step } from "./trace/run.ts";
+import type { SimulatedClient } from "./simulatedClient.ts";
+import type { Order } from "./simulatedCluster.ts";
+
+export interface OutsideOptions {
+  readonly clients: readonly SimulatedClient[];
+  readonly perform: (instance: DeployedInstance, handler: string, id: number, order: Order) => Step;
+  /** Puts messages on their way, and gives those that have left. */
+  readonly send: (sent: readonly Outgoing[], origin: DeployedInstance) => readonly LogicalMessage[];
+  readonly choose: Choose;
+  /** The step of the run. */
+  readonly now: () => number;
+  readonly onProblem: (problem: string) => void;
+}
+
+export class Outside {
+  /** In real-time order. */
+  readonly history: ExternalStep[] = [];
+  readonly #options: OutsideOptions;
+
+  constructor(options: OutsideOptions) {
+    this.#options = options;
+  }
+
+  get operations(): OperationCounts {
+    const sum = (count: (client: SimulatedClient) => number): number =>
+      this.#options.clients.reduce((total, client) => total + count(client), 0);
+    return { issued: sum(({ issued }) => issued), completed: sum(({ completed }) => completed) };
+  }
+
+  clientAt(instance: DeployedInstance): SimulatedClient | undefined {
+    return this.#options.clients.find((client) => client.instance === instance);
+  }
+
+  /** A client begins its next operation. */
+  issue(client: SimulatedClient): void {
+    const operation = client.begin();
+    const step = this.#perform(client, "request", 0, { kind: "request", operation, choose: this.#options.choose });
+    if (typeof step.returned === "string") client.issuedAs(step.returned);
+    this.#send(step.sent, client);
+  }
+
+  receive(client: SimulatedClient, incoming: Incoming, message: LogicalMessage): void {
+    this.#note("received", client, message);
+    const step = this.#perform(client, message.handler, message.id, { kind: "deliver", incoming });
+    client.complete(step.returned);
+    this.#send(step.sent, client);
+  }
+
+  #perform({ instance }: SimulatedClient, handler: string, id: number, order: Order): Step {
+    const { perform, onProblem } = this.#options;
+    const step = perform(instance, handler, id, order);
+    if (step.failure !== undefined) onProblem(`${instance.id} threw in ${handler}: ${String(step.failure.error)}`);
+    return step;
+  }
+
+  #send(sent: readonly Outgoing[], client: SimulatedClient): void {
+    for (const message of this.#options.send(sent, client.instance)) this.#note("sent", client, message);
+  }
+
+  #note(kind: "sent" | "received", { instance: { node } }: SimulatedClient, message: LogicalMessage): void {
+    const other = kind === "sent" ? message.to : message.from;
+    const event = { kind, node, other, message: message.handler, payload: decodePayload(message.payload) };
+    this.history.push({ event, message, at: this.#options.now() });
+  }
+}

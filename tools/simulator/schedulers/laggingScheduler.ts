@@ -1,0 +1,27 @@
+import type { Chooser } from "./scheduler.ts";
+import { randomChooser } from "./randomScheduler.ts";
+import { pick, streamsOf } from "./streams.ts";
+
+/** A lagging forward is considered in one of this many steps. Each run draws its own value. */
+const LAGS = [4, 16, 64] as const;
+
+/**
+ * Chooses like {@link randomChooser}, but delays the forwards between the components of a node for as long as other
+ * messages can be sent or delivered. A stale read needs a whole round trip through a client to overtake one forward, which
+ * an unbiased scheduler rarely arranges.
+ */
+export function laggingChooser(seed: number): Chooser {
+  const inner = randomChooser(seed);
+  const { strategy } = streamsOf(seed);
+  const lag = pick(strategy, LAGS);
+  return {
+    choose(n, concern, among) {
+      if (among === undefined) return inner.choose(n, concern);
+      const prompt = among.filter(({ isForward }) => isForward !== true);
+      const isBusy = prompt.some(({ kind }) => kind === "arrival" || kind === "operation");
+      const candidates = isBusy && prompt.length < n && strategy(lag) > 0 ? prompt : among;
+      const chosen = candidates[inner.choose(candidates.length, concern, candidates)];
+      return chosen === undefined ? 0 : among.indexOf(chosen);
+    },
+  };
+}

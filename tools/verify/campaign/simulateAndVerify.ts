@@ -1,0 +1,97 @@
+/** Simulates one run of the rewritten system under the watchdog, and compares it with the original. */
+import { allInvariants, type Deployment } from "../../../runtime/index.ts";
+import {
+  HostCallError,
+  isRunaway,
+  simulate,
+  withHostTraps,
+  withWatchdog,
+  type Activation,
+  type SimulatedRun,
+  type SimulationOptions,
+} from "../../simulator/index.ts";
+import { isRewritten } from "./coverage.ts";
+import { describeActivation } from "../describe.ts";
+import type { DistinctStates } from "../refinement/distinctStates.ts";
+import type { JudgeObserver } from "../refinement/verifierObserver.ts";
+import type { Caveat, Problem } from "../verdict.ts";
+import { verifyRun, type RunVerdict } from "../refinement/verifyRun.ts";
+
+export interface RunOutcome {
+  /** Undefined when code asked the host for the time or a random value. */
+  readonly run: SimulatedRun | undefined;
+  /** Undefined when the run was not compared with the original, or the comparison says nothing about the rewrite. */
+  readonly verdict?: RunVerdict;
+  readonly problem: Problem | undefined;
+  readonly caveat?: Omit<Caveat, "seed">;
+  /** Whether the watchdog ended an activation, which makes the run expensive to repeat. */
+  readonly ranAway: boolean;
+}
+
+export interface JudgeRunOptions {
+  readonly original: Deployment;
+  readonly observer?: JudgeObserver | undefined;
+  readonly states?: DistinctStates | undefined;
+}
+
+/** @param plan Creates the run's options with a fresh scheduler. It is called again if the watchdog repeats the run. */
+export function judgeRun(plan: () => SimulationOptions, options: JudgeRunOptions): RunOutcome {
+  try {
+    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), options)));
+  } catch (error) {
+    if (!(error instanceof HostCallError)) throw error;
+    const { site, call } = error;
+    const { deployment } = plan();
+    // A role that runs as written makes the same call in the original, so the rewrite is not at fault.
+    if (site !== undefined && deployment.rewritten && !isRewritten(deployment, site)) {
+      const handler = `${site.role}.${site.handler}`;
+      const summary = `${handler} calls ${call}, which a simulation cannot reproduce.`;
+      return { run: undefined, problem: undefined, caveat: { kind: "host call", handler, summary }, ranAway: false };
+    }
+    return { run: undefined, problem: { kind: "crash", summary: error.message, trace: [] }, ranAway: false };
+  }
+}
+
+function compare(run: SimulatedRun, { original, observer, states }: JudgeRunOptions): RunOutcome {
+  const inRewritten = run.activations.find(({ fragments }) => fragments.some(ranAwayIn));
+  const ranAway = inRewritten !== undefined;
+  if (!run.isAtRest) return { run, problem: undefined, ranAway };
+  const inOriginal: Activation[] = [];
+  const watching: JudgeObserver = {
+    ...forwardTo(observer),
+    onStep(activation, step) {
+      if (ranAwayIn(step)) inOriginal.push(activation);
+      observer?.onStep(activation, step);
+    },
+  };
+  // Invariants and assumptions describe the author's clients. Generated clients send whatever the types allow.
+  const isGenerated = original.system.generated !== undefined;
+  const verdict = verifyRun(run, original, isGenerated ? [] : allInvariants(original.system), watching, states);
+  const { problem } = verdict;
+  const [unbounded] = inOriginal;
+  if (unbounded !== undefined) {
+    const handler = `${unbounded.node.role}.${unbounded.handler}`;
+    const summary = describeActivation(run, unbounded, undefined, Infinity);
+    return { run, problem: undefined, caveat: { kind: "runaway", handler, summary }, ranAway: true };
+  }
+  if (isGenerated && problem?.kind === "promise") {
+    const caveat = { kind: "assumption", handler: problem.handler ?? "", summary: problem.summary } as const;
+    return { run, problem: undefined, caveat, ranAway };
+  }
+  return { run, verdict, problem, ranAway };
+}
+
+function ranAwayIn({ failure }: { readonly failure: { readonly error: unknown } | undefined }): boolean {
+  return isRunaway(failure?.error);
+}
+
+function forwardTo(observer: JudgeObserver | undefined): JudgeObserver {
+  return {
+    onCycle: (...args) => observer?.onCycle(...args),
+    onReplay: (acts) => observer?.onReplay(acts),
+    onStep: (activation, step) => observer?.onStep(activation, step),
+    onDifference: (difference) => observer?.onDifference(difference),
+    onEnd: () => observer?.onEnd(),
+    onReplayed: (problem) => observer?.onReplayed(problem),
+  };
+}

@@ -1,0 +1,65 @@
+/** The sets of clients that a rewrite is verified with. */
+import type { WorkloadSpec } from "../../../decorators/schema.ts";
+import { deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
+import { Stage, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
+import { generateSystem } from "../../workload/generateSystem.ts";
+
+/** `declared` has the clients of `run.ts`. The others have generated clients; see `ClientStyle`. */
+export const WORKLOADS = ["declared", "generated", "boundary"] as const;
+export type WorkloadName = (typeof WORKLOADS)[number];
+
+export interface Workload {
+  readonly name: WorkloadName;
+  readonly system: SystemDefinition;
+}
+
+/**
+ * Lists the workloads of a protocol, the author's own first.
+ *
+ * @param modules The namespaces of the modules that export the roles.
+ * @param declared The system of `run.ts`, if there is one.
+ * @throws Error when no system can be generated.
+ */
+export function workloadsOf(
+  spec: WorkloadSpec,
+  modules: readonly object[],
+  declared: SystemDefinition | undefined,
+): readonly Workload[] {
+  return WORKLOADS.flatMap((name): readonly Workload[] => {
+    if (name !== "declared") return [{ name, system: generateWorkload(spec, modules, name, declared) }];
+    return declared === undefined ? [] : [{ name, system: { ...declared, schema: spec.schema } }];
+  });
+}
+
+/**
+ * Creates the system of one generated workload.
+ *
+ * @example
+ * verifySystem({ system: generateWorkload(spec, [await import("./protocol.ts")], "boundary"), rewritten });
+ */
+export function generateWorkload(
+  spec: WorkloadSpec,
+  modules: readonly object[],
+  name: Exclude<WorkloadName, "declared">,
+  declared?: SystemDefinition,
+): SystemDefinition {
+  const system = generateSystem(spec, modules, name, declared);
+  if (name !== "boundary" || declared !== undefined || findStartFailure(system, undefined) === undefined) return system;
+  // A constructor has refused the arguments that replace its defaults, so the defaults stay.
+  return generateSystem(spec, modules, name, generateSystem(spec, modules, "generated"));
+}
+
+/** Constructs every node of a system, and returns the message of the error that this throws, if any. */
+export function findStartFailure(system: SystemDefinition, rewritten: RewrittenSystem | undefined): string | undefined {
+  try {
+    const deployment = deploy(system, { rewritten, clients: system.simulation?.clients ?? 2 });
+    withHostTraps(() => withWatchdog(() => withoutHostCalls(() => new Stage(deployment, deployment.instances))));
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,2 @@
+/** It is the runtime that prints payloads. */
+export { printInOrder, printPayload } from "../../runtime/index.ts";

@@ -1,0 +1,116 @@
+/** Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise. */
+import { coordinationKind, type Deployment, printInstance } from "../../runtime/index.ts";
+import type { SimulatedRun } from "../simulator/index.ts";
+import { describeActivation } from "./describe.ts";
+
+/** Handlers and forwards are named `Role.handler`, partitions `Role/node#component.partition`. */
+export interface Reach {
+  readonly unreachedHandlers: readonly string[];
+  readonly unreachedForwards: readonly string[];
+  readonly unreachedPartitions: readonly string[];
+  /** Every handler that ran. */
+  readonly handlers: readonly HandlerCount[];
+  /** The messages that input validation rejected, and the first reason. Absent when there were none. */
+  readonly rejected?: Rejected | undefined;
+}
+
+export interface Rejected {
+  readonly messages: number;
+  readonly example: string;
+}
+
+/** Summarizes the rejections of simulated runs; undefined when there were none. */
+export function rejectedIn(runs: readonly SimulatedRun[]): Rejected | undefined {
+  const all = runs.flatMap(({ rejections }) => rejections);
+  return all[0] === undefined ? undefined : { messages: all.length, example: all[0] };
+}
+
+function mergeRejected(a: Rejected | undefined, b: Rejected | undefined): Rejected | undefined {
+  return a && b ? { ...a, messages: a.messages + b.messages } : (a ?? b);
+}
+
+export interface HandlerCount {
+  readonly handler: string;
+  readonly activations: number;
+  /** The activations that threw, in the original as well. */
+  readonly failures: number;
+  /** The first of those, with its payload and its error. */
+  readonly example?: string;
+}
+
+export class ReachCounter {
+  readonly #deployment: Deployment;
+  readonly #ran = new Set<string>();
+  readonly #instances = new Set<number>();
+  readonly #handlers = new Map<string, { activations: number; failures: number; example?: string }>();
+
+  #rejected: Rejected | undefined;
+
+  constructor(deployment: Deployment) {
+    this.#deployment = deployment;
+  }
+
+  add(run: SimulatedRun): void {
+    this.#rejected = mergeRejected(this.#rejected, rejectedIn([run]));
+    for (const { event } of run.external)
+      if (event.kind === "received") this.#ran.add(`${event.node.role}.${event.message}`);
+    for (const activation of run.activations) {
+      const { node, handler, fragments } = activation;
+      if (coordinationKind(handler) !== undefined) continue;
+      const name = `${node.role}.${handler}`;
+      const count = this.#handlers.get(name) ?? { activations: 0, failures: 0 };
+      this.#handlers.set(name, count);
+      this.#ran.add(name);
+      count.activations++;
+      const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
+      if (failure !== undefined) {
+        count.failures++;
+        count.example ??= `${describeActivation(run, activation)} and threw ${String(failure.error)}`;
+      }
+      for (const fragment of fragments) {
+        this.#instances.add(fragment.instance.number);
+        if (fragment.handler !== handler) this.#ran.add(`${node.role}.${fragment.handler}`);
+      }
+    }
+  }
+
+  get reach(): Reach {
+    const { roles, instances } = this.#deployment;
+    const unreached = [...roles.values()]
+      .flatMap(({ name: role, handlers, timers }) =>
+        [...handlers.values(), ...[...timers.keys()].map((name) => ({ name, internal: false }))]
+          .filter(({ name }) => coordinationKind(name) === undefined)
+          .map(({ name, internal }) => ({ name: `${role}.${name}`, internal })),
+      )
+      .filter(({ name }) => !this.#ran.has(name));
+    const partitions = instances.filter(({ role, component }) =>
+      roles.get(role)?.components.some(({ name, partitions: count }) => name === component && count > 1),
+    );
+    return {
+      unreachedHandlers: unreached.filter(({ internal }) => !internal).map(({ name }) => name),
+      unreachedForwards: unreached.filter(({ internal }) => internal).map(({ name }) => name),
+      unreachedPartitions: partitions.filter(({ number }) => !this.#instances.has(number)).map(printInstance),
+      handlers: [...this.#handlers].map(([handler, count]) => ({ handler, ...count })),
+      rejected: this.#rejected,
+    };
+  }
+}
+
+/** Combines what two sets of runs reached on the same nodes. */
+export function mergeReach(a: Reach, b: Reach): Reach {
+  const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected">): readonly string[] =>
+    a[key].filter((name) => b[key].includes(name));
+  const handlers = new Map(a.handlers.map((count) => [count.handler, count]));
+  for (const count of b.handlers) {
+    const known = handlers.get(count.handler);
+    const activations = count.activations + (known?.activations ?? 0);
+    handlers.set(count.handler, { ...count, ...known, activations, failures: count.failures + (known?.failures ?? 0) });
+  }
+  return {
+    unreachedHandlers: inBoth("unreachedHandlers"),
+    unreachedForwards: inBoth("unreachedForwards"),
+    unreachedPartitions: inBoth("unreachedPartitions"),
+    handlers: [...handlers.values()],
+    rejected: mergeRejected(a.rejected, b.rejected),
+  };
+}

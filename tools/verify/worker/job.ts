@@ -1,0 +1,59 @@
+/** What a build asks of the verifier's process, and what it gets back. Both are JSON. */
+import type { WorkloadSpec } from "../../../decorators/schema.ts";
+import type { Diagram } from "../counterexample/diagram/diagram.ts";
+import type { Reach } from "../reach.ts";
+import type { Caveat, Problem } from "../verdict.ts";
+import type { WorkloadName } from "../campaign/workloads.ts";
+import type { UnstableRoute } from "./routingStability.ts";
+
+/** All paths are absolute. */
+export interface VerificationJob {
+  readonly spec: WorkloadSpec;
+  readonly tsconfig: string | undefined;
+  readonly roleModules: readonly string[];
+  /** The path of `run.ts`, if there is one. */
+  readonly runModule: string | undefined;
+  readonly rewrittenModule: string;
+  /** Texts that replace or precede files on disk: the output, which is written only if it passes. */
+  readonly overlay: { readonly [path: string]: string };
+  /** The number of simulated steps, over all workloads. */
+  readonly budget: number;
+  /** The number of runs that may be spent on shrinking a counterexample. */
+  readonly shrink: number;
+  /** The activations that have ended earlier processes for this job; see fatalActivations.ts. */
+  readonly fatal?: readonly string[];
+}
+
+export interface VerificationReport {
+  readonly workloads: readonly WorkloadName[];
+  /** The runs that were compared with the original and exercised the rewrite. */
+  readonly runs: number;
+  readonly steps: number;
+  /** The runs that did not become quiescent, and so could not be compared. */
+  readonly unfinishedRuns: number;
+  /** Present when slow or runaway activations left some of the budget unspent. */
+  readonly isCutShort?: true;
+  /** Absent when no run was made. */
+  readonly reach?: Reach;
+  readonly caveats: readonly (Caveat & { readonly workload: WorkloadName })[];
+  /** Why the original could not be run, or not with all workloads. */
+  readonly skipped: readonly string[];
+  readonly counterexample?: FoundCounterexample;
+  readonly unstableRoute?: UnstableRoute;
+  /** Why the rewritten system could not be loaded or started, although the original could. */
+  readonly brokenOutput?: string;
+  /** The files that the verdict depends on, besides the job. */
+  readonly inputs: readonly string[];
+}
+
+export interface FoundCounterexample {
+  readonly workload: WorkloadName;
+  readonly seed: number;
+  readonly faults: boolean;
+  readonly problem: Problem;
+  /** The `Role.handler` of each activation that the explanation names. */
+  readonly handlers: readonly string[];
+  /** The messages that clients sent and received in the shrunk run, in order. */
+  readonly history: readonly string[];
+  readonly diagram?: Diagram;
+}

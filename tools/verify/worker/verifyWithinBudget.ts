@@ -1,0 +1,115 @@
+/** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
+import { type ExternalEvent, printPayload, type RewrittenSystem } from "../../../runtime/index.ts";
+import { withHostTraps } from "../../simulator/index.ts";
+import { showAgain, shrinkViolation, type Counterexample } from "../counterexample/counterexample.ts";
+import { mergeReach } from "../reach.ts";
+import type { Violation } from "../verdict.ts";
+import { verifySystem, type VerifyOptions } from "../campaign/verifySystem.ts";
+import { findStartFailure, type Workload } from "../campaign/workloads.ts";
+import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
+
+/** The budget is shared in these proportions. Faults make runs long, and few wrong rewrites need them. */
+const SHARES = {
+  declared: { healthy: 2, faulty: 1 },
+  generated: { healthy: 4, faulty: 1 },
+  boundary: { healthy: 3, faulty: 0 },
+} as const;
+
+/** A run that is not quiescent after this many steps is cut off, so that it cannot use up the budget alone. */
+const MAX_STEPS = 6000;
+/** Only handlers that are slow by design, such as those that hash passwords, reach this limit before the budget. */
+const MILLISECONDS = 90_000;
+
+export function verifyWithinBudget(
+  workloads: readonly Workload[],
+  rewritten: RewrittenSystem,
+  { budget, shrink: shrinkRuns, fatal = [] }: Pick<VerificationJob, "budget" | "shrink" | "fatal">,
+): Omit<VerificationReport, "inputs"> {
+  let report: Omit<VerificationReport, "inputs"> = {
+    workloads: [],
+    runs: 0,
+    steps: 0,
+    unfinishedRuns: 0,
+    caveats: [],
+    skipped: [],
+  };
+  const total = workloads.reduce((sum, { name }) => sum + SHARES[name].healthy + SHARES[name].faulty, 0);
+  for (const workload of workloads) {
+    const { name, system } = workload;
+    const inOriginal = findStartFailure(system, undefined);
+    if (inOriginal !== undefined) {
+      report = { ...report, skipped: [...report.skipped, `The ${name} workload could not be started: ${inOriginal}`] };
+      continue;
+    }
+    const brokenOutput = findStartFailure(system, rewritten);
+    if (brokenOutput !== undefined) return { ...report, brokenOutput };
+    report = { ...report, workloads: [...report.workloads, name] };
+    for (const faults of [false, true]) {
+      // The author's invariants may presuppose a run without faults, so run.ts decides for its own clients.
+      if (faults && name === "declared" && system.simulation?.faults !== true) continue;
+      const share = SHARES[name][faults ? "faulty" : "healthy"] / total;
+      const options = {
+        system,
+        rewritten,
+        faults,
+        maxSteps: MAX_STEPS,
+        seeds: Infinity,
+        budget: budget * share,
+        milliseconds: MILLISECONDS * share,
+        ...(fatal.length > 0 && { mostRunaways: 1 }),
+      };
+      if (share === 0) continue;
+      const { violations, caveats, coverage, reach, isCutShort } = verifySystem(options);
+      const isNew = (caveat: (typeof caveats)[number]): boolean =>
+        !report.caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler);
+      report = {
+        ...report,
+        runs: report.runs + coverage.runs - coverage.idleRuns - coverage.unfinishedRuns,
+        ...(isCutShort && { isCutShort }),
+        steps: report.steps + coverage.steps,
+        unfinishedRuns: report.unfinishedRuns + coverage.unfinishedRuns,
+        reach: report.reach === undefined ? reach : mergeReach(report.reach, reach),
+        caveats: [...report.caveats, ...caveats.filter(isNew).map((caveat) => ({ ...caveat, workload: name }))],
+      };
+      const [violation] = violations;
+      if (violation !== undefined)
+        return { ...report, counterexample: explain(workload, options, violation, shrinkRuns) };
+    }
+  }
+  return report;
+}
+
+function explain(
+  { name }: Workload,
+  options: VerifyOptions,
+  violation: Violation,
+  budget: number,
+): FoundCounterexample {
+  const found = { workload: name, seed: violation.seed, faults: options.faults === true };
+  const counterexample = shrink(options, violation, budget);
+  if (counterexample === undefined) {
+    const summary = `${violation.summary} The run could not be repeated, so some state outlives the nodes.`;
+    return { ...found, problem: { ...violation, summary }, handlers: [], history: [] };
+  }
+  const shown = showAgain(options, counterexample);
+  const involved = [...(shown?.involved.values() ?? [])].map(({ node, handler }) => `${node.role}.${handler}`);
+  return {
+    ...found,
+    problem: shown?.problem ?? counterexample.problem,
+    handlers: [...new Set(involved)],
+    history: shown?.run?.external.map(({ event }) => describeEvent(event)) ?? [],
+    ...(shown?.diagram && { diagram: shown.diagram }),
+  };
+}
+
+function shrink(options: VerifyOptions, violation: Violation, budget: number): Counterexample | undefined {
+  const isRepeatable = verifySystem({ ...options, seeds: 1, firstSeed: violation.seed }).violations.length > 0;
+  return isRepeatable
+    ? withHostTraps(() => shrinkViolation({ ...options, budget }, violation)).counterexample
+    : undefined;
+}
+
+function describeEvent({ kind, node, other, message, payload }: ExternalEvent): string {
+  const call = `${message}(${payload === undefined ? "" : printPayload(payload)})`;
+  return kind === "sent" ? `${node.id} sends ${call} to ${other.id}.` : `${node.id} receives ${call} from ${other.id}.`;
+}

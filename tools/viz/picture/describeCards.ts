@@ -1,0 +1,75 @@
+/** The processes that a role becomes. */
+import { decouplingRules, type EmittedFile, partitioningRules, printKey } from "../../../plugin/internal.ts";
+import { type Component, findHandler, type Protocol, type Rewrite, type Role } from "../../../plugin/model/index.ts";
+import { emittedMethod, type NameOfFile } from "./excerpts.ts";
+import type { Card, CardRow } from "./picture.ts";
+import { cardId } from "./placement.ts";
+
+export function describeCards(
+  protocol: Protocol,
+  rewrite: Rewrite,
+  files: readonly EmittedFile[],
+  name: NameOfFile,
+): readonly Card[] {
+  return protocol.roles.flatMap((role) => {
+    const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
+    if (role.external || components.length === 0) return [asWritten(role)];
+    return components.flatMap((component) => [
+      describeComponent(role, component, (method) => emittedMethod(files, component, method, name)),
+      ...coordinatorOf(component),
+    ]);
+  });
+}
+
+function asWritten(role: Role): Card {
+  return {
+    ...{ id: cardId(role.name, "main"), role: role.name, component: "main", provided: false, partitions: 1 },
+    ...{ decoupledBy: null, partitionedBy: null, proofs: [] },
+    rows: role.handlers.map((handler) => rowOf(role, handler.name)),
+  };
+}
+
+function describeComponent(role: Role, component: Component, codeOf: (method: string) => CardRow["code"]): Card {
+  const { partitioning, proofs, handlers, forwards } = component;
+  const ruleOf = (rules: readonly { readonly name: string }[]): string | null =>
+    proofs.find(({ rule }) => rules.some(({ name }) => name === rule))?.rule ?? null;
+  const placed = (row: CardRow): CardRow => {
+    const key = partitioning?.keys[row.name];
+    const together = row.name in (partitioning?.replication?.handlers ?? {});
+    return { ...row, key: key === undefined || together ? null : printKey(key), together, code: codeOf(row.name) };
+  };
+  return {
+    ...{ id: cardId(role.name, component.name), role: role.name, component: component.name, provided: false },
+    partitions: partitioning?.partitions ?? 1,
+    decoupledBy: ruleOf(decouplingRules),
+    partitionedBy: ruleOf(partitioningRules),
+    proofs,
+    rows: [
+      ...handlers.map((handler) => placed(rowOf(role, handler))),
+      ...forwards.map(({ name, handler }) =>
+        placed({ name, handler, kind: "part", key: null, together: false, code: null }),
+      ),
+    ],
+  };
+}
+
+function rowOf(role: Role, name: string): CardRow {
+  const kind = findHandler(role, name)?.trigger.kind === "message" || role.external ? "message" : "timer";
+  return { name, handler: name, kind, key: null, together: false, code: null };
+}
+
+/** It puts what all partitions do in one order. */
+function coordinatorOf({ role, partitioning }: Component): readonly Card[] {
+  const replication = partitioning?.replication;
+  if (replication === undefined) return [];
+  const { coordinator, handlers } = replication;
+  return [
+    {
+      ...{ id: cardId(role, coordinator), role, component: coordinator, provided: true, partitions: 1 },
+      ...{ decoupledBy: null, partitionedBy: null, proofs: [] },
+      rows: Object.keys(handlers).map((name) => ({
+        ...{ name, handler: name, kind: "part", key: null, together: false, code: null },
+      })),
+    },
+  ];
+}

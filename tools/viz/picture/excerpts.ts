@@ -1,0 +1,35 @@
+/** Pieces of source code that the page shows: the author's handlers, and what was written for each component. */
+import { componentClass, componentFile, type EmittedFile } from "../../../plugin/internal.ts";
+import type { Protocol, Span } from "../../../plugin/model/index.ts";
+import { findMethod } from "../findMethod.ts";
+import type { Code } from "./picture.ts";
+
+/** How a file is called in front of people. */
+export type NameOfFile = (file: string) => string;
+
+/** Whole lines, without the indentation that all of them have. */
+export function codeAt({ modules }: Protocol, { file, line, endLine }: Span, name: NameOfFile): Code | null {
+  const text = modules.find((module) => module.file === file)?.text;
+  return text === undefined ? null : excerpt(text, { line, endLine }, name(file));
+}
+
+/** A method of a component as it was emitted; null when nothing was, or it has no such method. */
+export function emittedMethod(
+  files: readonly EmittedFile[],
+  component: { readonly role: string; readonly name: string },
+  method: string,
+  name: NameOfFile,
+): Code | null {
+  const wanted = componentFile(component.role, component.name);
+  const file = files.find(({ path }) => /([^/]*)\.m?ts$/.exec(path)?.[1] === wanted);
+  if (file === undefined) return null;
+  const place = findMethod(file.text, componentClass(component.role, component.name), method);
+  return place === undefined ? null : excerpt(file.text, place, name(file.path));
+}
+
+function excerpt(text: string, place: { readonly line: number; readonly endLine: number }, file: string): Code {
+  const lines = text.split(/\r?\n/).slice(place.line - 1, place.endLine);
+  const indents = lines.filter((line) => line.trim() !== "").map((line) => line.length - line.trimStart().length);
+  const shared = Math.min(...indents);
+  return { file, line: place.line, text: lines.map((line) => line.slice(shared)).join("\n") };
+}

@@ -1,0 +1,49 @@
+/** Runs a system once in the simulator, and keeps all that there is to see of it. */
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
+import type { Choices } from "../../simulator/index.ts";
+import { count } from "../../../plugin/diagnostics/index.ts";
+import { drawRun } from "../../verify/counterexample/diagram/drawRun.ts";
+import { rewrittenPanel } from "../../verify/counterexample/diagram/rewrittenPanel.ts";
+import { NOTHING_UNMATCHED } from "../../verify/counterexample/diagram/unmatched.ts";
+import { EvidenceCollector } from "../../verify/counterexample/evidence.ts";
+import { Reruns, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
+import { Mistake } from "../../usageError.ts";
+import type { Recording } from "./recording.ts";
+import { StateRecorder } from "./stateRecorder.ts";
+
+export interface RecordRunOptions {
+  readonly system: SystemDefinition;
+  readonly rewritten: RewrittenSystem;
+  readonly setup: RunSetup;
+  /** Those that the seed stands for unless said. */
+  readonly choices?: Choices | undefined;
+}
+
+/** More than this nobody steps through, and the page would get slow. */
+const MOST_STEPS = 3000;
+
+export function recordRun({ system, rewritten, setup, choices }: RecordRunOptions): Recording {
+  const reruns = new Reruns({ system, rewritten });
+  const [observer, states] = [new EvidenceCollector(), new StateRecorder()];
+  const { run, problem } = reruns.judge(setup, choices, { observer, maxSteps: MOST_STEPS, watch: states.watch });
+  if (run === undefined) throw new Mistake(`There is no run to look at: ${problem?.summary ?? "it was cut short"}`);
+  const title = [
+    `seed ${String(setup.seed)}`,
+    count(setup.clients, "client"),
+    `${count(setup.operations, "operation")} each`,
+    ...(setup.faults === false ? [] : ["with faults"]),
+    ...(run.isAtRest ? [] : [`cut off after ${count(MOST_STEPS, "step")}`]),
+  ].join(", ");
+  const roles = Object.fromEntries(run.deployment.nodes.map(({ id, role }) => [id, role]));
+  const { changes } = states;
+  if (problem === undefined) {
+    const numbers = new Map(run.activations.map((activation, index) => [activation, index + 1]));
+    const nothing = { marks: new Map(), unmatched: NOTHING_UNMATCHED, difference: undefined };
+    const panel = rewrittenPanel({ run, numbers, ...nothing });
+    return { title, roles, problem: null, run: panel, original: null, changes };
+  }
+  const evidence = observer.evidenceOf(problem);
+  const { diagram } = drawRun({ title, run, original: reruns.original(setup), problem, evidence });
+  const { rewritten: panel, original } = diagram;
+  return { title, roles, problem, run: panel, original, changes };
+}

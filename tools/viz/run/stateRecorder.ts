@@ -1,0 +1,44 @@
+/** Follows what every part of every node holds, step by step. */
+import type { DeployedInstance } from "../../../runtime/index.ts";
+import type { Watch } from "../../simulator/index.ts";
+import { partOf } from "../../verify/counterexample/diagram/lifelines.ts";
+import { printPayload } from "../../verify/printPayload.ts";
+import { isCoordinator } from "../../verify/replication.ts";
+import { stateOf } from "../../verify/stateOf.ts";
+import type { StateChange } from "./recording.ts";
+
+type Values = ReadonlyMap<string, string>;
+
+export class StateRecorder {
+  readonly changes: StateChange[] = [];
+  readonly #known = new Map<DeployedInstance, Values>();
+
+  readonly watch: Watch = (step, deployment, look) => {
+    for (const instance of deployment.instances) {
+      if (deployment.roles.get(instance.role)?.external === true || isCoordinator(deployment, instance)) continue;
+      const before = this.#known.get(instance) ?? new Map<string, string>();
+      const after = new Map(stateOf(look(instance)).flatMap(([name, value]) => entriesOf(name, value)));
+      const values = differences(before, after);
+      this.#known.set(instance, after);
+      if (values.length === 0) continue;
+      const part = partOf(deployment, instance) ?? null;
+      this.changes.push({ step: step - 1, node: instance.id, part, values });
+    }
+  };
+}
+
+/** The entries of a map one by one, so that one sees which has changed; anything else as a whole. */
+function entriesOf(name: string, value: unknown): readonly (readonly [string, string])[] {
+  if (!(value instanceof Map) || value.size === 0) return [[name, printPayload(value)]];
+  return [...(value as ReadonlyMap<unknown, unknown>)].map(([key, entry]) => [
+    `${name}[${printPayload(key)}]`,
+    printPayload(entry),
+  ]);
+}
+
+function differences(before: Values, after: Values): StateChange["values"] {
+  return [
+    ...[...before.keys()].filter((path) => !after.has(path)).map((path) => [path, null] as const),
+    ...[...after].filter(([path, value]) => before.get(path) !== value),
+  ];
+}

@@ -1,0 +1,166 @@
+/** Generates the driver of an external role from the schemas of the handlers that the role may call. */
+import type { RoleClass } from "../../decorators/binding.ts";
+import { describeDependencies, type Dependency } from "../../decorators/markers.ts";
+import { peers, self, type Peers } from "../../decorators/references.ts";
+import type { NamedSchema, Schema, WorkloadSpec } from "../../decorators/schema.ts";
+import {
+  type Choose,
+  type ClientStyle,
+  createValidator,
+  type ExternalClients,
+  findMismatch,
+  findNaN,
+  ISSUE_OPERATION,
+  roleOf,
+  withoutUndeclared,
+} from "../../runtime/index.ts";
+import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
+import { generateValue, pick, UninhabitedError, type ValueSource } from "./generateValue.ts";
+import { choicesOf, scalars } from "./scalars.ts";
+
+/** A handler that the external role may call. */
+interface Target {
+  readonly role: RoleClass;
+  readonly handler: string;
+  readonly payload: Schema | undefined;
+  readonly dependencies: readonly Dependency[];
+}
+
+/** How one client behaves for one run. Varying this between runs finds more than one average behaviour (swarm testing). */
+interface Profile {
+  readonly waits: boolean;
+  readonly keys: number;
+  readonly variety: number;
+  /** The number of received values that the client remembers. */
+  readonly memory: number;
+}
+
+interface ClientState {
+  profile?: Profile;
+  /** The operations that wait for a reply, oldest first. */
+  readonly pending: string[];
+  readonly received: (readonly [property: string, value: unknown])[];
+}
+
+const LOAD: Profile = { waits: true, keys: 64, variety: 2, memory: 16 };
+/** The model checker has no choices to offer, and its state space grows with whatever a client remembers. */
+const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
+/** Operations without a reply stay pending, so the list needs a bound. */
+const MOST_PENDING = 10_000;
+
+/**
+ * Creates a class that extends `external` and sends generated messages.
+ *
+ * @param internal The roles of the system that are not external.
+ */
+export function generateDriver(
+  external: RoleClass,
+  internal: readonly RoleClass[],
+  spec: WorkloadSpec,
+  style: ClientStyle,
+): ExternalClients["driver"] {
+  const { name } = roleOf(external);
+  const { roles, definitions } = spec.schema;
+  const targets = internal.flatMap((role) => targetsIn(role, name, spec));
+
+  class GeneratedClient extends (external as new () => object) {
+    readonly rivenSelf = self();
+    readonly rivenOwnRole = peers(() => external);
+    readonly rivenPeers = new Map(internal.map((role) => [role, peers(() => role)]));
+    readonly rivenState: ClientState = { pending: [], received: [] };
+  }
+
+  function request(this: GeneratedClient, operation: number, scheduler?: Choose): string | undefined {
+    const { rivenSelf, rivenOwnRole, rivenPeers, rivenState: state } = this;
+    const fresh = `${rivenSelf.id}:${String(operation)}`;
+    const choose = scheduler ?? choicesOf(fresh);
+    const profile = (state.profile ??= style === "load" ? LOAD : scheduler ? drawProfile(choose) : EXHAUSTIVE);
+    const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
+    const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
+    if (permitted.length === 0) return undefined;
+    const { role, handler, payload: schema, dependencies } = pick(choose, permitted);
+    const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
+    const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation };
+    const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
+      const fitting = state.received.filter(([, value]) => !findMismatch(property.schema, value, definitions));
+      const namesakes = fitting.filter(([key]) => key === property.name);
+      // A reply's `token` is probably meant for a request's `token`; any other value is worth an occasional try.
+      const [candidates, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
+      if (candidates.length === 0 || choose(oneIn) !== 1) return undefined;
+      const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
+      // A server may send what a client may not, and a generated client must never be rejected.
+      const isAccepted =
+        findNaN(value, "") === undefined &&
+        createValidator(property.schema, definitions, "message")(value) === undefined;
+      return isAccepted ? { value } : undefined;
+    };
+    const payload = schema && generateValue(schema, { choose, definitions, recall, ...scalars(choose, options) });
+    if (schema !== undefined && dependencies.length > 0) {
+      const payloadFor = (text: string): unknown => generateValue(schema, sharedSource(`${handler}\n${text}`, spec));
+      satisfyAssumptions(payload, rivenSelf.id, dependencies, payloadFor);
+      if (findMismatch(schema, payload, definitions) !== undefined) return undefined;
+    }
+    send(rivenPeers.get(role), choose, handler, payload);
+    if (!profile.waits) return undefined;
+    if (state.pending.push(fresh) > MOST_PENDING) state.pending.shift();
+    return fresh;
+  }
+
+  /**
+   * The source does not say which message answers which operation, so any message completes the newest one. The
+   * oldest may never get a reply.
+   */
+  function receive(this: GeneratedClient, payload: unknown): string | undefined {
+    const { received, pending, profile } = this.rivenState;
+    received.unshift(...propertiesIn(payload));
+    received.length = Math.min(received.length, profile?.memory ?? 0);
+    return pending.pop();
+  }
+
+  const methods = Object.keys(roles[name]?.handlers ?? {}).map((handler) => [handler, receive] as const);
+  for (const [method, value] of [...methods, [ISSUE_OPERATION, targets.length > 0 ? request : undefined] as const])
+    Object.defineProperty(GeneratedClient.prototype, method, { value, configurable: true });
+  return GeneratedClient;
+}
+
+/** Returns a source whose values depend only on `text`, and so are the same in every client and process. */
+export function sharedSource(text: string, { schema, strings, numbers }: WorkloadSpec): ValueSource {
+  const choose = choicesOf(text);
+  const options = { strings, numbers, keys: 3, variety: 2, boundary: false, ids: [], fresh: "z", operation: 0 };
+  return { choose, definitions: schema.definitions, ...scalars(choose, options) };
+}
+
+function targetsIn(role: RoleClass, sender: string, spec: WorkloadSpec): readonly Target[] {
+  return Object.entries(spec.schema.roles[roleOf(role).name]?.handlers ?? {})
+    .filter(
+      ([, { senders, payload }]) => senders.includes(sender) && (payload === undefined || isInhabited(payload, spec)),
+    )
+    .map(([handler, { payload }]) => ({ role, handler, payload, dependencies: describeDependencies(role, handler) }));
+}
+
+function isInhabited(schema: Schema, spec: WorkloadSpec): boolean {
+  try {
+    generateValue(schema, sharedSource("", spec));
+    return true;
+  } catch (error) {
+    if (error instanceof UninhabitedError) return false;
+    throw error;
+  }
+}
+
+function drawProfile(choose: Choose): Profile {
+  return { waits: choose(3) < 2, keys: pick(choose, [2, 1, 3, 2]), variety: pick(choose, [1, 3, 6, 9]), memory: 16 };
+}
+
+function send(members: Peers<object> | undefined, choose: Choose, handler: string, payload: unknown): void {
+  const all = [...(members ?? [])];
+  // Operations conflict only if they meet at one node, so the first node gets more than its share.
+  const receiver = choose(2) === 0 ? all[0] : pick(choose, all);
+  if (receiver !== undefined) (Reflect.get(receiver, handler) as (payload: unknown) => void).call(receiver, payload);
+}
+
+/** Lists the properties of a payload and of the records nested in it. */
+function propertiesIn(payload: unknown): readonly (readonly [string, unknown])[] {
+  if (typeof payload !== "object" || payload === null || Symbol.iterator in payload) return [];
+  return Object.entries(payload).flatMap((property) => [property, ...propertiesIn(property[1])]);
+}

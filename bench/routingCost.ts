@@ -138,7 +138,7 @@ const rows = POSITIONS.flatMap((position) => WAYS.map((way) => summarise(samples
 const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
-  benchmark: "finding the partition of a message, of five, up to the transport",
+  benchmark: "diagnostic the partition of a message, of five, up to the transport",
   ...describeMachine("npm run bench:routing"),
   rounds: ROUNDS,
   messagesPerWindow: MESSAGES,

@@ -1,5 +1,5 @@
 /** Applies fixes, one after the other, for as long as there is one that mends something. */
-import type { Finding, Fix } from "./diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { edited, textsOf, typeErrorsOf } from "./frontend/project/withEdits.ts";
 import { compileProject, type CompileResult } from "./pipeline.ts";
@@ -8,11 +8,11 @@ import { checkFix, type Before } from "./fixes/checkFix.ts";
 /** So many fixes are applied in one run: a pair of them that undo each other comes to an end. */
 const MOST_APPLIED = 50;
 
-export interface Mended {
+export interface Fixed {
   /** What there is to say about the protocol as it is now. */
   readonly result: CompileResult;
-  /** What was applied, in this order, and to which findings of the protocol as it was by then. */
-  readonly applied: readonly { readonly finding: Finding; readonly fix: Fix }[];
+  /** What was applied, in this order, and to which diagnostics of the protocol as it was by then. */
+  readonly applied: readonly { readonly diagnostic: Diagnostic; readonly fix: Fix }[];
   /** The files that came to differ, by paths relative to the root. */
   readonly changed: readonly { readonly path: string; readonly before: string; readonly text: string }[];
 }
@@ -21,13 +21,13 @@ export interface Mended {
  * Each fix is tried before it is applied, and the protocol compiled again after it. Nothing is written: the open project has
  * the new texts.
  */
-export function mend(given: OpenProject): Mended {
+export function applyFixes(given: OpenProject): Fixed {
   let open = given;
   const before = textsOf(open);
-  const applied: { readonly finding: Finding; readonly fix: Fix }[] = [];
+  const applied: { readonly diagnostic: Diagnostic; readonly fix: Fix }[] = [];
   let result = compileProject(open, { fixes: true });
   while (applied.length < MOST_APPLIED) {
-    const next = firstThatMends(open, result.findings);
+    const next = firstThatMends(open, result.diagnostics);
     if (next === undefined) break;
     open = edited(open, next.fix.edits);
     applied.push(next);
@@ -41,20 +41,20 @@ export function mend(given: OpenProject): Mended {
 }
 
 /**
- * The first fix that is right, of the first finding that has one; those that came with a finding are tried here. Nobody
- * but the author promises anything, or says that a finding does not matter.
+ * The first fix that is right, of the first diagnostic that has one; those that came with a diagnostic are tried here. Nobody
+ * but the author promises anything, or says that a diagnostic does not matter.
  */
 function firstThatMends(
   open: OpenProject,
-  findings: readonly Finding[],
-): { readonly finding: Finding; readonly fix: Fix } | undefined {
-  const compile = (changed: OpenProject): readonly Finding[] => compileProject(changed).findings;
-  if (findings.every(({ fixes }) => fixes.length === 0)) return undefined;
-  const before: Before = { findings, typeErrors: new Set(typeErrorsOf(open)) };
-  for (const finding of findings) {
-    const fixes = finding.fixes.filter(({ promises, disables }) => promises !== true && disables !== true);
-    const fix = fixes.find((one) => checkFix(open, finding, one, before, compile));
-    if (fix !== undefined) return { finding, fix };
+  diagnostics: readonly Diagnostic[],
+): { readonly diagnostic: Diagnostic; readonly fix: Fix } | undefined {
+  const compile = (changed: OpenProject): readonly Diagnostic[] => compileProject(changed).diagnostics;
+  if (diagnostics.every(({ fixes }) => fixes.length === 0)) return undefined;
+  const before: Before = { diagnostics, typeErrors: new Set(typeErrorsOf(open)) };
+  for (const diagnostic of diagnostics) {
+    const fixes = diagnostic.fixes.filter(({ promises, disables }) => promises !== true && disables !== true);
+    const fix = fixes.find((one) => checkFix(open, diagnostic, one, before, compile));
+    if (fix !== undefined) return { diagnostic, fix };
   }
   return undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * `riven/compiler`: the compiler as a library. `compile(folder)` gives everything that the command line shows: the
- * protocol as the analysis sees it, findings, the rewrite with its proofs, and the files that `riven build` writes.
+ * protocol as the analysis sees it, diagnostics, the rewrite with its proofs, and the files that `riven build` writes.
  */
 export {
   compile,
@@ -11,9 +11,9 @@ export {
   type Pass,
   type Trace,
 } from "./pipeline.ts";
-export { diagnostics, type Code } from "./diagnostics/codes.ts";
+export { catalog, type Code } from "./diagnostics/codes.ts";
 export type { DiagnosticEntry } from "./diagnostics/entry.ts";
-export type { Finding, Fix, Related, Severity } from "./diagnostics/diagnostic.ts";
+export type { Diagnostic, Fix, Related, Severity } from "./diagnostics/diagnostic.ts";
 export type { EmittedFile } from "./emit/text/emittedFile.ts";
 export type { Component, Forward, Partitioning, Proof, Rewrite, RewrittenRole } from "./model/component.ts";
 export type { Handler, Protocol, Role } from "./model/protocol.ts";

@@ -1,6 +1,6 @@
 /** The entry file through which tools use the passes of the compiler. Users import `index.ts` instead. */
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
-export { type Mended, mend } from "./applyFixes.ts";
+export { type Fixed, applyFixes } from "./applyFixes.ts";
 export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
 export {
   type KeyPossibilities,

@@ -9,9 +9,9 @@ import { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 import { inferMessageFlow } from "./analysis/footprints/inferMessageFlow.ts";
 import { inferRewrites, type RoleRewrites } from "./planner/inferRewrites.ts";
 import { withLineEndings } from "./diagnostics/applyEdits.ts";
-import { createFinding } from "./diagnostics/createDiagnostic.ts";
+import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { obeyComments } from "./diagnostics/disabling/obeyComments.ts";
-import type { Finding } from "./diagnostics/diagnostic.ts";
+import type { Diagnostic } from "./diagnostics/diagnostic.ts";
 import { checkEmitted } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
@@ -80,7 +80,7 @@ export interface CompileOptions {
 }
 
 export interface CompileResult {
-  /** Absolute path of the project's root, which the files of findings are relative to. */
+  /** Absolute path of the project's root, which the files of diagnostics are relative to. */
   readonly root: string;
   /** Absolute path of the protocol's folder. */
   readonly folder: string;
@@ -89,10 +89,10 @@ export interface CompileResult {
   readonly rewrite: Rewrite;
   /** What could be rewritten, plan or no plan, and what could not and why; empty when nobody asked. */
   readonly exploration: readonly RoleRewrites[];
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
   /** The code does not parse or resolve. Then the diagnostics are TypeScript's errors, and nothing else here is reliable. */
   readonly isUnreadable: boolean;
-  /** What `riven build` would write; empty when a finding is an error. */
+  /** What `riven build` would write; empty when a diagnostic is an error. */
   readonly files: readonly EmittedFile[];
   /** The types at the protocol's boundaries. Absent when a diagnostic is an error or emission is off. */
   readonly schema?: ProtocolSchema;
@@ -111,16 +111,16 @@ export function outputIndex(folder: string, exists?: (path: string) => boolean):
 export function compile(folder: string, options: CompileOptions = {}): CompileResult {
   const timed = timer(options);
   const opened = timed("openProject", () => openProject(folder));
-  if (opened.findings !== undefined) return nothing(folder, opened.findings);
+  if (opened.diagnostics !== undefined) return nothing(folder, opened.diagnostics);
   return compileProject(opened.project, options);
 }
 
 /** Compiles a protocol that is open already. */
 export function compileProject(open: OpenProject, options: CompileOptions = {}): CompileResult {
   const result = runPasses(open, options);
-  if (options.fixes !== true || result.findings.length === 0) return result;
-  const again = (edited: OpenProject): readonly Finding[] => compileProject(edited).findings;
-  return { ...result, findings: offerFixes(open, result.findings, result, again) };
+  if (options.fixes !== true || result.diagnostics.length === 0) return result;
+  const again = (edited: OpenProject): readonly Diagnostic[] => compileProject(edited).diagnostics;
+  return { ...result, diagnostics: offerFixes(open, result.diagnostics, result, again) };
 }
 
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
@@ -141,14 +141,14 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   );
   const unreadable = unreadableCode(open, language);
   const isUnreadable = unreadable.length > 0;
-  const findings = isUnreadable
+  const diagnostics = isUnreadable
     ? unreadable
     : controlledBySource(open, [
         ...language,
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
-        ...requested.findings,
-        ...applied.findings.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
+        ...requested.diagnostics,
+        ...applied.diagnostics.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
       ]);
   const result: CompileResult = {
     root: open.root,
@@ -157,7 +157,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     plans: requested.plans,
     rewrite: applied.rewrite,
     exploration: isUnreadable ? [] : exploration,
-    findings,
+    diagnostics,
     isUnreadable,
     files: [],
   };
@@ -166,8 +166,8 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
 
 /** Adds what `riven build` would write, or what is in its way. There is nothing to add to errors. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
-  const { protocol, plans, rewrite, findings } = result;
-  const refused = findings.some((finding) => finding.severity === "error") && options.forceUnsafe !== true;
+  const { protocol, plans, rewrite, diagnostics } = result;
+  const refused = diagnostics.some((diagnostic) => diagnostic.severity === "error") && options.forceUnsafe !== true;
   if (refused) return result;
   const schema = deriveSchema(open, protocol);
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
@@ -178,21 +178,21 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
     schema,
     timer(options),
   );
-  return { ...result, schema, findings: [...findings, ...emitted.findings], files: emitted.files };
+  return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
 }
 
 /** Without what comments disable, and with the offer to disable what is no error. Emission only ever reports errors. */
-function controlledBySource(open: OpenProject, findings: readonly Finding[]): readonly Finding[] {
-  const offered = findings.map((finding) => offerDisabling(open, finding));
+function controlledBySource(open: OpenProject, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+  const offered = diagnostics.map((diagnostic) => offerDisabling(open, diagnostic));
   const texts = textsOf(open);
-  return obeyComments(offered, readDisablingComments(open, findings)).map((finding) => ({
-    ...finding,
-    fixes: finding.fixes.map((fix) => withLineEndings(fix, texts)),
+  return obeyComments(offered, readDisablingComments(open, diagnostics)).map((diagnostic) => ({
+    ...diagnostic,
+    fixes: diagnostic.fixes.map((fix) => withLineEndings(fix, texts)),
   }));
 }
 
 /** What the language forbids is not followed either; saying so once, with the better reason, is enough. */
-function isSaidAlready({ code, span }: Finding, language: readonly Finding[]): boolean {
+function isSaidAlready({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
   const isNotFollowed = code === "RVN212" || code === "RVN315";
   return (
     isNotFollowed &&
@@ -201,11 +201,11 @@ function isSaidAlready({ code, span }: Finding, language: readonly Finding[]): b
 }
 
 /** Of a component whose plan could not be read as a whole it is not known what it asks for. */
-function isGuessed({ span, related }: Finding, { plans, findings }: PlansRead): boolean {
+function isGuessed({ span, related }: Diagnostic, { plans, diagnostics }: PlansRead): boolean {
   const places = [span, ...related.map((one) => one.span)];
   const components = plans.flatMap((plan) => plan.components.flatMap((component) => component.span ?? []));
   return components
-    .filter((component) => findings.some((finding) => contains(component, finding.span)))
+    .filter((component) => diagnostics.some((diagnostic) => contains(component, diagnostic.span)))
     .some((component) => places.some((place) => contains(component, place)));
 }
 
@@ -217,7 +217,7 @@ function emit(
   rewrite: Rewrite,
   schema: ProtocolSchema,
   timed: Timed,
-): { readonly files: readonly EmittedFile[]; readonly findings: readonly Finding[] } {
+): { readonly files: readonly EmittedFile[]; readonly diagnostics: readonly Diagnostic[] } {
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
   const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
   const viaPackage = packageImports(open, folder);
@@ -226,18 +226,18 @@ function emit(
       emitComponents(protocol, rewrite, { folder, ending, viaPackage, schema, messages: digestMessageTypes(schema) }),
     );
     const errors = rewrite.roles.length === 0 ? [] : timed("checkEmitted", () => checkEmitted(open, files));
-    if (errors.length === 0) return { files, findings: [] };
-    const findings = errors.map((error) =>
-      createFinding(
+    if (errors.length === 0) return { files, diagnostics: [] };
+    const diagnostics = errors.map((error) =>
+      createDiagnostic(
         "RVN430",
         `The component in ${error.emitted.file} would not type-check: ${error.message} (TS${String(error.code)})`,
         error.original ?? error.emitted,
       ),
     );
-    return { files: [], findings };
+    return { files: [], diagnostics };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
-    return { files: [], findings: [createFinding("RVN431", error.message, error.span)] };
+    return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span)] };
   }
 }
 
@@ -253,7 +253,7 @@ function timer({ trace, beforePass }: CompileOptions): Timed {
 }
 
 /** The result for what could not be opened. */
-export function nothing(folder: string, findings: readonly Finding[]): CompileResult {
+export function nothing(folder: string, diagnostics: readonly Diagnostic[]): CompileResult {
   return {
     root: folder,
     folder,
@@ -261,7 +261,7 @@ export function nothing(folder: string, findings: readonly Finding[]): CompileRe
     plans: [],
     rewrite: { roles: [] },
     exploration: [],
-    findings,
+    diagnostics,
     isUnreadable: false,
     files: [],
   };

@@ -1,10 +1,10 @@
 /** Something that the user can put right: printed as one message, without a stack, and the exit code is 2. */
-export class Mistake extends Error {
-  readonly remedy: string | undefined;
+export class UsageError extends Error {
+  readonly help: string | undefined;
 
-  constructor(message: string, remedy?: string) {
+  constructor(message: string, help?: string) {
     super(message);
-    this.remedy = remedy;
+    this.help = help;
   }
 }
 
@@ -16,7 +16,7 @@ export async function theUsersErrors<T>(work: () => T | Promise<T>): Promise<T> 
   try {
     return await work();
   } catch (error) {
-    if (error instanceof Error && error.constructor === Error) throw new Mistake(error.message);
+    if (error instanceof Error && error.constructor === Error) throw new UsageError(error.message);
     throw error;
   }
 }

@@ -4,10 +4,10 @@ const { compile } = await import("../../plugin/index.ts");
 const passes: { [pass: string]: number } = { "load the compiler": performance.now() - started };
 const folder = process.argv[2];
 if (folder === undefined) throw new Error("The folder of a protocol is missing.");
-const { findings } = compile(folder, {
+const { diagnostics } = compile(folder, {
   trace: (pass, _made, milliseconds) => {
     passes[pass] = milliseconds;
   },
 });
-if (findings.some(({ severity }) => severity === "error")) throw new Error(`${folder} does not build.`);
+if (diagnostics.some(({ severity }) => severity === "error")) throw new Error(`${folder} does not build.`);
 process.send?.({ total: performance.now() - started, passes });

@@ -1,6 +1,6 @@
 /** What could be rewritten, plan or no plan, and what could not and why, as plain JSON. */
 import type { KeyOptions, RoleRewrites } from "../planner/inferRewrites.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { printPlace } from "../model/span.ts";
 
 export type Possibilities = {
@@ -60,14 +60,14 @@ export type Refused = {
   readonly message: string;
   readonly place: string;
   readonly scenario: readonly string[];
-  readonly advice: string | null;
+  readonly help: string | null;
 };
 
 export function describeRewrites(
   exploration: readonly RoleRewrites[],
   name: (file: string) => string,
 ): readonly Possibilities[] {
-  const refusals = (findings: readonly Finding[]): readonly Refused[] => refusalsOf(findings, name);
+  const refusals = (diagnostics: readonly Diagnostic[]): readonly Refused[] => refusalsOf(diagnostics, name);
   const keys = ({ legal, refused }: KeyOptions): KeyPossibilities => ({
     legal: legal.map(({ by, proof, replication, chosen }) => ({
       by,
@@ -109,12 +109,12 @@ export function describeRewrites(
 }
 
 /** Why something is not legal. */
-export function refusalsOf(findings: readonly Finding[], name: (file: string) => string): readonly Refused[] {
-  return findings.map(({ code, message, span, scenario, advice }) => ({
+export function refusalsOf(diagnostics: readonly Diagnostic[], name: (file: string) => string): readonly Refused[] {
+  return diagnostics.map(({ code, message, span, scenario, help }) => ({
     code,
     message,
     place: printPlace({ ...span, file: name(span.file) }),
     scenario,
-    advice: advice ?? null,
+    help: help ?? null,
   }));
 }

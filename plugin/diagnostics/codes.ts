@@ -38,7 +38,7 @@ const table = {
   ...planMeaningCodes,
 };
 
-/** A stable code of a kind of finding, such as `RVN201`. */
+/** A stable code of a kind of diagnostic, such as `RVN201`. */
 export type Code = keyof typeof table;
 
-export const diagnostics: { readonly [code in Code]: DiagnosticEntry } = table;
+export const catalog: { readonly [code in Code]: DiagnosticEntry } = table;

@@ -1,20 +1,20 @@
 import type { Span } from "../model/span.ts";
-import { diagnostics, type Code } from "./codes.ts";
-import type { Finding, Fix, Related } from "./diagnostic.ts";
+import { catalog, type Code } from "./codes.ts";
+import type { Diagnostic, Fix, Related } from "./diagnostic.ts";
 
-/** A finding of that code; the severity comes from the table, the advice too unless a more exact one is given. */
-export function createFinding(
+/** A diagnostic of that code; the severity comes from the table, the help too unless a more exact one is given. */
+export function createDiagnostic(
   code: Code,
   message: string,
   span: Span,
   more: {
     readonly related?: readonly Related[];
     readonly scenario?: readonly string[];
-    readonly advice?: string;
+    readonly help?: string;
     readonly fixes?: readonly Fix[];
   } = {},
-): Finding {
-  const entry: { readonly severity: Finding["severity"] } = diagnostics[code];
+): Diagnostic {
+  const entry: { readonly severity: Diagnostic["severity"] } = catalog[code];
   return {
     code,
     severity: entry.severity,
@@ -22,7 +22,7 @@ export function createFinding(
     span,
     related: more.related ?? [],
     scenario: more.scenario ?? [],
-    advice: more.advice,
+    help: more.help,
     fixes: more.fixes ?? [],
   };
 }

@@ -15,18 +15,18 @@ export interface Edit {
   readonly newText: string;
 }
 
-/** A change to the source that mends the finding. */
+/** A change to the source that mends the diagnostic. */
 export interface Fix {
   readonly title: string;
   /** In one file they do not overlap. */
   readonly edits: readonly Edit[];
   /** It promises something of the senders that nobody can check in the source: for people to decide. Left out: it does not. */
   readonly promises?: true;
-  /** It disables the finding, or no longer does, and mends nothing: never done unasked. Left out: it mends. */
+  /** It disables the diagnostic, or no longer does, and mends nothing: never done unasked. Left out: it mends. */
   readonly disables?: true;
 }
 
-export interface Finding {
+export interface Diagnostic {
   readonly code: Code;
   readonly severity: Severity;
   /** One or two sentences, in the names of the protocol at hand. */
@@ -37,6 +37,6 @@ export interface Finding {
   /** What would go wrong, as a short story in the protocol's own names; empty when there is none to tell. */
   readonly scenario: readonly string[];
   /** What to do about it, in words; undefined when there is nothing general to advise. */
-  readonly advice: string | undefined;
+  readonly help: string | undefined;
   readonly fixes: readonly Fix[];
 }

@@ -15,7 +15,7 @@ export interface Page {
   readonly url: string;
 }
 
-/** The page that says what a finding means and what to do about it. */
+/** The page that says what a diagnostic means and what to do about it. */
 export function pageOf(code: Code): Page {
   root ??= findRoot();
   const path = `${PAGES}/${code}.md`;
@@ -23,7 +23,7 @@ export function pageOf(code: Code): Page {
   return { file, url: root.web === undefined ? pathToFileURL(file).href : `${root.web}/${path}` };
 }
 
-/** Found once: editors ask for a page with every finding. */
+/** Found once: editors ask for a page with every diagnostic. */
 let root: { readonly folder: string; readonly web: string | undefined } | undefined;
 
 function findRoot(): NonNullable<typeof root> {

@@ -1,48 +1,53 @@
-/** Findings as people read them, in a terminal. */
+/** Diagnostics as people read them, in a terminal. */
 import { codeFrameColumns } from "@babel/code-frame";
 import { printPlace, type Span } from "../model/span.ts";
-import { diagnostics } from "./codes.ts";
+import { catalog } from "./codes.ts";
 import type { DiagnosticEntry } from "./entry.ts";
-import type { Finding, Severity } from "./diagnostic.ts";
+import type { Diagnostic, Severity } from "./diagnostic.ts";
 import { coloursFor, count, indented, wrap, type Colours } from "./renderText.ts";
 import type { Sources } from "./sources.ts";
 
 /** A frame around more lines than this shows where the span begins, not all of it. */
 const LONGEST_FRAME = 8;
 
-/** One finding: what, where, what else matters, what would go wrong, and what to do. */
-export function renderFinding(finding: Finding, sources: Sources, colour: boolean): string {
+/** One diagnostic: what, where, what else matters, what would go wrong, and what to do. */
+export function renderDiagnostic(diagnostic: Diagnostic, sources: Sources, colour: boolean): string {
   const c = coloursFor(colour);
-  const { name, remedy }: DiagnosticEntry = diagnostics[finding.code];
-  const heading = `${severityColour(finding.severity, c)(finding.severity)} ${c.bold(`${finding.code} ${name}`)}`;
-  const related = finding.related.map(({ message, span }) =>
+  const { name, help }: DiagnosticEntry = catalog[diagnostic.code];
+  const heading = `${severityColour(diagnostic.severity, c)(diagnostic.severity)} ${c.bold(`${diagnostic.code} ${name}`)}`;
+  const related = diagnostic.related.map(({ message, span }) =>
     [wrap(message, "  "), indented(renderPlace(span, 0, sources, colour), "  ")].join("\n"),
   );
-  const story = finding.scenario.map((line, i) => wrap(`${String(i + 1)}. ${line}`, "  ", "     "));
+  const story = diagnostic.scenario.map((line, i) => wrap(`${String(i + 1)}. ${line}`, "  ", "     "));
   // That a warning can be disabled is nothing to repeat below each.
-  const fixes = finding.fixes.filter(({ disables }) => disables !== true);
+  const fixes = diagnostic.fixes.filter(({ disables }) => disables !== true);
   return [
-    [heading, wrap(finding.message)].join("\n"),
-    indented(renderPlace(finding.span, 2, sources, colour), "  "),
+    [heading, wrap(diagnostic.message)].join("\n"),
+    indented(renderPlace(diagnostic.span, 2, sources, colour), "  "),
     ...related,
     ...(story.length === 0 ? [] : [["What would go wrong:", ...story].join("\n")]),
-    wrap(`What to do: ${finding.advice ?? remedy}`),
+    wrap(`What to do: ${diagnostic.help ?? help}`),
     ...(fixes.length === 0 ? [] : [fixes.map(({ title }) => wrap(`fix: ${title}`, "", "     ")).join("\n")]),
-    c.dim(`riven explain ${finding.code} tells more.`),
+    c.dim(`riven explain ${diagnostic.code} tells more.`),
   ].join("\n\n");
 }
 
-/** All findings, the most serious first, and a line that counts them. Empty when there are none. */
-export function renderFindings(findings: readonly Finding[], sources: Sources, colour: boolean): string {
-  if (findings.length === 0) return "";
-  const ordered = severities.flatMap((severity) => findings.filter((finding) => finding.severity === severity));
-  return [...ordered.map((finding) => renderFinding(finding, sources, colour)), countFindings(findings)].join("\n\n\n");
+/** All diagnostics, the most serious first, and a line that counts them. Empty when there are none. */
+export function renderDiagnostics(diagnostics: readonly Diagnostic[], sources: Sources, colour: boolean): string {
+  if (diagnostics.length === 0) return "";
+  const ordered = severities.flatMap((severity) =>
+    diagnostics.filter((diagnostic) => diagnostic.severity === severity),
+  );
+  return [
+    ...ordered.map((diagnostic) => renderDiagnostic(diagnostic, sources, colour)),
+    countDiagnostics(diagnostics),
+  ].join("\n\n\n");
 }
 
 /** `2 errors, 1 hint` */
-export function countFindings(findings: readonly Finding[]): string {
+export function countDiagnostics(diagnostics: readonly Diagnostic[]): string {
   return severities
-    .map((severity) => ({ severity, n: findings.filter((finding) => finding.severity === severity).length }))
+    .map((severity) => ({ severity, n: diagnostics.filter((diagnostic) => diagnostic.severity === severity).length }))
     .filter(({ n }) => n > 0)
     .map(({ severity, n }) => count(n, severity))
     .join(", ");

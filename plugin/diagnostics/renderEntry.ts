@@ -1,5 +1,5 @@
 /** The page of one diagnostic, for `riven explain RVN302`. */
-import { diagnostics, type Code } from "./codes.ts";
+import { catalog, type Code } from "./codes.ts";
 import type { DiagnosticEntry } from "./entry.ts";
 import { printFiles } from "./examples/printFiles.ts";
 import { tellScenario } from "./scenario.ts";
@@ -8,12 +8,12 @@ import { coloursFor, indented, wrap } from "./renderText.ts";
 
 /** Whether there is a diagnostic of that code. */
 export function isCode(text: string): text is Code {
-  return Object.hasOwn(diagnostics, text);
+  return Object.hasOwn(catalog, text);
 }
 
 export function renderEntry(code: Code, colour: boolean): string {
   const c = coloursFor(colour);
-  const entry: DiagnosticEntry = diagnostics[code];
+  const entry: DiagnosticEntry = catalog[code];
   const prose = (markdown: string): string =>
     wrap(markdown).replace(/`([^`\n]+)`/g, (_, inner: string) => (colour ? c.cyan(inner) : `\`${inner}\``));
   const { wrong, right } = entry.example;
@@ -29,7 +29,7 @@ export function renderEntry(code: Code, colour: boolean): string {
             .join("\n")}`,
         ]),
     ...(entry.notShown === undefined ? [] : [prose(entry.notShown)]),
-    `${c.bold("What to do")}\n${prose(entry.remedy)}`,
+    `${c.bold("What to do")}\n${prose(entry.help)}`,
     `${c.bold("Wrong")}\n${indented(printFiles(wrong), "  ")}`,
     `${c.bold("Right")}\n${indented(printFiles(right, wrong), "  ")}`,
   ].join("\n\n");

@@ -1,12 +1,12 @@
-/** Findings for programs. The keys are public and documented in docs/reference/cli.md: add to them, never rename. */
+/** Diagnostics for programs. The keys are public and documented in docs/reference/cli.md: add to them, never rename. */
 import type { Span } from "../model/span.ts";
-import { diagnostics } from "./codes.ts";
-import type { Finding } from "./diagnostic.ts";
+import { catalog } from "./codes.ts";
+import type { Diagnostic } from "./diagnostic.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** A finding as plain JSON; what is undefined becomes null. `name` says how a file is called, as in the text form. */
-export function findingToJson(finding: Finding, name: (file: string) => string): Json {
+/** A diagnostic as plain JSON; what is undefined becomes null. `name` says how a file is called, as in the text form. */
+export function diagnosticToJson(diagnostic: Diagnostic, name: (file: string) => string): Json {
   const place = (span: Span): Json => ({
     file: name(span.file),
     start: span.start,
@@ -17,15 +17,15 @@ export function findingToJson(finding: Finding, name: (file: string) => string):
     endColumn: span.endColumn,
   });
   return {
-    code: finding.code,
-    name: diagnostics[finding.code].name,
-    severity: finding.severity,
-    message: finding.message,
-    span: place(finding.span),
-    related: finding.related.map(({ message, span }) => ({ message, span: place(span) })),
-    scenario: finding.scenario,
-    advice: finding.advice ?? null,
-    fixes: finding.fixes.map(({ title, edits, promises, disables }) => ({
+    code: diagnostic.code,
+    name: catalog[diagnostic.code].name,
+    severity: diagnostic.severity,
+    message: diagnostic.message,
+    span: place(diagnostic.span),
+    related: diagnostic.related.map(({ message, span }) => ({ message, span: place(span) })),
+    scenario: diagnostic.scenario,
+    help: diagnostic.help ?? null,
+    fixes: diagnostic.fixes.map(({ title, edits, promises, disables }) => ({
       title,
       promises: promises === true,
       disables: disables === true,

@@ -43,7 +43,7 @@ export function indented(text: string, by: string): string {
   return text.replace(/^(?=.)/gm, by);
 }
 
-/** `1 finding`, `2 findings` */
+/** `1 diagnostic`, `2 diagnostics` */
 export function count(n: number, one: string, many = `${one}s`): string {
   return `${String(n)} ${n === 1 ? one : many}`;
 }

@@ -11,7 +11,7 @@ import { scenarios as columns } from "./scenarios/partitioning/columns.ts";
 import { scenarios as copies } from "./scenarios/partitioning/copies.ts";
 import { scenarios as keyFunctions } from "./scenarios/partitioning/functions.ts";
 import { scenarios as orderAndTime } from "./scenarios/partitioning/orderAndTime.ts";
-import { scenarios as spreadState } from "./scenarios/partitioning/state.ts";
+import { scenarios as partitionedState } from "./scenarios/partitioning/state.ts";
 import type { Scenario } from "./scenario.ts";
 
 export const scenarios: { readonly [code: string]: Scenario } = {
@@ -20,7 +20,7 @@ export const scenarios: { readonly [code: string]: Scenario } = {
   ...orderAndCrashes,
   ...halves,
   ...orderOfArrival,
-  ...spreadState,
+  ...partitionedState,
   ...columns,
   ...keyFunctions,
   ...orderAndTime,

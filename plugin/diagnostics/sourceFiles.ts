@@ -15,7 +15,7 @@ export function sourceFiles(root: string, cwd: string): Sources {
   };
 }
 
-/** The text of a file; undefined for what is none (findings about a missing or unreadable folder name that). */
+/** The text of a file; undefined for what is none (diagnostics about a missing or unreadable folder name that). */
 function readText(path: string): string | undefined {
   try {
     // Offsets count from after a byte order mark.

@@ -1,4 +1,4 @@
-/** Where the text of a finding's source comes from, and how its file is called in front of people. */
+/** Where the text of a diagnostic's source comes from, and how its file is called in front of people. */
 export interface Sources {
   /** The text of a file as a span names it; undefined when there is none to show (a folder, a generated place). */
   readonly text: (file: string) => string | undefined;

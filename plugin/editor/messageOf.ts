@@ -1,12 +1,12 @@
-import { diagnostics } from "../diagnostics/codes.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import { catalog } from "../diagnostics/codes.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 
 /** What, what would go wrong, and what to do: as the command line says it, without the pictures. */
-export function messageOf({ code, message, scenario, advice }: Finding): string {
+export function messageOf({ code, message, scenario, help }: Diagnostic): string {
   const story = scenario.map((line, i) => `${String(i + 1)}. ${line}`);
   return [
     message,
     ...(story.length === 0 ? [] : [["What would go wrong:", ...story].join("\n")]),
-    `What to do: ${advice ?? diagnostics[code].remedy}`,
+    `What to do: ${help ?? catalog[code].help}`,
   ].join("\n\n");
 }

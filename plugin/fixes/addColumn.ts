@@ -5,7 +5,7 @@
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import { names } from "../analysis/quote.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import { findHandler, findRole, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
@@ -16,9 +16,9 @@ import { keepUnder } from "./storeUnderKey.ts";
 /** Through so many messages a column is passed on; what comes from farther away is not what one fix should change. */
 const MOST_HOPS = 5;
 
-export function addColumn(finding: Finding, context: FixContext): readonly Fix[] {
-  return componentsConcerned(finding, context).flatMap(({ role, component }) => {
-    const handler = role.handlers.find(({ payload, nameSpan }) => [payload?.span, nameSpan].includes(finding.span));
+export function addColumn(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  return componentsConcerned(diagnostic, context).flatMap(({ role, component }) => {
+    const handler = role.handlers.find(({ payload, nameSpan }) => [payload?.span, nameSpan].includes(diagnostic.span));
     const key = handler === undefined ? undefined : keyOf(component, handler.name);
     if (handler?.payload === undefined || key === undefined) return [];
     const missing = key.flatMap((part, position) =>

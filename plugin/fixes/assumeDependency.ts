@@ -1,13 +1,13 @@
 /** What differs between the messages with one key, as far as the program says, may be what all of them agree on. */
-import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import { subterms, type Term } from "../model/term.ts";
 import { termsOf } from "../analysis/footprints/inferFootprints.ts";
 import { insertAt, type FixContext } from "./candidate.ts";
 
-export function promiseColumn(finding: Finding, context: FixContext): readonly Fix[] {
+export function assumeDependency(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return context.protocol.roles.flatMap((role) => {
-    const concerned = role.handlers.flatMap((handler) => agreementsOf(handler, finding));
+    const concerned = role.handlers.flatMap((handler) => agreementsOf(handler, diagnostic));
     const [first] = concerned;
     if (first === undefined || concerned.some(({ key, column }) => key !== first.key || column !== first.column))
       return [];
@@ -36,7 +36,7 @@ interface Agreement {
 }
 
 /** The columns that an effect at this place depends on, beside the one that marks it as done. */
-function agreementsOf(handler: Handler, { span }: Finding): readonly Agreement[] {
+function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreement[] {
   const effects = handler.body?.effects ?? [];
   const effect = effects.find(
     (one) => one.span.start === span.start && one.span.end === span.end && one.span.file === span.file,

@@ -1,5 +1,5 @@
-/** A candidate: a change that may mend a finding. Whether it does is found out by compiling it, not by arguing here. */
-import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+/** A candidate: a change that may mend a diagnostic. Whether it does is found out by compiling it, not by arguing here. */
+import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
@@ -12,8 +12,8 @@ export interface FixContext {
   readonly texts: ReadonlyMap<string, string>;
 }
 
-/** Proposes changes for a finding, the best one first. Cheap: whether a change is right is not decided here. */
-export type Proposer = (finding: Finding, context: FixContext) => readonly Fix[];
+/** Proposes changes for a diagnostic, the best one first. Cheap: whether a change is right is not decided here. */
+export type Proposer = (diagnostic: Diagnostic, context: FixContext) => readonly Fix[];
 
 export function textOf({ texts }: FixContext, { file, start, end }: Span): string {
   return texts.get(file)?.slice(start, end) ?? "";
@@ -41,14 +41,17 @@ function positionOf(text: string, offset: number): { readonly line: number; read
   return { line: before.split("\n").length, column: offset - before.lastIndexOf("\n") };
 }
 
-/** A component of a plan that a finding is about. */
+/** A component of a plan that a diagnostic is about. */
 export interface Concerned {
   readonly role: Role;
   readonly component: RequestedComponent;
 }
 
-/** The components of the plan that a finding names a place of, here or in what is related. */
-export function componentsConcerned({ span, related }: Finding, { protocol, plans }: FixContext): readonly Concerned[] {
+/** The components of the plan that a diagnostic names a place of, here or in what is related. */
+export function componentsConcerned(
+  { span, related }: Diagnostic,
+  { protocol, plans }: FixContext,
+): readonly Concerned[] {
   const places = [span, ...related.map((one) => one.span)];
   return plans.flatMap((plan) => {
     const role = protocol.roles.find(({ name }) => name === plan.role);

@@ -4,19 +4,19 @@
  */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { names as quoted } from "../analysis/quote.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedMove } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 import { componentsConcerned, insertAt, spanIn, type FixContext } from "./candidate.ts";
 
-export function changeMoves(finding: Finding, context: FixContext): readonly Fix[] {
-  return componentsConcerned(finding, context).flatMap(({ role, component: { moves } }) => {
+export function changeMoves(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     if (moves === undefined) return [];
     const moved = moves.map(({ text }) => text.trim());
-    const involved = handlersAt(role, [finding.span, ...finding.related.map(({ span }) => span)]);
-    const fields = fieldsAt(role, finding.span);
+    const involved = handlersAt(role, [diagnostic.span, ...diagnostic.related.map(({ span }) => span)]);
+    const fields = fieldsAt(role, diagnostic.span);
     const users = role.handlers.filter((handler) => fields.some((field) => fieldsOf(role, handler).includes(field)));
     const named = (handlers: readonly Handler[]): readonly string[] =>
       handlers.map(({ name }) => name).filter((name) => !moved.includes(name));

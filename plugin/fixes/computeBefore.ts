@@ -1,12 +1,12 @@
 /** The value that a statement needs is computed before it, where the state is, and travels with the message. */
 import { freshName, operandName, visibleNames } from "../analysis/slicing/freshNames.ts";
-import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Access, HandlerBody, Region } from "../model/effect.ts";
 import type { Handler } from "../model/protocol.ts";
 import { contains, type Span } from "../model/span.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 
-export function computeBefore({ span }: Finding, context: FixContext): readonly Fix[] {
+export function computeBefore({ span }: Diagnostic, context: FixContext): readonly Fix[] {
   return context.protocol.roles.flatMap((role) =>
     role.handlers.flatMap((handler): readonly Fix[] => {
       const { body } = handler;

@@ -3,15 +3,15 @@
  * it is not what a sum means; so it is offered where the number is only compared.
  */
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { contains, type Span } from "../model/span.ts";
 import { insertAt, textOf, type FixContext } from "./candidate.ts";
 import { usesOfField } from "./usesOfField.ts";
 
-export function countSenders(finding: Finding, context: FixContext): readonly Fix[] {
+export function countSenders(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return context.protocol.roles.flatMap((role) => {
-    const field = fieldCounted(role, finding.span);
+    const field = fieldCounted(role, diagnostic.span);
     if (field === undefined || field.span.file !== role.span.file) return [];
     const declared = textOf(context, field.span);
     for (const style of STYLES) {

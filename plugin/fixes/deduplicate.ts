@@ -1,6 +1,6 @@
 /** What happens again each time that a condition is tested, happens once for each key: with a mark of what is done. */
 import { freshName } from "../analysis/slicing/freshNames.ts";
-import type { Edit, Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Condition, Region, SendEffect } from "../model/effect.ts";
 import type { Handler } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -14,10 +14,10 @@ interface Firing {
   readonly cell: Cell;
 }
 
-export function doOnce(finding: Finding, context: FixContext): readonly Fix[] {
-  return componentsConcerned(finding, context).flatMap(({ role, component: { moves } }) => {
+export function doOnce(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     const last = moves?.at(-1)?.span;
-    const send = role.handlers.flatMap(sendsOf).find(({ span }) => isSamePlace(span, finding.span));
+    const send = role.handlers.flatMap(sendsOf).find(({ span }) => isSamePlace(span, diagnostic.span));
     if (last === undefined || send === undefined) return [];
     const firings = role.handlers.flatMap((handler) =>
       sendsOf(handler)

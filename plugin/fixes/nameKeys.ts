@@ -1,14 +1,14 @@
 /** A message that has the key under another name than the others: the plan may say which column it is, for each handler. */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
-import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { componentsConcerned, type FixContext } from "./candidate.ts";
 
-export function nameKeys(finding: Finding, context: FixContext): readonly Fix[] {
-  return componentsConcerned(finding, context).flatMap(({ role, component }) => {
+export function nameKeys(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  return componentsConcerned(diagnostic, context).flatMap(({ role, component }) => {
     const { by } = component;
-    const handler = role.handlers.find(({ payload, nameSpan }) => [payload?.span, nameSpan].includes(finding.span));
+    const handler = role.handlers.find(({ payload, nameSpan }) => [payload?.span, nameSpan].includes(diagnostic.span));
     const [key, ...more] = by?.kind === "everywhere" ? by.key : [];
     if (handler === undefined || by === undefined || key === undefined || key.kind === "pure" || more.length > 0)
       return [];

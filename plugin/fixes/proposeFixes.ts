@@ -1,6 +1,6 @@
-/** Which changes may mend which finding. */
+/** Which changes may mend which diagnostic. */
 import type { Code } from "../diagnostics/codes.ts";
-import type { Finding, Fix } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { FixContext, Proposer } from "./candidate.ts";
 import { addColumn } from "./addColumn.ts";
 import { changeMoves } from "./changeMoves.ts";
@@ -9,9 +9,9 @@ import { countSenders } from "./countSenders.ts";
 import { doOnce } from "./deduplicate.ts";
 import { holdBack } from "./delayOutputs.ts";
 import { nameKeys } from "./nameKeys.ts";
-import { promiseColumn } from "./assumeDependency.ts";
+import { assumeDependency } from "./assumeDependency.ts";
 
-/** By the code of the finding: what leaves the protocol as it is comes before what changes what it does. */
+/** By the code of the diagnostic: what leaves the protocol as it is comes before what changes what it does. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN201: [changeMoves],
   RVN202: [changeMoves],
@@ -31,7 +31,7 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN221: [holdBack, changeMoves],
   RVN222: [holdBack, doOnce],
   RVN223: [holdBack],
-  RVN224: [holdBack, promiseColumn],
+  RVN224: [holdBack, assumeDependency],
   RVN225: [holdBack],
   RVN226: [changeMoves],
   RVN227: [holdBack, changeMoves],
@@ -40,6 +40,6 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN305: [nameKeys, addColumn],
 };
 
-export function proposeFixes(finding: Finding, context: FixContext): readonly Fix[] {
-  return (proposers[finding.code] ?? []).flatMap((propose) => propose(finding, context));
+export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  return (proposers[diagnostic.code] ?? []).flatMap((propose) => propose(diagnostic, context));
 }

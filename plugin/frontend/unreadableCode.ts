@@ -1,6 +1,6 @@
 import { ts } from "ts-morph";
-import { createFinding } from "../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { syntaxErrorsIn, typeErrorsIn } from "./incremental/cachedErrors.ts";
 import type { OpenProject } from "./project/project.ts";
 import { relativePath } from "./syntax/source/relativePath.ts";
@@ -15,14 +15,14 @@ import { modulesReached } from "./project/modulesReached.ts";
  * @param language The diagnostics of `validateLanguage`.
  * @returns The TypeScript errors to report in place of all other diagnostics; empty when the code can be analysed.
  */
-export function unreadableCode(open: OpenProject, language: readonly Finding[]): readonly Finding[] {
+export function unreadableCode(open: OpenProject, language: readonly Diagnostic[]): readonly Diagnostic[] {
   const program = open.project.getProgram().compilerObject;
   // Further syntax errors in a file usually follow from its first.
   const syntax = [...modulesReached(open, () => true).keys()].flatMap((file) =>
     syntaxErrorsIn(file, program)
       .slice(0, 1)
       .map(({ start, end, text }) =>
-        createFinding(
+        createDiagnostic(
           "RVN100",
           `TypeScript: ${text}`,
           placeIn(file, start, end, relativePath(open.root, file.fileName)),

@@ -10,14 +10,14 @@ export interface Proof {
 }
 
 /** What a message is routed by, as a function of the message as its sender writes it. */
-export type RoutingKey = readonly KeyPart[];
-export type KeyPart =
+export type RoutingKey = readonly KeySegment[];
+export type KeySegment =
   | { readonly kind: "column"; readonly path: readonly string[] }
   | { readonly kind: "sender" }
   /** Only as an argument. */
   | { readonly kind: "literal"; readonly value: string | number | boolean }
   /** A pure function of what is routed by, named as in a pure term: senders evaluate it. */
-  | { readonly kind: "applied"; readonly name: string; readonly args: readonly KeyPart[] };
+  | { readonly kind: "applied"; readonly name: string; readonly args: readonly KeySegment[] };
 
 /**
  * What a forward may rely on between the two instances that it travels between. A rule chooses it, and its argument rests

@@ -1,5 +1,5 @@
 /** Keys as expressions: as people read them, and as senders evaluate them. */
-import type { KeyPart } from "./component.ts";
+import type { KeySegment } from "./component.ts";
 import { PRECEDENCE, pureForm, shortName } from "./pureForm.ts";
 
 /** How the parts that are no computation are written. */
@@ -12,7 +12,7 @@ export interface KeyWording {
 const PLAIN: KeyWording = { column: (path) => path.join("."), declared: (_, name) => name };
 
 /** `id`, `order.sku`, `from.id`, `hash(value)` */
-export function printKeyPart(part: KeyPart, wording: KeyWording = PLAIN): string {
+export function printKeySegment(part: KeySegment, wording: KeyWording = PLAIN): string {
   return print(part, wording).text;
 }
 
@@ -26,7 +26,7 @@ const LOOSE = -1;
 const UNARY = PRECEDENCE.length;
 const TIGHT = UNARY + 1;
 
-function print(part: KeyPart, wording: KeyWording): Printed {
+function print(part: KeySegment, wording: KeyWording): Printed {
   switch (part.kind) {
     case "column":
       return tight(wording.column(part.path));
@@ -45,7 +45,7 @@ function tight(text: string): Printed {
   return { text, binds: TIGHT };
 }
 
-function printApplied(name: string, args: readonly KeyPart[], wording: KeyWording): Printed {
+function printApplied(name: string, args: readonly KeySegment[], wording: KeyWording): Printed {
   const arg = (i: number, atLeast: number): string => {
     const { text, binds } = args[i] === undefined ? tight("undefined") : print(args[i], wording);
     return binds >= atLeast ? text : `(${text})`;

@@ -3,13 +3,13 @@ import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
 
 /** One part, or a tuple of them. */
-export type RequestedKey = readonly RequestedKeyPart[];
+export type RequestedKey = readonly RequestedKeySegment[];
 
 /** A column, the sender, or what a function makes of columns, the sender and constants. */
-export type RequestedKeyPart = Extract<Term, { readonly kind: "payload" | "sender" | "pure" }>;
+export type RequestedKeySegment = Extract<Term, { readonly kind: "payload" | "sender" | "pure" }>;
 
 /** What a column path names: `from.id` is the sender, anything else a column. */
-export function requestedColumn(path: string): RequestedKeyPart {
+export function requestedColumn(path: string): RequestedKeySegment {
   return path === "from.id" ? { kind: "sender" } : { kind: "payload", path: path.split(".") };
 }
 

@@ -3,19 +3,19 @@
  * together the components. A plan says what, never why it is safe.
  */
 import { freshName } from "../analysis/slicing/freshNames.ts";
-import { createFinding } from "../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { movingDraft, nameForwards, stayingDraft, type Draft } from "./draft.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
-import { refuseSequenceChains } from "../rules/composition/sequenceChains.ts";
-import { refuseSequenceSpread } from "../rules/composition/partitionedSequence.ts";
-import { NOT_SPREAD, spreadOut } from "./partitionComponent.ts";
-import { refuseStartsApart } from "../rules/composition/startupDurability.ts";
-import { takeOut } from "./decoupleComponent.ts";
+import { checkSequenceChains } from "../rules/composition/sequenceChains.ts";
+import { checkPartitionedSequence } from "../rules/composition/partitionedSequence.ts";
+import { NOT_PARTITIONED, partitionComponent } from "./partitionComponent.ts";
+import { checkStartupDurability } from "../rules/composition/startupDurability.ts";
+import { decoupleComponent } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
 
 export interface ApplyOptions {
@@ -31,24 +31,24 @@ export interface ApplyOptions {
  *
  * @param plans Well formed, as `readPlans` makes sure: known roles, usable names, one plan for each role.
  * @returns Every role that is not external, in the order of the protocol. A role whose plan has an error comes back as it
- *   was, in one component, unless forced; so the rewrite is of use only when no finding is an error.
+ *   was, in one component, unless forced; so the rewrite is of use only when no diagnostic is an error.
  */
 export function applyPlans(
   protocol: Protocol,
   plans: readonly RequestedPlan[],
   options: ApplyOptions = {},
-): { readonly rewrite: Rewrite; readonly findings: readonly Finding[] } {
-  const findings: Finding[] = [];
+): { readonly rewrite: Rewrite; readonly diagnostics: readonly Diagnostic[] } {
+  const diagnostics: Diagnostic[] = [];
   const roles = protocol.roles
     .filter((role) => !role.external)
     .map((role): RewrittenRole => {
       const plan = plans.find((candidate) => candidate.role === role.name);
       if (plan === undefined) return unrewritten(role);
       const applied = applyPlan(protocol, role, plan, options.force === true);
-      findings.push(...applied.findings);
+      diagnostics.push(...applied.diagnostics);
       return applied.role;
     });
-  return { rewrite: { roles }, findings };
+  return { rewrite: { roles }, diagnostics };
 }
 
 function applyPlan(
@@ -56,16 +56,16 @@ function applyPlan(
   role: Role,
   plan: RequestedPlan,
   force: boolean,
-): { readonly role: RewrittenRole; readonly findings: readonly Finding[] } {
+): { readonly role: RewrittenRole; readonly diagnostics: readonly Diagnostic[] } {
   const resolved = resolveMoves(role, plan.components);
-  const findings = [
+  const diagnostics = [
     ...plan.components.flatMap((component) => validateComponent(protocol, role, component)),
-    ...resolved.findings,
+    ...resolved.diagnostics,
     ...nothingStays(role, resolved.components),
   ];
-  const isMalformed = hasError(findings);
-  findings.push(...refuseForeignDecorators(protocol, role, plan));
-  if (isMalformed || (hasError(findings) && !force)) return { role: unrewritten(role), findings };
+  const isMalformed = hasError(diagnostics);
+  diagnostics.push(...refuseForeignDecorators(protocol, role, plan));
+  if (isMalformed || (hasError(diagnostics) && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);
   let drafts: readonly Draft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
@@ -73,10 +73,10 @@ function applyPlan(
   let pending = moving.toSorted((a, b) => Number(b.fields.length > 0) - Number(a.fields.length > 0));
   while (pending.length > 0) {
     const { component, taken } = takeNext(protocol, role, drafts, pending, force);
-    findings.push(...taken.findings);
+    diagnostics.push(...taken.diagnostics);
     drafts = taken.drafts;
     // What others would come to depends on it.
-    if (component.fields.length > 0 && hasError(taken.findings) && !force) break;
+    if (component.fields.length > 0 && hasError(taken.diagnostics) && !force) break;
     pending = pending.filter((one) => one !== component);
   }
 
@@ -85,8 +85,9 @@ function applyPlan(
     drafts.filter(({ handlers, forwarded }) => handlers.length + forwarded.length > 0 || drafts.length === 1),
   );
   const built = named.map(({ draft, forwards }): Component => {
-    const spread = draft.isRefused && !force ? NOT_SPREAD : spreadOut(protocol, role, draft, forwards, force);
-    findings.push(...spread.findings);
+    const spread =
+      draft.isRefused && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, draft, forwards, force);
+    diagnostics.push(...spread.diagnostics);
     const { name, handlers, parks, proofs } = draft;
     const component = { role: role.name, name, handlers, forwards, partitioning: spread.partitioning };
     return {
@@ -96,16 +97,19 @@ function applyPlan(
     };
   });
   const components = nameCoordinators(built);
-  findings.push(...refuseSequenceSpread(protocol, role, plan, components));
-  findings.push(...refuseStartsApart(protocol, role, components));
-  if (!hasError(findings)) findings.push(...refuseSequenceChains(protocol, role, components));
-  const refused = hasError(findings) && !force;
-  return { role: refused ? unrewritten(role) : { role: role.name, components: planOrder(plan, components) }, findings };
+  diagnostics.push(...checkPartitionedSequence(protocol, role, plan, components));
+  diagnostics.push(...checkStartupDurability(protocol, role, components));
+  if (!hasError(diagnostics)) diagnostics.push(...checkSequenceChains(protocol, role, components));
+  const refused = hasError(diagnostics) && !force;
+  return {
+    role: refused ? unrewritten(role) : { role: role.name, components: planOrder(plan, components) },
+    diagnostics,
+  };
 }
 
 interface Next {
   readonly component: ResolvedComponent;
-  readonly taken: ReturnType<typeof takeOut>;
+  readonly taken: ReturnType<typeof decoupleComponent>;
 }
 
 /**
@@ -121,7 +125,7 @@ function takeNext(
 ): Next {
   const waiting: (Next & { readonly told: string })[] = [];
   for (const component of pending) {
-    const taken = takeOut(protocol, role, drafts, component, force);
+    const taken = decoupleComponent(protocol, role, drafts, component, force);
     const told = taken.drafts.find(({ isDecided, forwarded }) => !isDecided && forwarded.length > 0);
     if (told === undefined) return { component, taken };
     waiting.push({ component, taken, told: told.name });
@@ -129,11 +133,11 @@ function takeNext(
   const [first] = waiting;
   if (first === undefined) throw new Error("No component is left to be decided.");
   const { component, taken, told } = first;
-  return { component, taken: { ...taken, findings: [refuseNeither(role, component, told)] } };
+  return { component, taken: { ...taken, diagnostics: [refuseNeither(role, component, told)] } };
 }
 
-function refuseNeither(role: Role, { request, handlers }: ResolvedComponent, other: string): Finding {
-  return createFinding(
+function refuseNeither(role: Role, { request, handlers }: ResolvedComponent, other: string): Diagnostic {
+  return createDiagnostic(
     "RVN216",
     `\`${request.name}\` and \`${other}\` use state in common, and the plan gives it to neither: each would forward to the other what it does to it.`,
     findHandler(role, handlers[0]?.handler ?? "")?.nameSpan ?? role.nameSpan,
@@ -143,7 +147,7 @@ function refuseNeither(role: Role, { request, handlers }: ResolvedComponent, oth
         `A handler of \`${request.name}\` runs and changes what is in common; \`${other}\` has not heard of it.`,
         `A handler of \`${other}\` runs, and finds it as it was.`,
       ],
-      advice: `Name the field that they share in \`moves\` of one of them.`,
+      help: `Name the field that they share in \`moves\` of one of them.`,
     },
   );
 }
@@ -164,11 +168,11 @@ function nameCoordinators(components: readonly Component[]): readonly Component[
   });
 }
 
-function nothingStays(role: Role, components: readonly ResolvedComponent[]): readonly Finding[] {
+function nothingStays(role: Role, components: readonly ResolvedComponent[]): readonly Diagnostic[] {
   const staying = stayingDraft(role, components);
   if (staying.request === undefined || staying.handlers.length > 0 || role.handlers.length === 0) return [];
   const message = `Nothing stays in \`${staying.name}\`: the plan moves every handler of \`${role.name}\` elsewhere.`;
-  return [createFinding("RVN456", message, staying.request.nameSpan)];
+  return [createDiagnostic("RVN456", message, staying.request.nameSpan)];
 }
 
 function unrewritten(role: Role): RewrittenRole {
@@ -185,6 +189,6 @@ function planOrder(plan: RequestedPlan, components: readonly Component[]): reado
   return components.toSorted((a, b) => position(a.name) - position(b.name));
 }
 
-function hasError(findings: readonly Finding[]): boolean {
-  return findings.some(({ severity }) => severity === "error");
+function hasError(diagnostics: readonly Diagnostic[]): boolean {
+  return diagnostics.some(({ severity }) => severity === "error");
 }

@@ -1,5 +1,5 @@
 /** Lets the rules decide a step: each thing that has to be proved of it, by the first rule that can. */
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Proof } from "../model/component.ts";
 import type { Decoupling, Obligation, Separation, Verdict } from "../rules/rule.ts";
 import { decouplingRules } from "../rules/rules.ts";
@@ -7,7 +7,7 @@ import { decouplingRules } from "../rules/rules.ts";
 export interface Decided extends Separation {
   readonly proofs: readonly Proof[];
   /** Not empty: the step is refused. */
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
 }
 
 export function decideStep(step: Decoupling): Decided {
@@ -15,10 +15,10 @@ export function decideStep(step: Decoupling): Decided {
   const obligations = [...new Set(concerned.map(({ about }) => about))];
   const decided = obligations.map((about) => decide(step, about));
   return {
-    cuts: decided.flatMap(({ cuts }) => cuts),
+    slices: decided.flatMap(({ slices }) => slices),
     parks: Object.assign({}, ...decided.map(({ parks }) => parks)) as Separation["parks"],
     proofs: decided.flatMap(({ proofs }) => proofs),
-    findings: decided.flatMap(({ findings }) => findings),
+    diagnostics: decided.flatMap(({ diagnostics }) => diagnostics),
   };
 }
 
@@ -28,12 +28,12 @@ function decide(step: Decoupling, about: Obligation): Decided {
     const verdict = rule.decide(step);
     switch (verdict.kind) {
       case "proved":
-        return { ...verdict.outcome, proofs: [verdict.proof], findings: [] };
+        return { ...verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
       case "refused":
         refused.push(verdict);
     }
   }
-  return { cuts: [], parks: {}, proofs: [], findings: mostTelling(refused) };
+  return { slices: [], parks: {}, proofs: [], diagnostics: mostTelling(refused) };
 }
 
 type Refused = Extract<Verdict<Separation>, { readonly kind: "refused" }>;
@@ -42,7 +42,7 @@ type Refused = Extract<Verdict<Separation>, { readonly kind: "refused" }>;
  * A rule that lacks little says what; otherwise the last one, which asks for least, says what is wrong. What the others found
  * is told beside it.
  */
-function mostTelling(refused: readonly Refused[]): readonly Finding[] {
+function mostTelling(refused: readonly Refused[]): readonly Diagnostic[] {
   const telling = refused.find(({ almost }) => almost === true) ?? refused.at(-1);
   const [main, ...more] = telling?.refusals ?? [];
   if (main === undefined) return [];

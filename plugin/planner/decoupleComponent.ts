@@ -1,28 +1,28 @@
 /** One component of a plan: what it could be, what the rules say to it, and what that leaves of the others. */
-import { createFinding } from "../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import { movesState, type Decoupling, type HandlerCut, type MovedPart } from "../rules/rule.ts";
+import { movesState, type Decoupling, type HandlerSlice, type MovedPart } from "../rules/rule.ts";
 import { decideStep, type Decided } from "./decideStep.ts";
 import { nameForwards, partOf, type Draft } from "./draft.ts";
 import { forceStep } from "./forceSteps.ts";
 import { inferSplits, type Candidate, type Wanted } from "./inferSplits.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
-import { spreadOut } from "./partitionComponent.ts";
+import { partitionComponent } from "./partitionComponent.ts";
 
-export function takeOut(
+export function decoupleComponent(
   protocol: Protocol,
   role: Role,
   drafts: readonly Draft[],
   component: ResolvedComponent,
   force: boolean,
-): { readonly drafts: readonly Draft[]; readonly findings: readonly Finding[] } {
+): { readonly drafts: readonly Draft[]; readonly diagnostics: readonly Diagnostic[] } {
   const { request, handlers, sends, fields } = component;
   // One that has a component of its own is told apart from there.
   const taken = component.taken.filter(({ handler }) => !drafts.some((draft) => draft.handlers.includes(handler)));
   const twice = movedTwice(role, drafts, sends);
-  if (twice.length > 0) return { drafts, findings: twice };
+  if (twice.length > 0) return { drafts, diagnostics: twice };
   const relayed = taken.map(({ handler }) => handler);
   // Nobody has been told yet where their messages enter: here they may still enter at what stays.
   const before = drafts.map((draft, i) =>
@@ -51,28 +51,28 @@ export function takeOut(
   const choose = (candidate: Candidate): Choice => decideCandidate(protocol, role, before, request, candidate);
   const chosen = firstProved(candidates, choose) ?? choose(likely);
   const { step, decided } = chosen;
-  if (decided.findings.length > 0) {
-    const cuts = force ? forceStep(step) : [];
+  if (decided.diagnostics.length > 0) {
+    const slices = force ? forceStep(step) : [];
     return {
-      drafts: placeCuts(role, before, request, step, { ...decided, cuts }).map((draft) =>
+      drafts: placeSlices(role, before, request, step, { ...decided, slices }).map((draft) =>
         draft.name === request.name ? { ...draft, isRefused: movesState(step) } : draft,
       ),
-      findings: decided.findings,
+      diagnostics: decided.diagnostics,
     };
   }
-  return { drafts: chosen.drafts, findings: holdWithoutEffect(request, decided.cuts) };
+  return { drafts: chosen.drafts, diagnostics: holdWithoutEffect(request, decided.slices) };
 }
 
 /** Sends that are named, and have left already with what they need. */
-function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedPart[]): readonly Finding[] {
+function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedPart[]): readonly Diagnostic[] {
   return sends.flatMap(({ handler, effects, request }) => {
     const taker = drafts.find(({ forwarded }) =>
-      forwarded.some((cut) => cut.handler === handler && cut.cut.effects.some((id) => effects.includes(id))),
+      forwarded.some((slice) => slice.handler === handler && slice.slice.effects.some((id) => effects.includes(id))),
     );
     if (taker === undefined) return [];
     const message = `The plan moves a send of \`${handler}\` that goes to \`${taker.name}\` already, with the state that decides about it.`;
     const span = request ?? findHandler(role, handler)?.nameSpan ?? role.nameSpan;
-    return [createFinding("RVN451", message, span)];
+    return [createDiagnostic("RVN451", message, span)];
   });
 }
 
@@ -90,7 +90,7 @@ function firstProved(candidates: readonly Candidate[], choose: (candidate: Candi
   let first: Choice | undefined;
   for (const candidate of candidates) {
     const choice = choose(candidate);
-    if (choice.decided.findings.length > 0) continue;
+    if (choice.decided.diagnostics.length > 0) continue;
     if (choice.isSpread()) return choice;
     first ??= choice;
   }
@@ -106,10 +106,10 @@ function decideCandidate(
 ): Choice {
   const { step } = candidate;
   const decided = decide(role, candidate);
-  const drafts = placeCuts(role, before, request, step, decided);
+  const drafts = placeSlices(role, before, request, step, decided);
   const made = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
   const isSpread = (): boolean =>
-    made !== undefined && spreadOut(protocol, role, made.draft, made.forwards, false).findings.length === 0;
+    made !== undefined && partitionComponent(protocol, role, made.draft, made.forwards, false).diagnostics.length === 0;
   return { step, decided, drafts, isSpread };
 }
 
@@ -117,7 +117,7 @@ function decide(role: Role, { step, emptied }: Candidate): Decided {
   if (emptied === undefined) return decideStep(step);
   const handler = findHandler(role, emptied.handler);
   const { component } = step;
-  const finding = createFinding(
+  const diagnostic = createDiagnostic(
     "RVN226",
     `Nothing would stay of \`${emptied.handler}\`: \`${emptied.field}\` would go to \`${component}\`, and all that \`${emptied.handler}\` does is about it.`,
     handler?.nameSpan ?? role.nameSpan,
@@ -130,28 +130,28 @@ function decide(role: Role, { step, emptied }: Candidate): Decided {
         `A message to \`${emptied.handler}\` enters where it does now, and does nothing there but be passed on to \`${component}\`.`,
         "That may be right, and the plan does not say so.",
       ],
-      advice: `Name \`${emptied.handler}\` in \`moves\` as well, or name the field \`${emptied.field}\`.`,
+      help: `Name \`${emptied.handler}\` in \`moves\` as well, or name the field \`${emptied.field}\`.`,
     },
   );
-  return { cuts: [], parks: {}, proofs: [], findings: [finding] };
+  return { slices: [], parks: {}, proofs: [], diagnostics: [diagnostic] };
 }
 
-function holdWithoutEffect({ name, hold }: RequestedComponent, cuts: readonly HandlerCut[]): readonly Finding[] {
+function holdWithoutEffect({ name, hold }: RequestedComponent, slices: readonly HandlerSlice[]): readonly Diagnostic[] {
   if (hold === undefined) return [];
-  if (cuts.some(({ to, channel }) => to === undefined && channel === "acknowledged")) return [];
-  const why = cuts.some(({ channel }) => channel !== undefined)
+  if (slices.some(({ to, channel }) => to === undefined && channel === "acknowledged")) return [];
+  const why = slices.some(({ channel }) => channel !== undefined)
     ? "it need not be waited for"
     : "no state is forwarded to it";
-  return [createFinding("RVN459", `\`hold\` has no effect on \`${name}\`: ${why}.`, hold)];
+  return [createDiagnostic("RVN459", `\`hold\` has no effect on \`${name}\`: ${why}.`, hold)];
 }
 
 /** The drafts with the new component, and without what left them. */
-function placeCuts(
+function placeSlices(
   role: Role,
   before: readonly Draft[],
   request: RequestedComponent,
   step: Decoupling,
-  { cuts, parks, proofs }: Decided,
+  { slices, parks, proofs }: Decided,
 ): readonly Draft[] {
   const moved = step.handlers.map(({ handler }) => handler);
   const added: Draft = {
@@ -173,8 +173,8 @@ function placeCuts(
   ];
   return all.map((draft) => ({
     ...draft,
-    left: [...draft.left, ...cuts.filter(({ handler }) => draft.handlers.includes(handler))],
-    forwarded: [...draft.forwarded, ...cuts.filter(({ to = request.name }) => to === draft.name)],
+    left: [...draft.left, ...slices.filter(({ handler }) => draft.handlers.includes(handler))],
+    forwarded: [...draft.forwarded, ...slices.filter(({ to = request.name }) => to === draft.name)],
   }));
 }
 

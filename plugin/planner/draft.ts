@@ -1,12 +1,12 @@
 /** Components while the plan is being applied. */
 import { forwardName, freshName } from "../analysis/slicing/freshNames.ts";
-import type { Cut } from "../analysis/slicing/inferSlices.ts";
-import type { PlacedCut } from "../analysis/slicing/projectComponent.ts";
+import type { Slice } from "../analysis/slicing/inferSlices.ts";
+import type { PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Forward, Proof, Waiting } from "../model/component.ts";
 import type { Effect } from "../model/effect.ts";
 import { findHandler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import type { HandlerCut, Part } from "../rules/rule.ts";
+import type { HandlerSlice, Part } from "../rules/rule.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
 
 export interface Draft {
@@ -19,9 +19,9 @@ export interface Draft {
   /** Handlers whose messages enter here. */
   readonly handlers: readonly string[];
   /** What left these handlers. */
-  readonly left: readonly PlacedCut[];
+  readonly left: readonly PlacedSlice[];
   /** What came here. */
-  readonly forwarded: readonly HandlerCut[];
+  readonly forwarded: readonly HandlerSlice[];
   readonly parks: { readonly [handler: string]: Waiting };
   readonly proofs: readonly Proof[];
 }
@@ -61,10 +61,10 @@ export function partOf(drafts: readonly Draft[], { name, handlers, left, forward
     name,
     handlers,
     left,
-    forwarded: forwarded.map(({ handler, cut, channel }) => ({
+    forwarded: forwarded.map(({ handler, slice, channel }) => ({
       name: handler,
       handler,
-      cut,
+      slice,
       from: entryOf(drafts, handler),
       channel: channel ?? "once",
     })),
@@ -79,10 +79,10 @@ export function nameForwards(
   const taken = new Set([...role.handlers, ...role.members, ...role.fields].map(({ name }) => name));
   return drafts.map((draft) => ({
     draft,
-    forwards: draft.forwarded.map(({ handler, cut, channel, above, wakes }): Forward => {
-      const name = freshName(forwardName(handler, messagesOf(role, handler, cut)), taken);
+    forwards: draft.forwarded.map(({ handler, slice, channel, above, wakes }): Forward => {
+      const name = freshName(forwardName(handler, messagesOf(role, handler, slice)), taken);
       taken.add(name);
-      const { region, effects, live, references, hoisted } = cut;
+      const { region, effects, live, references, hoisted } = slice;
       return {
         name,
         handler,
@@ -105,7 +105,7 @@ function entryOf(drafts: readonly Draft[], handler: string): string {
 }
 
 /** What a forward is called after: what it sends, or what it changes. */
-function messagesOf(role: Role, handler: string, { effects }: Cut): readonly string[] {
+function messagesOf(role: Role, handler: string, { effects }: Slice): readonly string[] {
   const all = (findHandler(role, handler)?.body?.effects ?? []).filter(({ id }) => effects.includes(id));
   const sent = all.flatMap((effect) => (effect.kind === "send" ? [effect.message] : []));
   return [...sent, ...all.flatMap(changedBy)];

@@ -2,29 +2,29 @@
  * What the naive compiler would do: code runs where it is asked to run, with a copy of every field that it uses. Only for
  * tests of the verifier, which has to catch what the rules refuse.
  */
-import { inferCuts, smallestStatements, type Cut, type Cuts } from "../analysis/slicing/inferSlices.ts";
+import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
-import { columnFlaw, toKeyPart, toKeyTerm } from "../analysis/keys/keyTerms.ts";
+import { columnFlaw, toKeySegment, toKeyTerm } from "../analysis/keys/keyTerms.ts";
 import { travelOf } from "../analysis/slicing/travel.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
-import { statefulParts, type Decoupling, type HandlerCut, type MovedPart, type Spreading } from "../rules/rule.ts";
+import { statefulParts, type Decoupling, type HandlerSlice, type MovedPart, type Spreading } from "../rules/rule.ts";
 
 /** What has state is told in any order, and waits for nothing. */
-export function forceStep(step: Decoupling): readonly HandlerCut[] {
+export function forceStep(step: Decoupling): readonly HandlerSlice[] {
   const { protocol, role } = step;
   const stateful = statefulParts(step);
   const [main] = step.others;
   return [
     ...step.parts.flatMap((part) =>
-      forceCuts(protocol, role, part, step.owned).map((one): HandlerCut =>
+      forceSlices(protocol, role, part, step.owned).map((one): HandlerSlice =>
         stateful.includes(part) ? { ...one, channel: "repeatable" } : one,
       ),
     ),
     ...step.returned.flatMap((part) =>
-      forceCuts(protocol, role, part).map((one): HandlerCut => ({
+      forceSlices(protocol, role, part).map((one): HandlerSlice => ({
         ...one,
         to: main?.name ?? "main",
         channel: "repeatable",
@@ -38,22 +38,22 @@ export function forceStep(step: Decoupling): readonly HandlerCut[] {
  * instead; where even that leaves no statement to take, all of the handler goes; and the last resort is the smallest
  * statement around each effect, whatever becomes of it.
  */
-export function forceCuts(
+export function forceSlices(
   protocol: Protocol,
   role: Role,
   part: MovedPart,
   owned: readonly string[] = [],
-): readonly HandlerCut[] {
+): readonly HandlerSlice[] {
   const handler = findHandler(role, part.handler);
   if (handler?.body === undefined) return [];
   const { effects } = handler.body;
-  const infer = (ids: readonly number[], fields: readonly string[]): Cuts =>
-    inferCuts(protocol, role, handler, ids, fields);
+  const infer = (ids: readonly number[], fields: readonly string[]): Slices =>
+    inferSlices(protocol, role, handler, ids, fields);
   const changed = effects.flatMap((effect) =>
     part.effects.includes(effect.id) ? (inferEffectFootprint(effect).writes?.field ?? []) : [],
   );
   const proper = infer(part.effects, [...owned, ...changed]);
-  if (proper.refused.length === 0) return proper.cuts.map((cut) => ({ handler: handler.name, cut }));
+  if (proper.refused.length === 0) return proper.slices.map((slice) => ({ handler: handler.name, slice }));
 
   const everything = stateFields(inferFootprint(role, handler));
   const naive = infer(part.effects, everything);
@@ -62,16 +62,16 @@ export function forceCuts(
     everything,
   );
   // What is declared in one half and used in the other is the one thing that no copy makes up for.
-  const isTorn = naive.refused.some(({ obstacle }) => obstacle.kind === "assigns" && declares(obstacle));
+  const isTorn = naive.refused.some(({ blocker }) => blocker.kind === "assigns" && declares(blocker));
   const found = [naive, ...(isTorn ? [whole] : [])].find(({ refused }) => refused.length === 0);
-  const cuts = found?.cuts ?? [
-    ...proper.cuts,
+  const slices = found?.slices ?? [
+    ...proper.slices,
     ...smallestStatements(
       handler,
       proper.refused.map(({ effect }) => effect.id),
     ).map((region) => asItStands(role, region)),
   ];
-  return cuts.map((cut) => ({ handler: handler.name, cut }));
+  return slices.map((slice) => ({ handler: handler.name, slice }));
 }
 
 function declares({ name, region }: { readonly name: string; readonly region: Region }): boolean {
@@ -79,7 +79,7 @@ function declares({ name, region }: { readonly name: string; readonly region: Re
 }
 
 /** A statement with all local values, and nothing computed ahead. */
-function asItStands(role: Role, region: Region): Cut {
+function asItStands(role: Role, region: Region): Slice {
   const uses = region.uses
     .filter(({ binding }) => binding !== "sender")
     .map((use) => ({ use, travel: travelOf(role, use) }));
@@ -110,7 +110,7 @@ function asAsked(step: Spreading): Partitioning {
     const wanted =
       step.by.kind === "everywhere" ? step.by.key : (step.by.keys[name] ?? step.by.keys[handlerName] ?? []);
     const terms = wanted.map(toKeyTerm);
-    return terms.every((term) => columnFlaw(handler, term)?.kind !== "missing") ? terms.map(toKeyPart) : [];
+    return terms.every((term) => columnFlaw(handler, term)?.kind !== "missing") ? terms.map(toKeySegment) : [];
   };
   const messages = step.handlers.filter((name) => findHandler(step.original, name)?.trigger.kind === "message");
   return {

@@ -2,7 +2,7 @@
  * What could be done with each role, plan or no plan: the legal cuts and keys, found by asking the rules, and for each one
  * that is not legal the refusal. This is what `riven explain` shows.
  */
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, Replication } from "../model/component.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
@@ -13,7 +13,7 @@ import { decouplingRules, partitioningRules } from "../rules/rules.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { stayingDraft } from "./draft.ts";
 import { resolveMoves } from "./resolveMoves.ts";
-import { takeOut } from "./decoupleComponent.ts";
+import { decoupleComponent } from "./decoupleComponent.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
 import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
@@ -43,7 +43,7 @@ export interface FieldOption {
   readonly handlers: readonly string[];
   readonly split: readonly string[];
   readonly proof: Proof | undefined;
-  readonly refusals: readonly Finding[];
+  readonly refusals: readonly Diagnostic[];
 }
 
 export interface HandlerOption {
@@ -62,7 +62,7 @@ export interface HandlerGroup {
   /** Why it can be a component of its own; undefined when it is all that there is. */
   readonly proof: Proof | undefined;
   /** Why a single handler of it cannot. */
-  readonly apart: readonly { readonly handler: string; readonly refusals: readonly Finding[] }[];
+  readonly apart: readonly { readonly handler: string; readonly refusals: readonly Diagnostic[] }[];
   readonly keys: KeyOptions;
 }
 
@@ -75,7 +75,7 @@ export interface SendOption {
   /** The statement that would leave; undefined when it cannot. */
   readonly region: Span | undefined;
   readonly proof: Proof | undefined;
-  readonly refusals: readonly Finding[];
+  readonly refusals: readonly Diagnostic[];
 }
 
 export interface KeyOptions {
@@ -95,7 +95,7 @@ export interface LegalKey {
 
 export interface RefusedOption {
   readonly by: string;
-  readonly refusals: readonly Finding[];
+  readonly refusals: readonly Diagnostic[];
 }
 
 /** The legal cuts and keys of every role that is not external. */
@@ -212,7 +212,7 @@ function inferSends(protocol: Protocol, role: Role, name: string): readonly Send
         handler: name,
         effect: send.id,
         span: send.span,
-        region: proved?.outcome.cuts[0]?.cut.region.span,
+        region: proved?.outcome.slices[0]?.slice.region.span,
         proof: proved?.proof,
         refusals: refusalsOf(verdicts),
       };
@@ -228,7 +228,7 @@ function inferHandler(protocol: Protocol, role: Role, handler: string): HandlerO
   const components = applied.rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
   const made = components.find(({ name }) => name === TRIED);
   const [proof] = made?.proofs ?? [];
-  if (applied.findings.length > 0 || proof === undefined) return undefined;
+  if (applied.diagnostics.length > 0 || proof === undefined) return undefined;
   const back = components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIED));
   const returned = back.flatMap((forward) =>
     (findHandler(role, forward.handler)?.body?.effects ?? []).flatMap((effect) =>
@@ -270,17 +270,17 @@ function inferField(protocol: Protocol, role: Role, field: string, span: Span): 
   if (wanted === undefined) return undefined;
   const all = role.handlers.map(({ name }) => name);
   const before = stayingDraft(role, []);
-  const taken = takeOut(protocol, role, [before], wanted, false);
+  const taken = decoupleComponent(protocol, role, [before], wanted, false);
   const made = taken.drafts.find((draft) => draft.name === name);
-  if (made === undefined || (taken.findings.length === 0 && made.forwarded.length === 0)) return undefined;
+  if (made === undefined || (taken.diagnostics.length === 0 && made.forwarded.length === 0)) return undefined;
   const isWhole = made.handlers.length === all.length;
   if (isWhole) return undefined;
   return {
     field,
     handlers: made.handlers,
     split: [...new Set(made.forwarded.map(({ handler }) => handler))],
-    proof: taken.findings.length > 0 ? undefined : made.proofs[0],
-    refusals: withoutRequest(taken.findings, span),
+    proof: taken.diagnostics.length > 0 ? undefined : made.proofs[0],
+    refusals: withoutRequest(taken.diagnostics, span),
   };
 }
 
@@ -349,8 +349,11 @@ function describeLegal({
 }
 
 /** Nobody has asked for what a search tries. */
-function withoutRequest(findings: readonly Finding[], request: Span): readonly Finding[] {
-  return findings.map((finding) => ({ ...finding, related: finding.related.filter(({ span }) => span !== request) }));
+function withoutRequest(diagnostics: readonly Diagnostic[], request: Span): readonly Diagnostic[] {
+  return diagnostics.map((diagnostic) => ({
+    ...diagnostic,
+    related: diagnostic.related.filter(({ span }) => span !== request),
+  }));
 }
 
 function decide(step: Decoupling): readonly Verdict<Separation>[] {
@@ -361,7 +364,7 @@ function isRefused(verdicts: readonly Verdict<unknown>[]): boolean {
   return verdicts.some(({ kind }) => kind === "refused");
 }
 
-function refusalsOf(verdicts: readonly Verdict<unknown>[]): readonly Finding[] {
+function refusalsOf(verdicts: readonly Verdict<unknown>[]): readonly Diagnostic[] {
   return verdicts.flatMap((verdict) => (verdict.kind === "refused" ? verdict.refusals : []));
 }
 

@@ -4,7 +4,7 @@
  * effects on it go back. Which of the ways is right is for the rules to say; here they are put in the order in which they are tried.
  */
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
-import { projectComponent, type PlacedCut } from "../analysis/slicing/projectComponent.ts";
+import { projectComponent, type PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Effect } from "../model/effect.ts";
 import type { Handler, Protocol, Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -22,7 +22,7 @@ export interface Wanted {
   readonly hold: Span | undefined;
   readonly others: readonly Part[];
   /** What earlier steps took out of handlers of the role, for other components. */
-  readonly left: readonly PlacedCut[];
+  readonly left: readonly PlacedSlice[];
 }
 
 export interface Candidate {
@@ -169,8 +169,8 @@ function withReturns(
   };
 }
 
-function leftOf({ left }: Wanted, handlers: readonly Moved[]): readonly PlacedCut[] {
-  return left.filter((cut) => handlers.some(({ handler }) => handler === cut.handler));
+function leftOf({ left }: Wanted, handlers: readonly Moved[]): readonly PlacedSlice[] {
+  return left.filter((slice) => handlers.some(({ handler }) => handler === slice.handler));
 }
 
 /** The components without the handlers that move. */

@@ -1,6 +1,6 @@
 /** The partitions of a component, decided on the code that runs in it. */
 import { projectComponent } from "../analysis/slicing/projectComponent.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Forward, Partitioning, Proof } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
@@ -13,12 +13,12 @@ import { validateKeys } from "./validateKeys.ts";
 export interface Spread {
   readonly partitioning: Partitioning | undefined;
   readonly proofs: readonly Proof[];
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
 }
 
-export const NOT_SPREAD: Spread = { partitioning: undefined, proofs: [], findings: [] };
+export const NOT_PARTITIONED: Spread = { partitioning: undefined, proofs: [], diagnostics: [] };
 
-export function spreadOut(
+export function partitionComponent(
   protocol: Protocol,
   role: Role,
   draft: Draft,
@@ -26,14 +26,14 @@ export function spreadOut(
   force: boolean,
 ): Spread {
   const { request, name, left } = draft;
-  if (request?.into === undefined) return NOT_SPREAD;
+  if (request?.into === undefined) return NOT_PARTITIONED;
   const misnamed = validateKeys(role, request, draft.handlers, forwards);
-  if (misnamed.length > 0) return { ...NOT_SPREAD, findings: misnamed };
+  if (misnamed.length > 0) return { ...NOT_PARTITIONED, diagnostics: misnamed };
   // What is forwarded with state has the keys of its state; what only sends may have any.
   const fragments = forwards.filter(({ channel }) => channel !== undefined);
-  const forwarded = draft.forwarded.flatMap(({ handler, cut }, i) => {
+  const forwarded = draft.forwarded.flatMap(({ handler, slice }, i) => {
     const forward = forwards[i];
-    return forward === undefined || !fragments.includes(forward) ? [] : [{ name: forward.name, handler, cut }];
+    return forward === undefined || !fragments.includes(forward) ? [] : [{ name: forward.name, handler, slice }];
   });
   const step: Spreading = {
     protocol,
@@ -48,16 +48,16 @@ export function spreadOut(
     partitions: request.into.partitions,
     request: request.into.span,
   };
-  const refusals: (readonly Finding[])[] = [];
+  const refusals: (readonly Diagnostic[])[] = [];
   for (const rule of partitioningRules.filter((candidate) => candidate.concerns(step))) {
     const verdict = rule.decide(step);
-    if (verdict.kind === "proved") return { partitioning: verdict.outcome, proofs: [verdict.proof], findings: [] };
+    if (verdict.kind === "proved") return { partitioning: verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
     // A rule that almost holds has more to say than one that asks for less, and comes after it.
     if (verdict.almost === true) refusals.unshift(verdict.refusals);
     else refusals.push(verdict.refusals);
   }
-  const [findings = []] = refusals.filter((one) => one.length > 0);
-  return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], findings };
+  const [diagnostics = []] = refusals.filter((one) => one.length > 0);
+  return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }
 
 /** A key that is named for a handler is also that of what was forwarded from it. */

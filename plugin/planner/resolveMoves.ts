@@ -1,8 +1,8 @@
 /** What the names in a plan stand for: whole handlers, and effects out of handlers. */
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
-import { createFinding } from "../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Field, type Handler, type Role } from "../model/protocol.ts";
@@ -35,37 +35,37 @@ type Meant =
 export function resolveMoves(
   role: Role,
   components: readonly RequestedComponent[],
-): { readonly components: readonly ResolvedComponent[]; readonly findings: readonly Finding[] } {
-  const findings: Finding[] = [];
+): { readonly components: readonly ResolvedComponent[]; readonly diagnostics: readonly Diagnostic[] } {
+  const diagnostics: Diagnostic[] = [];
   const resolved = components.map((request) => {
     const meant = (request.moves ?? []).flatMap((move) => {
       const result = meaningOf(role, move);
-      if (!("finding" in result)) return result.meant;
-      findings.push(result.finding);
+      if (!("diagnostic" in result)) return result.meant;
+      diagnostics.push(result.diagnostic);
       return [];
     });
     return { request, meant };
   });
   const gathered = resolved.map(({ request, meant }) => ({ request, ...gather(role, meant) }));
-  findings.push(
+  diagnostics.push(
     ...repetitions(resolved.flatMap(({ request, meant }) => meant.map((one) => ({ component: request.name, ...one })))),
     ...takenTwice(gathered),
   );
-  return { components: gathered, findings };
+  return { components: gathered, diagnostics };
 }
 
 function meaningOf(
   role: Role,
   move: RequestedMove,
-): { readonly meant: readonly Meant[] } | { readonly finding: Finding } {
+): { readonly meant: readonly Meant[] } | { readonly diagnostic: Diagnostic } {
   const text = move.text.trim();
   if (text.includes("->")) return sendNamed(role, move);
   if (findHandler(role, text) !== undefined) return { meant: [{ kind: "handler", handler: text, move }] };
   const field = role.fields.find(({ name }) => name === text);
-  if (field === undefined) return { finding: unknownMove(role, move, text) };
+  if (field === undefined) return { diagnostic: unknownMove(role, move, text) };
   if (field.is.kind !== "state") {
     return {
-      finding: createFinding("RVN452", `${whyItStays(role, field)}, and it cannot move.`, move.span, {
+      diagnostic: createDiagnostic("RVN452", `${whyItStays(role, field)}, and it cannot move.`, move.span, {
         related: [{ message: `\`${text}\` is declared here.`, span: field.nameSpan }],
       }),
     };
@@ -109,10 +109,10 @@ const SEND = /^([\w$]+)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+)
 function sendNamed(
   role: Role,
   move: RequestedMove,
-): { readonly meant: readonly Meant[] } | { readonly finding: Finding } {
+): { readonly meant: readonly Meant[] } | { readonly diagnostic: Diagnostic } {
   const [, from = "", roles = "", message = "", ordinal = "1"] = SEND.exec(move.text.trim()) ?? [];
   const handler = findHandler(role, from);
-  if (handler === undefined) return { finding: unknownMove(role, move, from === "" ? move.text : from) };
+  if (handler === undefined) return { diagnostic: unknownMove(role, move, from === "" ? move.text : from) };
   const wanted = roles.split("|").map((name) => name.trim());
   const found = sendsOf(handler).find(
     (send) =>
@@ -131,7 +131,7 @@ function sendNamed(
           ? `\`${from}\` sends nothing.`
           : `It has ${names(known)}.`;
   return {
-    finding: createFinding("RVN450", `\`${from}\` has no send \`${move.text.trim()}\`. ${hint}`, move.span, {
+    diagnostic: createDiagnostic("RVN450", `\`${from}\` has no send \`${move.text.trim()}\`. ${hint}`, move.span, {
       related: [
         { message: `\`${from}\` is here.`, span: handler.nameSpan },
         ...(unknown === undefined ? [] : [{ message: "This is not followed.", span: unknown.span }]),
@@ -140,7 +140,7 @@ function sendNamed(
   };
 }
 
-function unknownMove(role: Role, move: RequestedMove, name: string): Finding {
+function unknownMove(role: Role, move: RequestedMove, name: string): Diagnostic {
   const state = role.fields.filter(({ is }) => is.kind === "state").map((field) => field.name);
   const handlers = role.handlers.map((handler) => handler.name);
   const meant = nearestName(name, [...handlers, ...state]);
@@ -149,7 +149,7 @@ function unknownMove(role: Role, move: RequestedMove, name: string): Finding {
     ...(state.length === 0 ? [] : [`the fields ${names(state)}`]),
   ];
   const hint = meant !== undefined ? `Did you mean \`${meant}\`?` : `It has ${parts.join(" and ") || "neither"}.`;
-  return createFinding("RVN450", `\`${role.name}\` has no handler and no field \`${name}\`. ${hint}`, move.span, {
+  return createDiagnostic("RVN450", `\`${role.name}\` has no handler and no field \`${name}\`. ${hint}`, move.span, {
     related: [{ message: `\`${role.name}\` is declared here.`, span: role.nameSpan }],
   });
 }
@@ -184,7 +184,7 @@ function gather(role: Role, meant: readonly Meant[]): Omit<ResolvedComponent, "r
 }
 
 /** A field and the handlers that use it may both be named, in one component: that says the same thing twice, no more. */
-function repetitions(all: readonly (Meant & { readonly component: string })[]): readonly Finding[] {
+function repetitions(all: readonly (Meant & { readonly component: string })[]): readonly Diagnostic[] {
   return all.flatMap((later, i) => {
     const earlier = all.slice(0, i).find((one) => overlaps(one, later));
     if (earlier === undefined) return [];
@@ -196,7 +196,7 @@ function repetitions(all: readonly (Meant & { readonly component: string })[]): 
 }
 
 /** A handler that is named may lose what is about a field, and not if that is all that it does. */
-function takenTwice(components: readonly ResolvedComponent[]): readonly Finding[] {
+function takenTwice(components: readonly ResolvedComponent[]): readonly Diagnostic[] {
   return components.flatMap(({ request, taken }) =>
     taken.flatMap((whole) => {
       const other = components.find(
@@ -210,8 +210,8 @@ function takenTwice(components: readonly ResolvedComponent[]): readonly Finding[
   );
 }
 
-function movedTwice(what: string, where: string, span: Span, earlier: string, earlierSpan: Span): Finding {
-  return createFinding("RVN451", `The plan moves \`${what}\` ${where}.`, span, {
+function movedTwice(what: string, where: string, span: Span, earlier: string, earlierSpan: Span): Diagnostic {
+  return createDiagnostic("RVN451", `The plan moves \`${what}\` ${where}.`, span, {
     related: [{ message: `It is moved to \`${earlier}\` here.`, span: earlierSpan }],
   });
 }

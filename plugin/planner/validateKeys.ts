@@ -1,7 +1,7 @@
 /** Whether the columns and handlers that a key names are there at all. */
 import { names } from "../analysis/quote.ts";
-import { createFinding } from "../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
 import { findColumn } from "../model/columns.ts";
 import type { Forward } from "../model/component.ts";
@@ -13,7 +13,7 @@ export function validateKeys(
   { name, by }: RequestedComponent,
   handlers: readonly string[],
   forwards: readonly Forward[],
-): readonly Finding[] {
+): readonly Diagnostic[] {
   if (by === undefined) return [];
   const routed = [...new Set([...handlers, ...forwards.map(({ handler }) => handler)])]
     .flatMap((handler) => findHandler(role, handler) ?? [])
@@ -24,7 +24,7 @@ export function validateKeys(
     case "perHandler": {
       const known = [...routed.map((handler) => handler.name), ...forwards.map((forward) => forward.name)];
       const strangers = Object.keys(by.keys).filter((key) => !known.includes(key));
-      const findings = strangers.map((stranger) => {
+      const diagnostics = strangers.map((stranger) => {
         const meant = nearestName(stranger, known);
         const hint =
           meant === undefined
@@ -32,7 +32,7 @@ export function validateKeys(
               ? ""
               : ` It handles ${names(known)}.`
             : ` Did you mean \`${meant}\`?`;
-        return createFinding("RVN454", `\`${name}\` handles no \`${stranger}\`.${hint}`, by.span);
+        return createDiagnostic("RVN454", `\`${name}\` handles no \`${stranger}\`.${hint}`, by.span);
       });
       const keyed = Object.entries(by.keys).filter(([handler]) => known.includes(handler));
       const columns = keyed.flatMap(([handler, key]) => {
@@ -48,14 +48,14 @@ export function validateKeys(
       const uneven =
         widths.size > 1
           ? [
-              createFinding(
+              createDiagnostic(
                 "RVN457",
                 `The keys of \`${name}\` have different numbers of columns: messages with such keys never meet.`,
                 by.span,
               ),
             ]
           : [];
-      return [...findings, ...columns, ...uneven];
+      return [...diagnostics, ...columns, ...uneven];
     }
   }
 }
@@ -65,8 +65,8 @@ function validateColumns(
   component: string,
   key: RequestedKey,
   handlers: readonly Handler[],
-  span: Finding["span"],
-): readonly Finding[] {
+  span: Diagnostic["span"],
+): readonly Diagnostic[] {
   const columns = [
     ...new Set(handlers.flatMap(({ payload }) => payload?.columns ?? []).map(({ path }) => path.join("."))),
   ];
@@ -83,7 +83,7 @@ function validateColumns(
     const who = names(handlers.map(({ name }) => name));
     const message = `No message of \`${component}\`${who === "" ? "" : ` (${who})`} has a column \`${column}\`. ${hint}`;
     return [
-      createFinding("RVN453", message, span, {
+      createDiagnostic("RVN453", message, span, {
         related: handlers.map((handler) => ({
           message: `The message of \`${handler.name}\`.`,
           span: handler.payload?.span ?? handler.nameSpan,

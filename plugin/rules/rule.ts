@@ -2,9 +2,9 @@
  * What a rewrite rule is. Rules live one per file, each with its precondition, its mechanism, and the argument why it is
  * safe; nothing else in the compiler knows a rule by name. A rule works on the model alone and fails closed.
  */
-import type { Cut } from "../analysis/slicing/inferSlices.ts";
-import type { ForwardedCut, PlacedCut } from "../analysis/slicing/projectComponent.ts";
-import type { Finding } from "../diagnostics/diagnostic.ts";
+import type { Slice } from "../analysis/slicing/inferSlices.ts";
+import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectComponent.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Channel, Forward, Partitioning, Proof, Waiting } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
@@ -15,7 +15,7 @@ export type Verdict<Outcome> =
   | { readonly kind: "proved"; readonly proof: Proof; readonly outcome: Outcome }
   | {
       readonly kind: "refused";
-      readonly refusals: readonly Finding[];
+      readonly refusals: readonly Diagnostic[];
       /** A small change would do: this says more than that a rule which asks for less does not hold either. */
       readonly almost?: boolean;
     };
@@ -39,7 +39,7 @@ export interface Decoupling {
   /** Whole handlers that go there. */
   readonly handlers: readonly Moved[];
   /** What earlier steps took out of these, for other components. */
-  readonly left: readonly PlacedCut[];
+  readonly left: readonly PlacedSlice[];
   /** Effects that go there out of handlers whose messages enter elsewhere. */
   readonly parts: readonly MovedPart[];
   /** Effects of `handlers` that are to stay behind, because they touch state that stays: sent back to `returnsTo`. */
@@ -69,9 +69,9 @@ export interface Part {
   /** Handlers whose messages enter there. */
   readonly handlers: readonly string[];
   /** What earlier steps took out of these. */
-  readonly left: readonly PlacedCut[];
+  readonly left: readonly PlacedSlice[];
   /** What earlier steps brought there. */
-  readonly forwarded: readonly (ForwardedCut & { readonly from: string; readonly channel: Channel })[];
+  readonly forwarded: readonly (ForwardedSlice & { readonly from: string; readonly channel: Channel })[];
 }
 
 /** What has to be proved of a step. Rules that are about the same thing are alternatives. */
@@ -87,15 +87,15 @@ export type Obligation =
 
 /** What a step comes to. */
 export interface Separation {
-  readonly cuts: readonly HandlerCut[];
+  readonly slices: readonly HandlerSlice[];
   /** Handlers of the component whose messages wait for an entry. */
   readonly parks: { readonly [handler: string]: Waiting };
 }
 
 /** Statements that leave their handler, for the component of the step or (returned ones) for another one. */
-export interface HandlerCut {
+export interface HandlerSlice {
   readonly handler: string;
-  readonly cut: Cut;
+  readonly slice: Slice;
   /** Left out: the component of the step. */
   readonly to?: string;
   /** Left out: `once`. */
@@ -149,7 +149,7 @@ export type PartitioningRule = Rule<Spreading, Partitioning>;
 
 /** A verdict from what was found: proved when nothing stands in the way. */
 export function verdict<Outcome>(
-  refusals: readonly Finding[],
+  refusals: readonly Diagnostic[],
   proved: () => { readonly proof: Proof; readonly outcome: Outcome },
 ): Verdict<Outcome> {
   return refusals.length > 0 ? { kind: "refused", refusals } : { kind: "proved", ...proved() };

@@ -102,14 +102,14 @@ function exampleOfColumn(handler: Handler | undefined, path: readonly string[]):
 }
 
 /** What travels for a split, and that the halves have nothing else in common. */
-export function describeSplit(step: Decoupling, { cuts, receiver }: Split): readonly string[] {
-  const travels = cuts.map(({ handler, cut }) => {
+export function describeSplit(step: Decoupling, { slices, receiver }: Split): readonly string[] {
+  const travels = slices.map(({ handler, slice }) => {
     const values = [
-      ...cut.live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
-      ...cut.references.map(({ name }) => name),
-      ...cut.hoisted.map(({ name }) => name),
+      ...slice.live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
+      ...slice.references.map(({ name }) => name),
+      ...slice.hoisted.map(({ name }) => name),
     ];
-    const what = quote(step.protocol, cut.region.span, handler);
+    const what = quote(step.protocol, slice.region.span, handler);
     return `${what} of \`${handler}\` runs in \`${receiver.component}\`${values.length === 0 ? "" : `; ${names(values)} ${values.length === 1 ? "travels" : "travel"}`}.`;
   });
   return [

@@ -8,7 +8,7 @@ import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { OwnState } from "../state/ownState.ts";
 import { NodeReference } from "../system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
-import { AS_IT_IS, type CoordinationContext, type CoordinationPart, type Sending } from "./participant.ts";
+import { AS_IT_IS, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
 import { Coordinator, type Decided } from "./coordinator.ts";
 import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
@@ -23,7 +23,7 @@ interface Input {
 /** As it is written down. */
 type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array];
 
-export class CoordinatorPart implements CoordinationPart {
+export class CoordinatorParticipant implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
   readonly startHandlers: readonly string[];
   readonly own: readonly OwnState[];

@@ -32,7 +32,7 @@ export interface Sending {
   readonly fragment?: Fragment | undefined;
 }
 
-export interface CoordinationPart extends HostCoordination {
+export interface Participant extends HostCoordination {
   /** The handlers that are the runtime's. */
   readonly methods: ReadonlyMap<string, Method>;
   /** Start handlers that come before those of the protocol. */

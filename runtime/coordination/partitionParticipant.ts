@@ -8,7 +8,7 @@ import type { ChangeListener } from "../state/membraneTracker.ts";
 import type { Incoming } from "../wire/message.ts";
 import type { OwnState } from "../state/ownState.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
-import { AS_IT_IS, type CoordinationContext, type CoordinationPart, type Sending } from "./participant.ts";
+import { AS_IT_IS, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
 import type { Vote } from "./coordinatorParticipant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
@@ -23,7 +23,7 @@ interface Running {
 
 const nothing: Method = () => undefined;
 
-export class PartitionPart implements CoordinationPart {
+export class PartitionParticipant implements Participant {
   readonly gate: PartitionGate<Incoming>;
   readonly methods: ReadonlyMap<string, Method>;
   readonly own: readonly OwnState[];

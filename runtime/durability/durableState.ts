@@ -4,7 +4,7 @@ import { WritingPlace } from "../wire/codec/payloadEncoder.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import { CONTAINER, encodeRecord, FIELDS, OPERATION, type WrittenChange, type WrittenValue } from "./durableRecord.ts";
 import { replayFields } from "./durableReplay.ts";
-import { FewOf } from "../state/smallSet.ts";
+import { SmallSet } from "../state/smallSet.ts";
 import { isImmutable } from "../state/immutable.ts";
 import type { JournalEntry } from "./journals.ts";
 import type { FieldSlot } from "../state/membraneFields.ts";
@@ -187,7 +187,7 @@ class ChangeWriter implements ChangeListener {
   /** Whether something may have been changed twice. */
   readonly #mayRepeat: boolean;
   /** What was written down, by container: mostly few entries of one or two. */
-  #seen: Map<object, FewOf<unknown>> | undefined;
+  #seen: Map<object, SmallSet<unknown>> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
   #depth = 0;
   /** Containers that were written empty, because they are nested deeply. */
@@ -357,7 +357,7 @@ class ChangeWriter implements ChangeListener {
   #isFirst(container: object, key: unknown): boolean {
     if (!this.#mayRepeat) return true;
     this.#seen ??= new Map();
-    const keys = this.#seen.get(container) ?? new FewOf();
+    const keys = this.#seen.get(container) ?? new SmallSet();
     this.#seen.set(container, keys);
     const isFirst = !keys.has(key);
     if (isFirst) keys.add(key);

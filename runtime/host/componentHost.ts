@@ -8,7 +8,7 @@ import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { HostChannels, isEndOfChannels } from "./hostChannels.ts";
-import type { CoordinationPart } from "../coordination/participant.ts";
+import type { Participant } from "../coordination/participant.ts";
 import { createCoordination } from "../coordination/createCoordination.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
@@ -97,7 +97,7 @@ export class ComponentHost {
    */
   readonly channels: HostChannels | undefined;
   /** There on a coordinator, and on the partitions of its component. */
-  readonly coordination: CoordinationPart | undefined;
+  readonly coordination: Participant | undefined;
   /** Whether there was durable state of an earlier life. */
   readonly recovered: boolean;
   /** What `fire` is to be called for, in this order, before anything else: start handlers, or recovery handlers. */
@@ -382,7 +382,7 @@ export class ComponentHost {
     }
   }
 
-  #coordinate(component: number): CoordinationPart | undefined {
+  #coordinate(component: number): Participant | undefined {
     const { instance, incarnation = 0 } = this.#options;
     const find = (address: LogicalAddress): DeployedNode | undefined => {
       const reference = this.#references.find(address);

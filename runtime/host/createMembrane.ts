@@ -15,7 +15,7 @@ import { describeForget } from "../../decorators/markers.ts";
 import type { DurableState } from "../durability/durableState.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { containerOf, forgetEntries } from "../state/forgetting.ts";
-import { lookAt } from "../state/inspectState.ts";
+import { inspectState } from "../state/inspectState.ts";
 import { installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
@@ -58,7 +58,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       if (forgets.size > 0) forgetEntries(forgets, instance, tracker);
     },
     peek: (field) => containerOf(tracker.slots.get(field)?.value),
-    look: (id) => lookAt(instance, tracker.slots, id),
+    look: (id) => inspectState(instance, tracker.slots, id),
     fields: () => tracker.slots.values(),
   };
 }

@@ -12,7 +12,7 @@ import { kindOf } from "../wire/codec/plainData.ts";
 import type { FieldSlot } from "./membraneFields.ts";
 
 /** @param slots the fields of the instance that are state */
-export function lookAt(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
+export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
   const { constructor } = instance;
   const of = constructor.name;
   const view = Object.create(constructor.prototype as object) as object; // not the prototype that makes fields of assignments

@@ -2,7 +2,7 @@
 import { BOUND } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
-import { FewOf } from "./smallSet.ts";
+import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import type { WatchedState } from "./forgetting.ts";
 import type { Membrane } from "./membrane.ts";
@@ -66,7 +66,7 @@ export class StateTracker implements WatchedState {
   readonly slots = new Map<string, FieldSlot>();
   readonly changes: Change[] = [];
   /** Containers that this activation created and stored. */
-  private readonly fresh = new FewOf<object>();
+  private readonly fresh = new SmallSet<object>();
   /** Views of records and arrays, and records that were handed out as they are. */
   private readonly lent = new LentViews();
   private readonly opened = new OpenRecords();

@@ -5,7 +5,7 @@ const FEW = 12;
  * A set for what one activation does, mostly to one or two things: an array is made, searched and thrown away in a fraction of the
  * time that a Set takes. Its members are told apart as a Set does it, and come in the order in which they were added.
  */
-export class FewOf<T> implements Iterable<T> {
+export class SmallSet<T> implements Iterable<T> {
   #few: T[] = [];
   #many: Set<T> | undefined;
 

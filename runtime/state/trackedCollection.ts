@@ -1,6 +1,6 @@
 /** What the views of Map and Set have in common. */
 import { VIEWED } from "../wire/codec/plainData.ts";
-import { FewOf } from "./smallSet.ts";
+import { SmallSet } from "./smallSet.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import type { CellStep } from "./stateObserver.ts";
 
@@ -11,7 +11,7 @@ export type RawCollection = Map<unknown, unknown> | Set<unknown>;
  * back where it was, and copying the whole order at each removal would make removing linear.
  */
 export interface Overlay<C extends RawCollection> {
-  readonly removed: FewOf<unknown>;
+  readonly removed: SmallSet<unknown>;
   /** Comes after everything in the collection itself. Nobody can change it while it is {@link TrackedCollection.noTail}. */
   tail: C;
 }
@@ -145,7 +145,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   private startOverlay(): Overlay<C> {
     if (Object.isFrozen(this.raw)) this.raw.clear(); // part of a received message: refuses, and says why
-    this.overlay = { removed: new FewOf(), tail: this.noTail };
+    this.overlay = { removed: new SmallSet(), tail: this.noTail };
     this.tracker.recordOverlay(this);
     return this.overlay;
   }

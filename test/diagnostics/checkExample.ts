@@ -5,30 +5,30 @@ import { dirname, join } from "node:path";
 import { verifyOutput } from "../../tools/build/verifyOutput.ts";
 import type { Code } from "../../plugin/diagnostics/codes.ts";
 import { BUILD, TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
-import { renderFinding } from "../../plugin/diagnostics/render.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
+import { renderDiagnostic } from "../../plugin/diagnostics/render.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { compile, compileProject } from "../../plugin/pipeline.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";
 
-export function checkExample(files: ExampleFiles): readonly Finding[] {
+export function checkExample(files: ExampleFiles): readonly Diagnostic[] {
   const command = files[TERMINAL];
   if (command === BUILD) return buildInFolder(files);
-  return command === undefined ? compileProject(openInMemory(files)).findings : checkInFolder(files, command);
+  return command === undefined ? compileProject(openInMemory(files)).diagnostics : checkInFolder(files, command);
 }
 
-function buildInFolder({ [TERMINAL]: _, ...files }: ExampleFiles): readonly Finding[] {
+function buildInFolder({ [TERMINAL]: _, ...files }: ExampleFiles): readonly Diagnostic[] {
   const root = writeTemporaryProject(files);
   try {
     const compiled = compile(root);
-    return [...compiled.findings, ...verifyOutput(compiled).findings];
+    return [...compiled.diagnostics, ...verifyOutput(compiled).diagnostics];
   } finally {
     rmSync(root, { recursive: true });
   }
 }
 
-function checkInFolder({ [TERMINAL]: _, ...files }: ExampleFiles, command: string): readonly Finding[] {
+function checkInFolder({ [TERMINAL]: _, ...files }: ExampleFiles, command: string): readonly Diagnostic[] {
   const root = mkdtempSync(join(tmpdir(), "riven-example-"));
   const before = process.cwd();
   try {
@@ -37,17 +37,17 @@ function checkInFolder({ [TERMINAL]: _, ...files }: ExampleFiles, command: strin
       writeFileSync(join(root, path), text);
     }
     process.chdir(root);
-    return openProject(command.split(" ").at(-1) ?? ".").findings ?? [];
+    return openProject(command.split(" ").at(-1) ?? ".").diagnostics ?? [];
   } finally {
     process.chdir(before);
     rmSync(root, { recursive: true });
   }
 }
 
-/** The finding that an example is about, as it is printed, but for the pointer to its page. */
-export function printFinding(code: Code, findings: readonly Finding[], files: ExampleFiles): string {
-  const finding = findings.find((one) => one.code === code);
-  if (finding === undefined) throw new Error(`The wrong example of ${code} does not get ${code}.`);
-  const printed = renderFinding(finding, { text: (path) => files[path], name: (path) => path }, false);
+/** The diagnostic that an example is about, as it is printed, but for the pointer to its page. */
+export function printDiagnostic(code: Code, diagnostics: readonly Diagnostic[], files: ExampleFiles): string {
+  const diagnostic = diagnostics.find((one) => one.code === code);
+  if (diagnostic === undefined) throw new Error(`The wrong example of ${code} does not get ${code}.`);
+  const printed = renderDiagnostic(diagnostic, { text: (path) => files[path], name: (path) => path }, false);
   return printed.replace(/\n\nriven explain \w+ tells more\.$/, "");
 }

@@ -1,5 +1,5 @@
 /** The page of a diagnostic, in Markdown. */
-import { diagnostics, type Code } from "../../plugin/diagnostics/codes.ts";
+import { catalog, type Code } from "../../plugin/diagnostics/codes.ts";
 import type { DiagnosticEntry, Group } from "../../plugin/diagnostics/entry.ts";
 import { TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
 import type { Scenario, ScenarioStep } from "../../plugin/diagnostics/scenario.ts";
@@ -17,11 +17,11 @@ export function renderPage(code: Code, said: string, scenario: Scenario | undefi
     group,
     title,
     explanation,
-    remedy,
+    help,
     example,
     scenario: story,
     notShown,
-  }: DiagnosticEntry = diagnostics[code];
+  }: DiagnosticEntry = catalog[code];
   const same = Object.keys(example.right).filter((path) => example.right[path] === example.wrong[path]);
   const named = same.filter((path) => path !== TERMINAL).map((path) => `\`${path}\``);
   return [
@@ -37,7 +37,7 @@ export function renderPage(code: Code, said: string, scenario: Scenario | undefi
     ...(story === undefined ? [] : renderScenario("What may happen:", story)),
     ...(notShown === undefined ? [] : [notShown]),
     "## What to do",
-    remedy,
+    help,
     ...(severity === "error"
       ? []
       : [`Where it does not matter, say so: \`// riven-disable-next-line ${code} -- the reason\`.`]),
@@ -90,7 +90,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
 
 /** The list of all pages, by group. */
 export function renderIndex(): string {
-  const entries = Object.entries(diagnostics).sort(([a], [b]) => (a < b ? -1 : 1));
+  const entries = Object.entries(catalog).sort(([a], [b]) => (a < b ? -1 : 1));
   const sections = (Object.keys(GROUPS) as Group[]).map((group) => {
     const rows = entries
       .filter(([, entry]) => entry.group === group)
@@ -102,4 +102,4 @@ export function renderIndex(): string {
 
 const INTRODUCTION = `Everything that Riven has to say about a protocol or its plan has a code, and each code a page: what is meant, why it is so, what to do,
 and a small protocol that is wrong in this way beside one that is not. \`riven explain RVN301\` prints the same in a terminal. Warnings and
-hints can be [disabled in the source](../reference/language.md#findings-that-do-not-matter), errors cannot.`;
+hints can be [disabled in the source](../reference/language.md#diagnostics-that-do-not-matter), errors cannot.`;

@@ -4,7 +4,7 @@ import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import type { Protocol, Role } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
-import { loadBoth } from "../support/judges.ts";
+import { loadBoth } from "../support/fixtures.ts";
 
 /**
  * The protocol of an example and what its plan makes of it, ready to be run; undefined when that cannot be built.

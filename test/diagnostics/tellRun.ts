@@ -10,7 +10,7 @@ export function tellRun({ rewritten, original }: Diagram, { kind }: Problem): Sc
   const steps = untilItIsWrong(rewritten).flatMap((row): readonly ScenarioStep[] => {
     const from = row.text.endsWith(HERE_TOO) && coordinator >= 0 ? coordinator : row.arrow?.lifeline;
     const isOwn = from === undefined || from === row.at;
-    const notes = [...(isOwn ? [startOf(row)] : []), ...findingsOf(row)];
+    const notes = [...(isOwn ? [startOf(row)] : []), ...diagnosticsOf(row)];
     return [
       ...(isOwn ? [] : [{ from: nameOf(from), to: nameOf(row.at), message: messageOf(row) }]),
       ...(notes.length === 0 ? [] : [{ at: nameOf(row.at), notes }]),
@@ -72,7 +72,7 @@ function brief(text: string): string {
 }
 
 /** What was read and written, as far as it says something: the collections around single values do not. */
-function findingsOf({ full }: Row): readonly string[] {
+function diagnosticsOf({ full }: Row): readonly string[] {
   const accesses = full.flatMap((line) => {
     const [, verb, cell, value] = /^(reads|sets) (.+?)(?::| to) (.*)$/.exec(line) ?? [];
     if (cell === undefined || value === undefined || cell.startsWith("timer ")) return [];

@@ -9,7 +9,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { format, resolveConfig } from "prettier";
-import { diagnostics, type Code } from "../../plugin/diagnostics/codes.ts";
+import { catalog, type Code } from "../../plugin/diagnostics/codes.ts";
 import { halfCodes } from "../../plugin/diagnostics/codes/decoupling/halves.ts";
 import { orderAndCrashCodes } from "../../plugin/diagnostics/codes/decoupling/orderAndCrashes.ts";
 import { orderOfArrivalCodes } from "../../plugin/diagnostics/codes/decoupling/orderOfArrival.ts";
@@ -25,8 +25,8 @@ import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import type { Scenario } from "../../plugin/diagnostics/scenario.ts";
 import { scenarios } from "../../plugin/diagnostics/scenarios.ts";
 import { showAgain, shrinkViolation, verifySystem } from "../../tools/verify/index.ts";
-import { clearWorkshop } from "../support/judges.ts";
-import { checkExample, printFinding } from "./checkExample.ts";
+import { clearWorkshop } from "../support/fixtures.ts";
+import { checkExample, printDiagnostic } from "./checkExample.ts";
 import { renderIndex, renderPage } from "./renderPage.ts";
 import { buildExample } from "./runExample.ts";
 import { tellRun } from "./tellRun.ts";
@@ -49,10 +49,10 @@ const RECORDS: Readonly<Record<string, object>> = {
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { only: { type: "string", multiple: true } } });
-  const codes = Object.keys(diagnostics) as Code[];
+  const codes = Object.keys(catalog) as Code[];
   const recorded: Record<string, Scenario> = {};
   for (const code of codes) {
-    const { run } = diagnostics[code].example;
+    const { run } = catalog[code].example;
     const scenario = (values.only?.includes(code) ?? true) ? await scenarioOf(code, run) : scenarios[code];
     if (scenario !== undefined) recorded[code] = scenario;
     process.stderr.write(`\r${code}`);
@@ -64,8 +64,8 @@ async function main(): Promise<void> {
   mkdirSync(folder, { recursive: true });
   for (const file of readdirSync(folder)) rmSync(join(folder, file));
   for (const code of codes) {
-    const { wrong } = diagnostics[code].example;
-    const page = renderPage(code, printFinding(code, checkExample(wrong), wrong), recorded[code]);
+    const { wrong } = catalog[code].example;
+    const page = renderPage(code, printDiagnostic(code, checkExample(wrong), wrong), recorded[code]);
     writeFileSync(join(folder, `${code}.md`), page);
   }
   writeFileSync(join(folder, "README.md"), renderIndex());
@@ -74,7 +74,7 @@ async function main(): Promise<void> {
 /** What the wrong example does when it is built all the same; the right one must not do anything of the kind. */
 async function scenarioOf(code: Code, run: ExampleRun | undefined): Promise<Scenario | undefined> {
   if (run === undefined) return undefined;
-  const { wrong, right } = diagnostics[code].example;
+  const { wrong, right } = catalog[code].example;
   const mended = await buildExample(`${code}-right`, right, { ...run, client: run.rightClient ?? run.client });
   if (mended === undefined || verifySystem({ ...mended, seeds: RUNS }).verdict === "counterexample") {
     throw new Error(`The right example of ${code} cannot be built, or is not right.`);

@@ -1,6 +1,6 @@
 /** Everything that is asked about one protocol and one plan. */
-import { createFinding } from "../../plugin/diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../plugin/diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { checkEmitted } from "../../plugin/emit/checkEmitted.ts";
 import { EmissionError } from "../../plugin/emit/emissionError.ts";
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
@@ -49,7 +49,7 @@ export interface Failure {
 }
 
 export interface Compiled {
-  readonly errors: readonly Finding[];
+  readonly errors: readonly Diagnostic[];
   readonly files: readonly EmittedFile[];
   /** The rules that were used. */
   readonly rules: readonly string[];
@@ -61,7 +61,7 @@ export class Workbench {
   readonly #columns: readonly string[];
   readonly #protocol: Protocol;
   /** What the language and TypeScript have against it. */
-  readonly errors: readonly Finding[];
+  readonly errors: readonly Diagnostic[];
 
   constructor(tree: ProtocolTree) {
     this.#open = openInMemory({ "protocol.ts": printProtocol(tree)["protocol.ts"], [PLAN_FILE]: "" });
@@ -80,8 +80,8 @@ export class Workbench {
     const open = this.#open;
     open.plan?.replaceWithText(printPlan(plan, this.#columns));
     const requested = readPlans(open, roleDeclarations(open.sources));
-    const { rewrite, findings } = applyPlans(this.#protocol, requested.plans, { force });
-    const errors = [...this.errors, ...requested.findings, ...findings].filter(isError);
+    const { rewrite, diagnostics } = applyPlans(this.#protocol, requested.plans, { force });
+    const errors = [...this.errors, ...requested.diagnostics, ...diagnostics].filter(isError);
     if (errors.length > 0 && !force) return { errors, files: [], rules: [] };
     const emitted = emit(open, this.#protocol, rewrite);
     return { errors: [...errors, ...emitted.errors], files: emitted.files, rules: rulesOf(rewrite) };
@@ -92,7 +92,7 @@ function emit(
   open: OpenProject,
   protocol: Protocol,
   rewrite: Rewrite,
-): { readonly files: readonly EmittedFile[]; readonly errors: readonly Finding[] } {
+): { readonly files: readonly EmittedFile[]; readonly errors: readonly Diagnostic[] } {
   try {
     const schema = deriveSchema(open, protocol);
     const files = emitComponents(protocol, rewrite, {
@@ -100,11 +100,13 @@ function emit(
       schema,
       messages: digestMessageTypes(schema),
     });
-    const errors = checkEmitted(open, files).map(({ message, emitted }) => createFinding("RVN430", message, emitted));
+    const errors = checkEmitted(open, files).map(({ message, emitted }) =>
+      createDiagnostic("RVN430", message, emitted),
+    );
     return { files: errors.length > 0 ? [] : files, errors };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
-    return { files: [], errors: [createFinding("RVN431", error.message, error.span)] };
+    return { files: [], errors: [createDiagnostic("RVN431", error.message, error.span)] };
   }
 }
 
@@ -116,7 +118,7 @@ export function compilePlan(tree: ProtocolTree, plan: FuzzedPlan): Compiled {
       [PLAN_FILE]: printPlan(plan, columnsOf(tree)),
     }),
   );
-  return { errors: result.findings.filter(isError), files: result.files, rules: rulesOf(result.rewrite) };
+  return { errors: result.diagnostics.filter(isError), files: result.files, rules: rulesOf(result.rewrite) };
 }
 
 function rulesOf({ roles }: Rewrite): readonly string[] {
@@ -124,17 +126,17 @@ function rulesOf({ roles }: Rewrite): readonly string[] {
   return [...new Set(components.flatMap(({ proofs }) => proofs.map(({ rule }) => rule)))];
 }
 
-function isError({ severity }: Finding): boolean {
+function isError({ severity }: Diagnostic): boolean {
   return severity === "error";
 }
 
 /** What the compiler says is possible with a protocol of other text. */
 export function exploreText(text: string): {
-  readonly errors: readonly Finding[];
+  readonly errors: readonly Diagnostic[];
   readonly exploration: readonly RoleRewrites[];
 } {
   const result = compileProject(openInMemory({ "protocol.ts": text }), { explore: true, emit: false });
-  return { errors: result.findings.filter(isError), exploration: result.exploration };
+  return { errors: result.diagnostics.filter(isError), exploration: result.exploration };
 }
 
 export interface VerifyRequest {

@@ -18,8 +18,8 @@ it("has fixtures in folders of their own", () => {
 for (const { name, files } of fixtures) {
   it(name, () => {
     const { "run.ts": _run, ...sources } = files;
-    const { findings, files: emitted } = compileProject(openInMemory(sources));
-    const errors = findings.filter(({ severity }) => severity === "error");
+    const { diagnostics, files: emitted } = compileProject(openInMemory(sources));
+    const errors = diagnostics.filter(({ severity }) => severity === "error");
     expect(errors.filter(({ code }) => code === "RVN100" || code === "RVN430" || code === "RVN431")).toEqual([]);
     if (errors.length > 0) return;
     const modules = new ModulesInMemory([

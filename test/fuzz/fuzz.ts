@@ -139,8 +139,8 @@ function wholeNumber(flag: string, text: string): number {
 try {
   process.exitCode = main();
 } catch (error) {
-  const isMistake = error instanceof Mistake || (error instanceof TypeError && "code" in error);
-  if (!isMistake) throw error;
+  const isUsageError = error instanceof Mistake || (error instanceof TypeError && "code" in error);
+  if (!isUsageError) throw error;
   process.stderr.write(`${error.message}\n`);
   process.exitCode = 2;
 }

@@ -72,8 +72,8 @@ function tryPlan(files: Sources, sources: Sources, plan: string, runs: number): 
   return true;
 }
 
-function errorsOf({ findings }: CompileResult): readonly string[] {
-  return findings.flatMap(({ severity, code, message }) => (severity === "error" ? [`${code} ${message}`] : []));
+function errorsOf({ diagnostics }: CompileResult): readonly string[] {
+  return diagnostics.flatMap(({ severity, code, message }) => (severity === "error" ? [`${code} ${message}`] : []));
 }
 
 function columnsOf({ protocol }: CompileResult): readonly string[] {

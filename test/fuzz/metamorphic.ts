@@ -90,7 +90,7 @@ function isAccepted(files: ProtocolFiles, { option }: Listed, columns: readonly 
   const into = component.by === undefined ? {} : { into: 2 };
   const plan = printPlan({ roles: [{ role, components: [{ ...component, ...into }] }] }, columns);
   const open = openInMemory({ "protocol.ts": files["protocol.ts"], "riven.plan.ts": plan });
-  return compileProject(open, { emit: false }).findings.every(({ severity }) => severity !== "error");
+  return compileProject(open, { emit: false }).diagnostics.every(({ severity }) => severity !== "error");
 }
 
 function renamed(tree: ProtocolTree): ProtocolFiles {

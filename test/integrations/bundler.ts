@@ -2,10 +2,10 @@ import { relative, resolve } from "node:path";
 import { build, type BuildFailure, type Message } from "esbuild";
 import { messageOf } from "../../plugin/editor/messageOf.ts";
 import riven from "../../tools/bundler/unplugin.ts";
-import type { Door } from "./door.ts";
+import type { Integration } from "./integration.ts";
 
 /** The plugin of bundlers, in esbuild. It says what a build has to say: errors and warnings, each at its beginning. */
-export function openBundler(project: string): Door {
+export function openBundler(project: string): Integration {
   const printed = (kind: string, { text, location }: Message): string => {
     const file = location === null ? "" : relative(project, resolve(location.file));
     return `${file}:${String(location?.line)}:${String((location?.column ?? 0) + 1)} ${kind} ${JSON.stringify(text)}`;
@@ -25,12 +25,12 @@ export function openBundler(project: string): Door {
   };
   return {
     name: "bundler plugin",
-    expected: (findings) =>
-      findings
+    expected: (diagnostics) =>
+      diagnostics
         .filter(({ severity }) => severity !== "hint")
-        .map((finding) => {
-          const { code, severity, span } = finding;
-          const text = `${code} ${messageOf(finding)}`;
+        .map((diagnostic) => {
+          const { code, severity, span } = diagnostic;
+          const text = `${code} ${messageOf(diagnostic)}`;
           return `${span.file}:${String(span.line)}:${String(span.column)} ${severity} ${JSON.stringify(text)}`;
         })
         .sort(),

@@ -1,13 +1,13 @@
 /** `riven check --json`, which all others are held against. */
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { main } from "../../tools/cli/main.ts";
 
 interface Printed {
-  readonly findings: readonly (Omit<Finding, "advice"> & { readonly advice: string | null })[];
+  readonly diagnostics: readonly (Omit<Diagnostic, "help"> & { readonly help: string | null })[];
 }
 
 /** @param project The folder that files are named relative to. */
-export async function checkOnCommandLine(project: string, folder: string): Promise<readonly Finding[]> {
+export async function checkOnCommandLine(project: string, folder: string): Promise<readonly Diagnostic[]> {
   let [out, err] = ["", ""];
   await main(["check", folder, "--json"], {
     out: (text) => (out += text),
@@ -20,6 +20,6 @@ export async function checkOnCommandLine(project: string, folder: string): Promi
     importModule: async (file) => (await import(file)) as unknown,
   });
   if (out === "") throw new Error(`riven check ${folder} printed nothing. ${err}`);
-  const { findings } = JSON.parse(out) as Printed;
-  return findings.map(({ advice, ...finding }) => ({ ...finding, advice: advice ?? undefined }));
+  const { diagnostics } = JSON.parse(out) as Printed;
+  return diagnostics.map(({ help, ...diagnostic }) => ({ ...diagnostic, help: help ?? undefined }));
 }

@@ -9,12 +9,12 @@
 import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { Workspace } from "../plugin/editor/lsp/editor.ts";
 import { installRiven } from "../plugin/editor/tsserver/installRiven.ts";
 import { openBundler } from "./bundler.ts";
 import { checkOnCommandLine } from "./commandLine.ts";
-import type { Door } from "./door.ts";
+import type { Integration } from "./integration.ts";
 import { openJest } from "./jest.ts";
 import { openLanguageServer } from "./languageServer.ts";
 import { openTypeScriptServer } from "./typescriptServer.ts";
@@ -42,30 +42,30 @@ function copyProtocols(
 
 /** How many protocols a door speaks of otherwise than the command line. */
 async function compare(
-  door: Door,
+  integration: Integration,
   folders: readonly string[],
-  checked: ReadonlyMap<string, readonly Finding[]>,
+  checked: ReadonlyMap<string, readonly Diagnostic[]>,
 ): Promise<number> {
   const begun = performance.now();
   let different = 0;
   for (let first = 0; first < folders.length; first += AT_ONCE) {
     const batch = folders.slice(first, first + AT_ONCE);
-    const said = await door.ask(batch);
+    const said = await integration.ask(batch);
     for (const [i, folder] of batch.entries()) {
-      const expected = door.expected(checked.get(folder) ?? []);
+      const expected = integration.expected(checked.get(folder) ?? []);
       const missing = expected.filter((line) => !(said[i] ?? []).includes(line));
       const added = (said[i] ?? []).filter((line) => !expected.includes(line));
       if (missing.length + added.length === 0 && said[i]?.length === expected.length) continue;
       different += 1;
       const lines = [...missing.map((line) => `  does not say: ${line}`), ...added.map((line) => `  says: ${line}`)];
-      process.stdout.write(`${door.name}, ${folder}:\n${lines.join("\n")}\n`);
+      process.stdout.write(`${integration.name}, ${folder}:\n${lines.join("\n")}\n`);
     }
-    process.stderr.write(`\r${door.name}: ${String(first + batch.length)} of ${String(folders.length)}`);
+    process.stderr.write(`\r${integration.name}: ${String(first + batch.length)} of ${String(folders.length)}`);
   }
   const seconds = ((performance.now() - begun) / 1000).toFixed(0);
   process.stderr.write("\n");
   process.stdout.write(
-    `${door.name}: ${String(folders.length)} protocols, ${String(different)} differ, ${seconds} s\n`,
+    `${integration.name}: ${String(folders.length)} protocols, ${String(different)} differ, ${seconds} s\n`,
   );
   return different;
 }
@@ -83,7 +83,7 @@ async function main(): Promise<void> {
     const { planned, unplanned } = copyProtocols(project, choose);
     const all = [...planned, ...unplanned];
     if (all.length === 0) throw new Error("There is no such protocol.");
-    const checked = new Map<string, readonly Finding[]>();
+    const checked = new Map<string, readonly Diagnostic[]>();
     for (const folder of all) {
       checked.set(folder, await checkOnCommandLine(project.folder, folder));
       process.stderr.write(`\rriven check: ${String(checked.size)} of ${String(all.length)}`);
@@ -91,20 +91,23 @@ async function main(): Promise<void> {
     process.stderr.write("\n");
     let different = 0;
     // The last two write what is built into the folders of the protocols, so they come after those that read them.
-    const doors: readonly (readonly [open: () => Door | Promise<Door>, folders: readonly string[]])[] = [
+    const integrations: readonly (readonly [
+      open: () => Integration | Promise<Integration>,
+      folders: readonly string[],
+    ])[] = [
       [() => openLanguageServer(project), all],
       [() => openTypeScriptServer("typescript", project), all],
       [() => openTypeScriptServer("typescript-5.9", project), all],
       [() => openBundler(project.folder), planned],
       [() => openJest(project.folder), planned],
     ];
-    for (const [open, folders] of doors) {
-      const door = await open();
-      different += await compare(door, folders, checked);
-      await door.stop();
+    for (const [open, folders] of integrations) {
+      const integration = await open();
+      different += await compare(integration, folders, checked);
+      await integration.stop();
     }
-    const findings = [...checked.values()].flat().length;
-    process.stdout.write(`${String(findings)} findings in ${String(all.length)} protocols.\n`);
+    const diagnostics = [...checked.values()].flat().length;
+    process.stdout.write(`${String(diagnostics)} diagnostics in ${String(all.length)} protocols.\n`);
     process.exitCode = different === 0 ? 0 : 1;
   } finally {
     project.remove();

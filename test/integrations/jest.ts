@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import transformer from "../../tools/bundler/jest.ts";
-import { renderFindings } from "../../plugin/diagnostics/render.ts";
+import { renderDiagnostics } from "../../plugin/diagnostics/render.ts";
 import { sourceFiles } from "../../plugin/diagnostics/sourceFiles.ts";
-import type { Door } from "./door.ts";
+import type { Integration } from "./integration.ts";
 
 /** The transformer of Jest, which fails with all errors in one text, as a terminal shows them. */
-export function openJest(project: string): Door {
+export function openJest(project: string): Integration {
   const ask = (folder: string): readonly string[] => {
     const file = join(project, folder, "run.ts");
     try {
@@ -22,11 +22,11 @@ export function openJest(project: string): Door {
   };
   return {
     name: "Jest transformer",
-    expected: (findings) => {
-      const errors = findings.filter(({ severity }) => severity === "error");
+    expected: (diagnostics) => {
+      const errors = diagnostics.filter(({ severity }) => severity === "error");
       return errors.length === 0
         ? []
-        : [withoutFixes(renderFindings(errors, sourceFiles(project, process.cwd()), false))];
+        : [withoutFixes(renderDiagnostics(errors, sourceFiles(project, process.cwd()), false))];
     },
     ask: (folders) => Promise.resolve(folders.map(ask)),
     stop: () => Promise.resolve(),

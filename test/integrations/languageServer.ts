@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { DiagnosticSeverity } from "vscode-languageserver";
 import { Editor, type Workspace } from "../plugin/editor/lsp/editor.ts";
-import { printShown, shownOf, type Door, type Shown } from "./door.ts";
+import { printShown, shownOf, type Integration, type Shown } from "./integration.ts";
 
 const SEVERITIES: Readonly<Record<number, string>> = {
   [DiagnosticSeverity.Error]: "error",
@@ -10,7 +10,7 @@ const SEVERITIES: Readonly<Record<number, string>> = {
 };
 
 /** `riven lsp`, as editors talk to it. */
-export async function openLanguageServer(project: Workspace): Promise<Door> {
+export async function openLanguageServer(project: Workspace): Promise<Integration> {
   const editor = await Editor.start(project);
   const shownIn = (file: string): readonly Shown[] =>
     editor.diagnostics(file).map(({ range: { start, end }, severity, code, message }) => ({
@@ -23,7 +23,7 @@ export async function openLanguageServer(project: Workspace): Promise<Door> {
     }));
   return {
     name: "language server",
-    expected: (findings) => printShown(findings.filter(({ code }) => code !== "RVN100").map(shownOf)),
+    expected: (diagnostics) => printShown(diagnostics.filter(({ code }) => code !== "RVN100").map(shownOf)),
     ask: async (folders) => {
       const files = folders.map((folder) => sourcesIn(project, folder));
       await editor.settled(async () => {

@@ -1,19 +1,19 @@
-import { TypeScriptServer, type Diagnostic, type Place } from "../plugin/editor/tsserver/typescriptServer.ts";
+import { TypeScriptServer, type ServerDiagnostic, type Place } from "../plugin/editor/tsserver/typescriptServer.ts";
 import type { Workspace } from "../plugin/editor/lsp/editor.ts";
-import { printShown, shownOf, type Door, type Shown } from "./door.ts";
+import { printShown, shownOf, type Integration, type Shown } from "./integration.ts";
 import { sourcesIn } from "./languageServer.ts";
 
 const SEVERITIES: Readonly<Record<string, string>> = { error: "error", warning: "warning", message: "hint" };
 
 /** The plugin in a TypeScript server. Errors of TypeScript are the server's own there, and not said twice. */
-export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9", project: Workspace): Door {
+export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9", project: Workspace): Integration {
   const server = new TypeScriptServer(typescript, project.folder, project.at(`${typescript}.log`));
   const place = ({ line, offset }: Place): [number, number] => [line, offset];
   const ask = async (file: string): Promise<readonly Shown[]> => {
     const args = { file: project.at(file) };
     server.tell("open", args);
-    const semantic = await server.ask<readonly Diagnostic[]>("semanticDiagnosticsSync", args);
-    const suggested = await server.ask<readonly Diagnostic[]>("suggestionDiagnosticsSync", args);
+    const semantic = await server.ask<readonly ServerDiagnostic[]>("semanticDiagnosticsSync", args);
+    const suggested = await server.ask<readonly ServerDiagnostic[]>("suggestionDiagnosticsSync", args);
     server.tell("close", args);
     return [...semantic, ...suggested]
       .filter(({ source }) => source === "riven")
@@ -28,7 +28,7 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
   };
   return {
     name: `plugin in ${typescript}`,
-    expected: (findings) => printShown(findings.filter(({ code }) => code !== "RVN100").map(shownOf)),
+    expected: (diagnostics) => printShown(diagnostics.filter(({ code }) => code !== "RVN100").map(shownOf)),
     ask: async (folders) => {
       const said: (readonly string[])[] = [];
       for (const folder of folders) {

@@ -4,23 +4,23 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 
 /** What the rules decided. */
 export interface Made {
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
   readonly rewrite: Rewrite;
 }
 
 /** From the least to the most. */
-export const DIFFERENCES = ["nothing", "words", "findings", "proofs", "code"] as const;
+export const DIFFERENCES = ["nothing", "words", "diagnostics", "proofs", "code"] as const;
 
 /**
  * - `nothing`: it is all the same
- * - `words`: findings say the same of the same places in other words
- * - `findings`: others, or in another order, but the errors that are expected
+ * - `words`: diagnostics say the same of the same places in other words
+ * - `diagnostics`: others, or in another order, but the errors that are expected
  * - `proofs`: what is accepted is explained in other words, or by another rule, and the code is the same
  * - `code`: other code, routes or keys
  */
@@ -31,11 +31,11 @@ export function differenceOf(protocol: Protocol, before: Made, after: Made): Dif
   if (!isDeepStrictEqual(before.rewrite, after.rewrite)) {
     return codeOf(protocol, before.rewrite) === codeOf(protocol, after.rewrite) ? "proofs" : "code";
   }
-  return placesOf(before.findings) === placesOf(after.findings) ? "words" : "findings";
+  return placesOf(before.diagnostics) === placesOf(after.diagnostics) ? "words" : "diagnostics";
 }
 
-function placesOf(findings: readonly Finding[]): string {
-  return JSON.stringify(findings.map(({ code, span }) => [code, span]));
+function placesOf(diagnostics: readonly Diagnostic[]): string {
+  return JSON.stringify(diagnostics.map(({ code, span }) => [code, span]));
 }
 
 /** Everything that is written, without its proofs, which stand in comments. */

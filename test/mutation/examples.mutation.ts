@@ -1,23 +1,23 @@
-/** The examples of diagnostics: their pages show every finding to the letter. */
+/** The examples of diagnostics: their pages show every diagnostic to the letter. */
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import type { Made } from "./differences.ts";
 import { injected } from "./injected.ts";
 
-const judging = [...injected.recordings.examples].flatMap(([name, { protocol, plans, findings }]) =>
-  findings === undefined ? [] : [[name, { protocol, plans, findings }] as const],
+const judging = [...injected.recordings.examples].flatMap(([name, { protocol, plans, diagnostics }]) =>
+  diagnostics === undefined ? [] : [[name, { protocol, plans, diagnostics }] as const],
 );
 
-it.each(judging)("example of %s", (name, { protocol, plans, findings }) => {
+it.each(judging)("example of %s", (name, { protocol, plans, diagnostics }) => {
   const apply = (): Made => applyPlans({ ...protocol }, plans);
   const made = apply();
-  expect(codesOf(made)).toEqual(codesOf({ findings }));
+  expect(codesOf(made)).toEqual(codesOf({ diagnostics }));
   // The one that the example is about is printed.
   const [code] = name.split(",");
-  const isMeant = (finding: { readonly code: string }): boolean => finding.code === code;
-  expect(made.findings.find(isMeant)).toEqual(findings.find(isMeant));
+  const isMeant = (diagnostic: { readonly code: string }): boolean => diagnostic.code === code;
+  expect(made.diagnostics.find(isMeant)).toEqual(diagnostics.find(isMeant));
   injected.judged({ name, protocol, made, apply });
 });
 
-function codesOf({ findings }: Pick<Made, "findings">): readonly string[] {
-  return [...new Set(findings.map(({ code }) => code))].sort();
+function codesOf({ diagnostics }: Pick<Made, "diagnostics">): readonly string[] {
+  return [...new Set(diagnostics.map(({ code }) => code))].sort();
 }

@@ -10,7 +10,7 @@ it.each(judges)("%s", (name, { protocol, plans, expected }) => {
   // What is known of a protocol is kept with it: a copy has nothing of the last mutant.
   const apply = (): Made => applyPlans({ ...protocol }, plans);
   const applied = apply();
-  const errors = applied.findings.filter(({ severity }) => severity === "error");
+  const errors = applied.diagnostics.filter(({ severity }) => severity === "error");
   expect(surprises({ protocol, errors }, expected)).toEqual([]);
   injected.judged({ name, protocol, made: applied, apply });
 });

@@ -15,12 +15,12 @@ interface Place {
   };
 }
 
-/** Of findings and of proofs. */
+/** Of diagnostics and of proofs. */
 const WORDS: ReadonlySet<string> = new Set([
   "message",
   "related",
   "scenario",
-  "advice",
+  "help",
   "statement",
   "facts",
   "mechanism",
@@ -30,9 +30,10 @@ export class IgnoreWords implements Ignorer {
   shouldIgnore(path: NodePath): string | undefined {
     const { key, listKey, parent, node }: Place = path;
     const isTold =
-      parent?.type === "CallExpression" && parent.callee?.name === "createFinding" && listKey === "arguments";
-    if (isTold && (key === 1 || key === 3)) return "the words of a finding";
-    if (node?.type === "ObjectProperty" && WORDS.has(node.key?.name ?? "")) return "the words of a finding or a proof";
+      parent?.type === "CallExpression" && parent.callee?.name === "createDiagnostic" && listKey === "arguments";
+    if (isTold && (key === 1 || key === 3)) return "the words of a diagnostic";
+    if (node?.type === "ObjectProperty" && WORDS.has(node.key?.name ?? ""))
+      return "the words of a diagnostic or a proof";
     return undefined;
   }
 }

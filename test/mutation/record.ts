@@ -11,13 +11,13 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclara
 import { validateLanguage } from "../../plugin/frontend/validate/validateLanguage.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
-import { diagnostics } from "../../plugin/diagnostics/codes.ts";
+import { catalog } from "../../plugin/diagnostics/codes.ts";
 import type { DiagnosticEntry } from "../../plugin/diagnostics/entry.ts";
 import { TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { readRefusedSamples } from "../samples/refused/refusedSamples.ts";
 import { SAMPLES } from "../samples/sampleNames.ts";
-import { readFixtures, type Fixture as Folder } from "../support/judges.ts";
+import { readFixtures, type Fixture as Folder } from "../support/fixtures.ts";
 import { readSource, type Read } from "../support/readSource.ts";
 import { surprises } from "../support/surprises.ts";
 import { bundleTests, testFiles } from "./loadTests.ts";
@@ -33,7 +33,7 @@ export async function record(known: Recordings | undefined, tell: (line: string)
   const judging = [...fixtures.values()].filter(({ judges }) => judges).length;
   tell(`${String(judging)} of ${String(fixtures.size)} fixtures judge the rules.`);
   const examples = recordExamples(known);
-  const telling = [...examples.values()].filter(({ findings }) => findings !== undefined).length;
+  const telling = [...examples.values()].filter(({ diagnostics }) => diagnostics !== undefined).length;
   tell(`${String(telling)} of ${String(examples.size)} examples of diagnostics do, too.`);
   const samples = known?.samples ?? new Map(SAMPLES.map((name) => [name, recordSample(name)]));
   const tests = testFiles()
@@ -52,17 +52,17 @@ function recordFixture({ name, files, expectation }: Folder, known: Recordings |
   if (same?.text === text) return same;
   const open = openInMemory(sources);
   const protocol = readProtocol(open);
-  const { plans, findings } = readPlans(open, roleDeclarations(open.sources));
-  const before = [...validateLanguage(open), ...findings].filter(isError);
-  const expected = expectation.kind === "accepted" ? [] : expectation.findings;
-  const errors = applyPlans(protocol, plans).findings.filter(isError);
+  const { plans, diagnostics } = readPlans(open, roleDeclarations(open.sources));
+  const before = [...validateLanguage(open), ...diagnostics].filter(isError);
+  const expected = expectation.kind === "accepted" ? [] : expectation.diagnostics;
+  const errors = applyPlans(protocol, plans).diagnostics.filter(isError);
   const judges = before.length === 0 && surprises({ protocol, errors }, expected).length === 0;
   return { text, protocol, plans, expected, judges };
 }
 
 /** Several have one right side: it is taken once. */
 function recordExamples(known: Recordings | undefined): ReadonlyMap<string, Example> {
-  const entries: readonly (readonly [string, DiagnosticEntry])[] = Object.entries(diagnostics);
+  const entries: readonly (readonly [string, DiagnosticEntry])[] = Object.entries(catalog);
   const sides = entries.flatMap(([code, { example }]) => [
     [`${code}, right`, example.right] as const,
     [`${code}, wrong`, example.wrong] as const,
@@ -79,18 +79,18 @@ function recordExample(text: string, files: ExampleFiles, same: Example | undefi
   if (same?.text === text) return same;
   const open = openInMemory(files);
   const protocol = readProtocol(open);
-  const { plans, findings } = readPlans(open, roleDeclarations(open.sources));
-  const isTheirs = validateLanguage(open).length === 0 && findings.length === 0;
-  return { text, protocol, plans, findings: isTheirs ? applyPlans(protocol, plans).findings : undefined };
+  const { plans, diagnostics } = readPlans(open, roleDeclarations(open.sources));
+  const isTheirs = validateLanguage(open).length === 0 && diagnostics.length === 0;
+  return { text, protocol, plans, diagnostics: isTheirs ? applyPlans(protocol, plans).diagnostics : undefined };
 }
 
-function isError({ severity }: Finding): boolean {
+function isError({ severity }: Diagnostic): boolean {
   return severity === "error";
 }
 
 function recordSample(name: string): Sample {
   const opened = openProject(join(process.cwd(), "samples", name));
-  if (opened.findings !== undefined) throw new Error(`samples/${name} cannot be opened.`);
+  if (opened.diagnostics !== undefined) throw new Error(`samples/${name} cannot be opened.`);
   const { project } = opened;
   const { protocol, plans, files } = compileProject(project);
   const committed = files.map((file) => ({ ...file, text: readFileSync(file.path, "utf8") }));

@@ -7,15 +7,15 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Read } from "../support/readSource.ts";
-import type { ExpectedFinding } from "../support/surprises.ts";
+import type { ExpectedDiagnostic } from "../support/surprises.ts";
 
 export interface Fixture extends Read {
   /** What was read. */
   readonly text: string;
   /** Of the rules; none when it is to be accepted. */
-  readonly expected: readonly ExpectedFinding[];
+  readonly expected: readonly ExpectedDiagnostic[];
   /** Whether the rules decide what becomes of it: the language forbids others, or they would not type-check. */
   readonly judges: boolean;
 }
@@ -24,8 +24,8 @@ export interface Fixture extends Read {
 export interface Example extends Read {
   /** What was read. */
   readonly text: string;
-  /** The rules' findings, as the pages have them; undefined: somebody else had something to say before. */
-  readonly findings: readonly Finding[] | undefined;
+  /** The rules' diagnostics, as the pages have them; undefined: somebody else had something to say before. */
+  readonly diagnostics: readonly Diagnostic[] | undefined;
 }
 
 export interface Sample extends Read {

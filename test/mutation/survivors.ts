@@ -28,7 +28,7 @@ export interface Outcome {
   /** Tests were tried on a mutant for so many milliseconds only, so some survivors would be noticed later. Left out: all tests. */
   readonly patience?: number;
   readonly killed: number;
-  /** Survivors that change nothing but words: of findings, or of proofs. */
+  /** Survivors that change nothing but words: of diagnostics, or of proofs. */
   readonly words: number;
   readonly survivors: readonly Survivor[];
 }

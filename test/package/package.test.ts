@@ -125,7 +125,7 @@ test("types resolve from modules of both kinds", () => {
       }
     }
 
-    export const used = [Server, system, simulator, compile("folder").findings.length satisfies number];
+    export const used = [Server, system, simulator, compile("folder").diagnostics.length satisfies number];
   `;
   writeFileSync(join(project, "consumer.mts"), text);
   writeFileSync(join(project, "consumer.cts"), text);
@@ -171,7 +171,7 @@ test("the packed command takes a protocol in a project of its own all the way to
   writeFileSync(join(project, "tsconfig.json"), JSON.stringify(tsconfig));
   cpSync(join(__dirname, "echo"), join(project, "echo"), { recursive: true });
   const ok = (...argv: readonly string[]): unknown => JSON.parse(node(bin, ...argv, "--json"));
-  expect(ok("check", "echo")).toMatchObject({ ok: true, findings: [] });
+  expect(ok("check", "echo")).toMatchObject({ ok: true, diagnostics: [] });
   expect(ok("build", "echo")).toMatchObject({ ok: true });
   expect(ok("build", "echo", "--check")).toMatchObject({ ok: true, result: { outOfDate: [] } });
   expect(ok("verify", "echo", "--seeds", "10")).toMatchObject({ ok: true, result: { verdict: "refines" } });
@@ -213,7 +213,7 @@ test.each(Object.entries(ordinaryProjects))(
     const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
     const riven = (command: string, ...options: readonly string[]): unknown =>
       JSON.parse(node(bin, command, join(folder, "p"), ...options, "--json"));
-    expect(riven("build")).toMatchObject({ ok: true, findings: [] });
+    expect(riven("build")).toMatchObject({ ok: true, diagnostics: [] });
     expect(riven("verify", "--seeds", "2")).toMatchObject({ ok: true, result: { verdict: "refines" } });
     expect(riven("run", "--transport", "tcp", "--seconds", "0.1", "--warm-up", "0.1")).toMatchObject({
       ok: true,

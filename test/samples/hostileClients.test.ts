@@ -14,7 +14,7 @@ describe.each(["as written", "rewritten"])("%s", (form) => {
     const { system, rewritten } = await loadSample(name);
     const result = runScript(system, form === "rewritten" ? rewritten : undefined, script);
     const failures = result.activations.flatMap(({ fragments }) => fragments.flatMap(({ failure }) => failure ?? []));
-    expect({ ...result, failures }).toMatchObject({ isAtRest: true, failures: [], problems: [], rejections: [] });
+    expect({ ...result, failures }).toMatchObject({ isQuiescent: true, failures: [], problems: [], rejections: [] });
     return result;
   }
 

@@ -34,9 +34,9 @@ function rulesOf(result: CompileResult, role: string, component: string): readon
   return components.find(({ name }) => name === component)?.proofs.map(({ rule }) => rule) ?? [];
 }
 
-describe.each(samples)("samples/%s", (name, { findings, files, root }) => {
+describe.each(samples)("samples/%s", (name, { diagnostics, files, root }) => {
   it("has nothing to report", () => {
-    expect(findings.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
+    expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
   });
 
   it("is committed as it is built", () => {
@@ -57,7 +57,7 @@ describe.each(samples)("samples/%s", (name, { findings, files, root }) => {
     });
     expect(violations).toEqual([]);
     expect(verdict).toBe("refines");
-    expect(coverage.partsTouched).toBe(coverage.parts);
+    expect(coverage.instancesTouched).toBe(coverage.parts);
     expect(coverage.crashes > 0).toBe(faults);
   });
 });
@@ -150,13 +150,13 @@ describe("what is derived", () => {
 
   it("does not tear apart a participant that keeps what it has voted for", () => {
     const source = readFileSync(join(process.cwd(), "samples/twopc-locks/protocol.ts"), "utf8");
-    const { findings } = applySource(
+    const { diagnostics } = applySource(
       source.replace(/^import .*from "riven";$/m, ""),
       `plan(Participant, { voter: {}, acker: { moves: ["commit", "abort"] } })`,
     );
-    expect(findings.length).toBeGreaterThan(0);
-    expect(findings.filter(({ severity }) => severity !== "error")).toEqual([]);
-    expect(findings[0]).toMatchObject({ code: "RVN201" });
-    expect(findings[0]?.message).toContain("`prepared`");
+    expect(diagnostics.length).toBeGreaterThan(0);
+    expect(diagnostics.filter(({ severity }) => severity !== "error")).toEqual([]);
+    expect(diagnostics[0]).toMatchObject({ code: "RVN201" });
+    expect(diagnostics[0]?.message).toContain("`prepared`");
   });
 });

@@ -4,7 +4,13 @@
  */
 import { printInOrder } from "../../tools/verify/printPayload.ts";
 import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
-import { randomChooser, simulate, withHostTraps, type Alternative, type Chooser } from "../../tools/simulator/index.ts";
+import {
+  randomScheduler,
+  simulate,
+  withHostTraps,
+  type Alternative,
+  type Scheduler,
+} from "../../tools/simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 
 export type AnswersByPartitions =
@@ -42,8 +48,8 @@ export function answersByPartitions(system: SystemDefinition, rewritten: Rewritt
 
 /** What each client was told, in no order: answers to one operation may overtake each other. */
 function answersOf(deployment: Deployment, order: number): string {
-  const { external, isAtRest } = simulate({ deployment, operations: OPERATIONS, chooser: oneAfterAnother(order) });
-  if (!isAtRest) throw new Error("The run has not come to rest.");
+  const { external, isQuiescent } = simulate({ deployment, operations: OPERATIONS, scheduler: oneAfterAnother(order) });
+  if (!isQuiescent) throw new Error("The run has not come to rest.");
   return external
     .flatMap(({ event: { kind, node, other, message, payload } }) =>
       kind === "received" ? [`${node.id} ${message} ${printInOrder(payload)} from ${other.id}`] : [],
@@ -53,8 +59,8 @@ function answersOf(deployment: Deployment, order: number): string {
 }
 
 /** Operations begin when nothing else can happen, those of one client before those of the next; timers fire when there are none left. */
-function oneAfterAnother(order: number): Chooser {
-  const random = randomChooser(order);
+function oneAfterAnother(order: number): Scheduler {
+  const random = randomScheduler(order);
   return {
     choose(n, concern, among) {
       if (among === undefined) return concern === "workload" ? 0 : random.choose(n, concern);

@@ -5,7 +5,7 @@ import type { VerificationReport } from "../../tools/verify/worker/job.ts";
 import { verifyWithinBudget } from "../../tools/verify/worker/verifyWithinBudget.ts";
 import { workloadsOf, type Workload } from "../../tools/verify/index.ts";
 import type { RewrittenSystem } from "../../runtime/system/system.ts";
-import { writeToWorkshop, type Fixture, type Judged } from "./judges.ts";
+import { writeToWorkshop, type Fixture, type Judged } from "./fixtures.ts";
 
 type Sources = Pick<Fixture, "name" | "files">;
 

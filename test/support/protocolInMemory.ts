@@ -1,5 +1,5 @@
 /** Protocols in real TypeScript, read by the frontend, for tests of what comes after it. */
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../../plugin/model/component.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../plugin/model/protocol.ts";
 import { applyPlans, type ApplyOptions } from "../../plugin/planner/applyPlans.ts";
@@ -12,7 +12,7 @@ export { readSource, type Read } from "./readSource.ts";
 
 export interface Applied extends Read {
   readonly rewrite: Rewrite;
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
 }
 
 export function applySource(source: string, plan: string, options: ApplyOptions = {}): Applied {
@@ -20,8 +20,8 @@ export function applySource(source: string, plan: string, options: ApplyOptions 
   return { ...read, ...applyPlans(read.protocol, read.plans, options) };
 }
 
-export function codesOf({ findings }: { readonly findings: readonly Finding[] }): readonly string[] {
-  return findings.map(({ code }) => code);
+export function codesOf({ diagnostics }: { readonly diagnostics: readonly Diagnostic[] }): readonly string[] {
+  return diagnostics.map(({ code }) => code);
 }
 
 export function roleOf(protocol: Protocol, name: string): Role {
@@ -42,17 +42,17 @@ export function componentOf({ rewrite }: { readonly rewrite: Rewrite }, role: st
   return found;
 }
 
-/** A finding as a reader sees it, with the texts of its places. */
-export function printFinding(protocol: Protocol, finding: Finding): string {
-  const related = finding.related.map(
+/** A diagnostic as a reader sees it, with the texts of its places. */
+export function printDiagnostic(protocol: Protocol, diagnostic: Diagnostic): string {
+  const related = diagnostic.related.map(
     ({ message, span }) => `  also: ${message}  [${textAt(protocol, span).split("\n")[0] ?? ""}]`,
   );
-  const place = textAt(protocol, finding.span).split("\n")[0] ?? "";
+  const place = textAt(protocol, diagnostic.span).split("\n")[0] ?? "";
   return [
-    `${finding.code} ${finding.message}`,
+    `${diagnostic.code} ${diagnostic.message}`,
     `  at: ${place}`,
     ...related,
-    ...finding.scenario.map((line, i) => `  ${String(i + 1)}. ${line}`),
-    ...(finding.advice === undefined ? [] : [`  ${finding.advice}`]),
+    ...diagnostic.scenario.map((line, i) => `  ${String(i + 1)}. ${line}`),
+    ...(diagnostic.help === undefined ? [] : [`  ${diagnostic.help}`]),
   ].join("\n");
 }

@@ -25,6 +25,6 @@ export function readSource(source: string, plan?: string): Read {
         }),
   });
   const read = readPlans(open, roleDeclarations(open.sources));
-  if (read.findings.length > 0) throw new Error(read.findings.map(({ message }) => message).join("\n"));
+  if (read.diagnostics.length > 0) throw new Error(read.diagnostics.map(({ message }) => message).join("\n"));
   return { protocol: readProtocol(open), plans: read.plans };
 }

@@ -2,7 +2,7 @@
 import { currentBinding } from "../../decorators/binding.ts";
 import { deploy } from "../../runtime/system/deployment.ts";
 import { roleOf, triggersOf } from "../../runtime/routing/roleHandlers.ts";
-import type { Chooser } from "../../tools/simulator/schedulers/scheduler.ts";
+import type { Scheduler } from "../../tools/simulator/schedulers/scheduler.ts";
 import { simulate, type SimulatedRun } from "../../tools/simulator/index.ts";
 import { externalClientsOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/system/system.ts";
 
@@ -49,7 +49,7 @@ export function runScript(
   const deployment = deploy(withScript(system, script), { rewritten });
   const clients = deployment.instances.filter(({ role }) => deployment.roles.get(role)?.external === true);
   let issued = 0;
-  const chooser: Chooser = {
+  const scheduler: Scheduler = {
     choose(_count, _stream, alternatives = []) {
       const busy = alternatives.findIndex(({ kind }) => !["operation", "timer", "oneShot"].includes(kind));
       if (busy >= 0) return busy;
@@ -59,7 +59,7 @@ export function runScript(
       return Math.max(0, next);
     },
   };
-  return simulate({ deployment, operations: script.length, chooser });
+  return simulate({ deployment, operations: script.length, scheduler });
 }
 
 /** Lists what a client received, as pairs of the handler and the payload. */

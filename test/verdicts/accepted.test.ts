@@ -6,13 +6,13 @@ import { answersByPartitions } from "../support/answersByPartitions.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
 import {
   clearWorkshop,
-  describeFinding,
-  judgeDynamically,
-  judgeStatically,
+  describeDiagnostic,
+  verifyFixture,
+  checkFixture,
   loadBoth,
   printVerification,
   readFixtures,
-} from "../support/judges.ts";
+} from "../support/fixtures.ts";
 
 /** Of 270 wrong rewrites all but two are caught within so many runs, most of them by the first (caught.json). */
 const SEEDS = 15;
@@ -28,15 +28,15 @@ let determined = 0;
 afterAll(clearWorkshop);
 
 it.each(accepted.map((fixture) => [fixture.name, fixture] as const))("%s", async (_name, fixture) => {
-  const judged = judgeStatically(fixture);
-  expect(judged.errors.map((finding) => `${describeFinding(judged.protocol, finding)}: ${finding.message}`)).toEqual(
-    [],
-  );
-  const verification = await judgeDynamically(fixture, judged, SEEDS);
+  const judged = checkFixture(fixture);
+  expect(
+    judged.errors.map((diagnostic) => `${describeDiagnostic(judged.protocol, diagnostic)}: ${diagnostic.message}`),
+  ).toEqual([]);
+  const verification = await verifyFixture(fixture, judged, SEEDS);
   const told = printVerification(verification);
   expect(told).toMatch(/^refines/);
-  const { partsTouched, parts, completedOperations, coordination, conflictingActivations } = verification.coverage;
-  expect(`${told}\nparts: ${String(partsTouched)}`).toContain(`parts: ${String(parts)}`);
+  const { instancesTouched, parts, completedOperations, coordination, conflictingActivations } = verification.coverage;
+  expect(`${told}\nparts: ${String(instancesTouched)}`).toContain(`parts: ${String(parts)}`);
   expect(completedOperations).toBeGreaterThan(0);
   // What all partitions do, and nothing else notices, shows nothing.
   if (coordination.begun > 0) expect(conflictingActivations).toBeGreaterThan(0);

@@ -9,7 +9,7 @@
 import { parseArgs } from "node:util";
 import type { ContainmentCounterexample } from "../../tools/verify/exhaustive/containmentVerdict.ts";
 import { verifyExactly, type ExactVerification } from "../../tools/verify/exhaustive/verifyExactly.ts";
-import { clearWorkshop, judgeStatically, loadBoth, readFixtures, type Fixture } from "../support/judges.ts";
+import { clearWorkshop, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
 
 const { values } = parseArgs({
   options: {
@@ -47,7 +47,7 @@ function kindOf({ expectation }: Fixture): Kind {
 }
 
 async function judge(fixture: Fixture, kind: Kind): Promise<{ readonly verdict: string; readonly told: string }> {
-  const judged = judgeStatically(fixture, kind !== "accepted");
+  const judged = checkFixture(fixture, kind !== "accepted");
   if (judged.files.length === 0) return { verdict: "cannot be built", told: "" };
   try {
     const verification = verifyExactly({

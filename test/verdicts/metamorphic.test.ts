@@ -1,7 +1,7 @@
 /** What must not make a difference: to build again, and a plan that asks for nothing. */
 import { deploy } from "../../runtime/system/deployment.ts";
-import { randomChooser, simulate } from "../../tools/simulator/index.ts";
-import { clearWorkshop, judgeStatically, loadBoth, readFixtures, type Fixture } from "../support/judges.ts";
+import { randomScheduler, simulate } from "../../tools/simulator/index.ts";
+import { clearWorkshop, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
 
 /** One fixture in so many: both judges look at all of them elsewhere. */
 const SHARE = 60;
@@ -15,9 +15,9 @@ const chosen = readFixtures()
 afterAll(clearWorkshop);
 
 it.each(chosen)("%s: two builds are the same, byte by byte", (_, fixture) => {
-  const { files } = judgeStatically(fixture);
+  const { files } = checkFixture(fixture);
   expect(files.length).toBeGreaterThan(0);
-  expect(judgeStatically(fixture).files).toEqual(files);
+  expect(checkFixture(fixture).files).toEqual(files);
 });
 
 it.each(chosen)(
@@ -25,15 +25,15 @@ it.each(chosen)(
   async (_, fixture) => {
     const { "riven.plan.ts": _plan, ...files } = fixture.files;
     const unplanned: Fixture = { ...fixture, files };
-    expect(judgeStatically(unplanned)).toMatchObject({
+    expect(checkFixture(unplanned)).toMatchObject({
       errors: [],
       files: ["index", "routing", "schema"].map((name) => ({ path: `rewritten/${name}.ts` })),
     });
-    const { system } = await loadBoth(fixture, judgeStatically(fixture));
+    const { system } = await loadBoth(fixture, checkFixture(fixture));
     for (const seed of SEEDS) {
       const [asWritten, asRewritten] = [undefined, { components: {}, routing: { roles: {} } }].map((rewritten) => {
         const deployment = deploy(system, { rewritten, clients: 2 });
-        return simulate({ deployment, operations: 3, chooser: randomChooser(seed) }).hash;
+        return simulate({ deployment, operations: 3, scheduler: randomScheduler(seed) }).hash;
       });
       expect(asRewritten).toBe(asWritten);
     }

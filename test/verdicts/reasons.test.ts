@@ -1,5 +1,5 @@
 /** No reason why a tempting rewrite is wrong rests on one protocol alone. */
-import { readFixtures, REFUSED_FOR } from "../support/judges.ts";
+import { readFixtures, REFUSED_FOR } from "../support/fixtures.ts";
 
 const ENOUGH = 3;
 

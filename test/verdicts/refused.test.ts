@@ -2,14 +2,14 @@
 import { changedInEditors } from "../support/inEditors.ts";
 import {
   clearWorkshop,
-  judgeDynamically,
-  judgeStatically,
+  verifyFixture,
+  checkFixture,
   printVerification,
   readFixtures,
   surprises,
   type Expectation,
   type Fixture,
-} from "../support/judges.ts";
+} from "../support/fixtures.ts";
 
 const SEEDS = 1000;
 /** Enough to notice that a rewrite that is said to look right does not. */
@@ -24,8 +24,8 @@ const refused = readFixtures().flatMap((fixture) =>
 afterAll(clearWorkshop);
 
 it.each(refused)("%s", async (_name, fixture, expectation) => {
-  const judged = judgeStatically(fixture);
-  expect(surprises(judged, expectation.findings)).toEqual([]);
+  const judged = checkFixture(fixture);
+  expect(surprises(judged, expectation.diagnostics)).toEqual([]);
   expect(changedInEditors(judged.errors, fixture.files)).toEqual([]);
   const verdict = await verdictWhenForced(fixture, expectation);
   if (expectation.notShown === undefined) expect(verdict).toMatch(/^counterexample/);
@@ -33,9 +33,7 @@ it.each(refused)("%s", async (_name, fixture, expectation) => {
 });
 
 async function verdictWhenForced(fixture: Fixture, { notShown }: Refused): Promise<string> {
-  const forced = judgeStatically(fixture, true);
+  const forced = checkFixture(fixture, true);
   if (forced.files.length === 0) return `cannot be built: ${forced.errors.map(({ message }) => message).join("\n")}`;
-  return printVerification(
-    await judgeDynamically(fixture, forced, notShown === undefined ? SEEDS : SEEDS_WHEN_NOT_SHOWN),
-  );
+  return printVerification(await verifyFixture(fixture, forced, notShown === undefined ? SEEDS : SEEDS_WHEN_NOT_SHOWN));
 }

@@ -1,13 +1,13 @@
 /** The page that shows both judges at work on every wrong rewrite; made from what `npm run table:judges` has seen. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Fixture } from "../support/judges.ts";
+import type { Fixture } from "../support/fixtures.ts";
 
 /** Where what was seen is kept, and the page that is made from it. */
 export const CAUGHT = "test/verdicts/caught.json";
 export const PAGE = "docs/reference/judges.md";
 
-/** The strategies that the page compares: choosers of the verifier. */
+/** The strategies that the page compares: schedulers of the verifier. */
 export const STRATEGIES = ["portfolio", "random", "swarm", "pct", "pos"] as const;
 
 export type Catches =
@@ -58,7 +58,7 @@ ${argued.map(argumentOf).join("\n")}
 
 function rowOf({ name, expectation }: Fixture, catches: Catches | undefined): readonly string[] {
   if (expectation.kind !== "refused") return [];
-  const codes = [...new Set(expectation.findings.map(({ code }) => code))].sort().join(", ");
+  const codes = [...new Set(expectation.diagnostics.map(({ code }) => code))].sort().join(", ");
   const runs = STRATEGIES.map((strategy) => (catches?.built === true ? String(catches.after[strategy] ?? "–") : ""));
   const kind = catches?.built === false ? "no program" : (catches?.kind ?? "see below");
   return [`| ${[name, expectation.reason ?? "", codes, kind, ...runs].join(" | ")} |`];

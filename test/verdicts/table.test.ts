@@ -1,7 +1,7 @@
 /** The page of both judges says what the protocols say, and leaves nobody out. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readFixtures } from "../support/judges.ts";
+import { readFixtures } from "../support/fixtures.ts";
 import { PAGE, readCaught, renderJudges } from "./renderJudges.ts";
 
 const refused = readFixtures().filter(({ expectation }) => expectation.kind === "refused");

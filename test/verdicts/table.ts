@@ -8,7 +8,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { clearWorkshop, judgeDynamically, judgeStatically, readFixtures, type Fixture } from "../support/judges.ts";
+import { clearWorkshop, verifyFixture, checkFixture, readFixtures, type Fixture } from "../support/fixtures.ts";
 import { CAUGHT, PAGE, readCaught, renderJudges, STRATEGIES, type Catches } from "./renderJudges.ts";
 
 const RUNS = 1000;
@@ -35,13 +35,13 @@ async function main(): Promise<void> {
 
 /** After how many runs each strategy catches the forced rewrite; null when it does not. */
 async function catchesOf(fixture: Fixture, runs: number): Promise<Catches> {
-  const forced = judgeStatically(fixture, true);
+  const forced = checkFixture(fixture, true);
   if (forced.files.length === 0) return { built: false };
   const catches: Record<string, number | null> = {};
   let kind: string | undefined;
-  for (const chooser of STRATEGIES) {
-    const [violation] = (await judgeDynamically(fixture, forced, runs, chooser)).violations;
-    catches[chooser] = violation?.runs ?? null;
+  for (const scheduler of STRATEGIES) {
+    const [violation] = (await verifyFixture(fixture, forced, runs, scheduler)).violations;
+    catches[scheduler] = violation?.runs ?? null;
     kind ??= violation?.kind;
   }
   return { built: true, ...(kind !== undefined && { kind }), after: catches };

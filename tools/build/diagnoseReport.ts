@@ -1,5 +1,5 @@
 /** Turns the verifier's report into diagnostics, which every integration knows how to show. */
-import { createFinding, type Finding } from "../../plugin/diagnostics/index.ts";
+import { createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import type { Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
@@ -9,7 +9,7 @@ type Compiled = Pick<CompileResult, "protocol" | "plans">;
 /** A counterexample that could not be shrunk may have hundreds of events; the last ones are next to the difference. */
 const LONGEST_HISTORY = 12;
 
-export function diagnoseReport(report: VerificationReport, compiled: Compiled): readonly Finding[] {
+export function diagnoseReport(report: VerificationReport, compiled: Compiled): readonly Diagnostic[] {
   const { counterexample, unstableRoute, brokenOutput, caveats, skipped, runs, unfinishedRuns } = report;
   const plan = planSpan(compiled, undefined);
   const errors = [
@@ -17,7 +17,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     ...(brokenOutput === undefined
       ? []
       : [
-          createFinding(
+          createDiagnostic(
             "RVN432",
             `The rewritten protocol does not start, although the original does: ${brokenOutput}`,
             plan,
@@ -26,7 +26,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     ...(unstableRoute === undefined
       ? []
       : [
-          createFinding(
+          createDiagnostic(
             "RVN433",
             `The key of \`${unstableRoute.handler}\` changes when the modules are loaded again.`,
             planSpan(compiled, unstableRoute.handler),
@@ -37,7 +37,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   const runaways = caveats
     .filter(({ kind }) => kind === "runaway")
     .map(({ handler, summary }) =>
-      createFinding(
+      createDiagnostic(
         "RVN434",
         `\`${handler}\` can run without bound, in the original too.`,
         handlerSpan(compiled, handler) ?? plan,
@@ -62,19 +62,19 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   return [
     ...errors,
     ...runaways,
-    ...[...skipped, ...hostCalls, ...unverified].map((message) => createFinding("RVN435", message, plan)),
+    ...[...skipped, ...hostCalls, ...unverified].map((message) => createDiagnostic("RVN435", message, plan)),
   ];
 }
 
 /** Reports that the verifier's process gave no verdict. The build fails, because the output itself may be the cause. */
-export function diagnoseFailure(message: string, compiled: Compiled): Finding {
-  return createFinding("RVN436", message, planSpan(compiled, undefined));
+export function diagnoseFailure(message: string, compiled: Compiled): Diagnostic {
+  return createDiagnostic("RVN436", message, planSpan(compiled, undefined));
 }
 
 function diagnoseCounterexample(
   { problem, handlers, history, workload, seed, faults }: FoundCounterexample,
   compiled: Compiled,
-): Finding {
+): Diagnostic {
   const isProtocolsFault = problem.kind === "invariant" || problem.kind === "promise";
   const headline = isProtocolsFault
     ? "The protocol violates one of its own declarations in a simulated run."
@@ -86,7 +86,7 @@ function diagnoseCounterexample(
   const help = isProtocolsFault
     ? "Correct the protocol, its clients in run.ts, or the declaration."
     : "Remove the step from the plan, or restate the code that the scenario names.";
-  return createFinding("RVN432", headline, planSpan(compiled, handlers.at(-1)), {
+  return createDiagnostic("RVN432", headline, planSpan(compiled, handlers.at(-1)), {
     related: handlers.flatMap((handler) => {
       const span = handlerSpan(compiled, handler);
       return span === undefined ? [] : [{ message: `\`${handler}\` takes part in the counterexample`, span }];
@@ -99,7 +99,7 @@ function diagnoseCounterexample(
         ? problem.trace.filter((line) => line.startsWith("the ")).map(asSentence)
         : []),
     ],
-    advice: `${help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`.`,
+    help: `${help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`.`,
   });
 }
 

@@ -1,7 +1,7 @@
 /** Tests the compiler's output against the original before it is written. The command line, bundlers and Jest share this step. */
 import { join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
-import type { Finding } from "../../plugin/diagnostics/index.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
   type CompileResult,
   deriveWorkload,
@@ -24,7 +24,7 @@ const SHRINK_RUNS = 300;
 
 export interface VerifiedOutput {
   /** The output must not be written if one of them is an error. */
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
   /** Absent when nothing is rewritten, or the verifier's process failed. */
   readonly report?: VerificationReport;
   readonly cached: boolean;
@@ -37,7 +37,7 @@ export interface VerifiedOutput {
  */
 export function verifyOutput(compiled: CompileResult, onStart?: () => void): VerifiedOutput {
   const { root, folder, protocol, files, schema, plans } = compiled;
-  if (schema === undefined || plans.length === 0 || files.length === 0) return { findings: [], cached: false };
+  if (schema === undefined || plans.length === 0 || files.length === 0) return { diagnostics: [], cached: false };
   const overlay = Object.fromEntries(files.map(({ path, text }) => [join(root, path), text]));
   const job = {
     ...jobFor(folder, deriveWorkload(folder, protocol, schema), roleModules(root, protocol)),
@@ -50,12 +50,12 @@ export function verifyOutput(compiled: CompileResult, onStart?: () => void): Ver
   const known = entry.pass;
   if (known === undefined) onStart?.();
   const report = known ?? spawnVerifier(job);
-  if (typeof report === "string") return { findings: [diagnoseFailure(report, compiled)], cached: false };
-  const findings = diagnoseReport(report, compiled);
+  if (typeof report === "string") return { diagnostics: [diagnoseFailure(report, compiled)], cached: false };
+  const diagnostics = diagnoseReport(report, compiled);
   // What could not be loaded is missing from the inputs, so its repair would go unnoticed.
-  const isPass = report.skipped.length === 0 && findings.every(({ severity }) => severity !== "error");
+  const isPass = report.skipped.length === 0 && diagnostics.every(({ severity }) => severity !== "error");
   if (known === undefined && isPass) entry.store(report);
-  return { findings, report, cached: known !== undefined };
+  return { diagnostics, report, cached: known !== undefined };
 }
 
 /** Returns the number of steps that a build simulates. `npm run bench:build` measures what they cost. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { verifyOutput } from "../build/verifyOutput.ts";
-import type { Finding } from "../../plugin/diagnostics/index.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { Engine } from "../../plugin/editor/index.ts";
 import {
   changesBetween,
@@ -14,10 +14,10 @@ import {
 export interface BuiltProtocol {
   /** Absolute. */
   readonly folder: string;
-  /** Absolute path of the folder that the files of findings are relative to. */
+  /** Absolute path of the folder that the files of diagnostics are relative to. */
   readonly root: string;
-  readonly findings: readonly Finding[];
-  /** It is, unless a finding is an error. */
+  readonly diagnostics: readonly Diagnostic[];
+  /** It is, unless a diagnostic is an error. */
   readonly isWritten: boolean;
   /** Those that are not external, each with the absolute path of its module. */
   readonly roles: readonly { readonly name: string; readonly file: string }[];
@@ -40,14 +40,14 @@ export class BuiltProtocols {
     this.#known.set(folder, inputs);
     const compiled = this.#engine.check(folder);
     const { root, files, protocol } = compiled;
-    const findings = [...compiled.findings, ...verifyOutput(compiled).findings];
-    const isWritten = !findings.some(({ severity }) => severity === "error");
+    const diagnostics = [...compiled.diagnostics, ...verifyOutput(compiled).diagnostics];
+    const isWritten = !diagnostics.some(({ severity }) => severity === "error");
     if (isWritten) {
       writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files);
     }
     const roles = protocol.roles.flatMap(({ name, file, external }) =>
       external ? [] : [{ name, file: join(root, file) }],
     );
-    return { folder, root, findings, isWritten, roles, inputs: [...inputs.keys()] };
+    return { folder, root, diagnostics, isWritten, roles, inputs: [...inputs.keys()] };
   }
 }

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, extname, join } from "node:path";
 import { buildSync, type Loader } from "esbuild";
-import { renderFindings, sourceFiles } from "../../plugin/diagnostics/index.ts";
+import { renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
 import { hashFiles, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../../plugin/internal.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
@@ -63,9 +63,9 @@ function adapt(text: string, file: string, options: RivenOptions): AdaptedModule
   const adaptation = adaptationOf(text, file, options);
   if (adaptation === undefined) return adaptGenerated(text, file);
   const built = adaptation.folders.map((folder) => protocols.build(folder));
-  for (const { root, findings } of built) {
-    const errors = findings.filter(({ severity }) => severity === "error");
-    if (errors.length > 0) throw new Error(renderFindings(errors, sourceFiles(root, process.cwd()), false));
+  for (const { root, diagnostics } of built) {
+    const errors = diagnostics.filter(({ severity }) => severity === "error");
+    if (errors.length > 0) throw new Error(renderDiagnostics(errors, sourceFiles(root, process.cwd()), false));
   }
   return adaptation.adapt(built);
 }

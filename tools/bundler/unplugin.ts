@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createUnplugin, type SourceMapCompact, type UnpluginInstance, type UnpluginMessage } from "unplugin";
-import type { Finding } from "../../plugin/diagnostics/index.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf } from "../../plugin/editor/index.ts";
 import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
@@ -19,7 +19,7 @@ const protocols = new BuiltProtocols();
 
 const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}, { framework }) => {
   const dropsPlaces = framework === "webpack" || framework === "rspack";
-  /** The protocols whose findings this build has reported: several modules may import one. */
+  /** The protocols whose diagnostics this build has reported: several modules may import one. */
   const reported = new Set<string>();
   return {
     name: "riven",
@@ -40,14 +40,14 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
         const adaptation = adaptationOf(text, file, options);
         if (adaptation === undefined) return loaded(adaptGenerated(text, file));
         const built = adaptation.folders.map((folder) => protocols.build(folder));
-        for (const { folder, root, findings, inputs } of built) {
+        for (const { folder, root, diagnostics, inputs } of built) {
           for (const input of inputs) this.addWatchFile(input);
           if (reported.has(folder)) continue;
           // Only esbuild loads all modules in every build. The others keep some, so each has to fail by itself.
           if (framework === "esbuild") reported.add(folder);
-          for (const finding of findings)
-            if (finding.severity === "warning") this.warn(messageAt(finding, root, dropsPlaces));
-          const errors = findings.filter(({ severity }) => severity === "error");
+          for (const diagnostic of diagnostics)
+            if (diagnostic.severity === "warning") this.warn(messageAt(diagnostic, root, dropsPlaces));
+          const errors = diagnostics.filter(({ severity }) => severity === "error");
           // Rollup ends with the first error. esbuild collects them, but only from what returns a module.
           for (const error of errors) this.error(messageAt(error, root, dropsPlaces));
         }
@@ -64,10 +64,10 @@ function loaded(module: AdaptedModule | undefined): { code: string; map: SourceM
 }
 
 /** @param dropsPlaces Whether the bundler shows the text alone, as if it were about the module that is being loaded. */
-function messageAt(finding: Finding, root: string, dropsPlaces: boolean): UnpluginMessage {
-  const { file, line, column } = finding.span;
+function messageAt(diagnostic: Diagnostic, root: string, dropsPlaces: boolean): UnpluginMessage {
+  const { file, line, column } = diagnostic.span;
   const path = join(root, file);
   const place = dropsPlaces ? `${path}:${String(line)}:${String(column)}: ` : "";
-  const message = `${place}${finding.code} ${messageOf(finding)}`;
+  const message = `${place}${diagnostic.code} ${messageOf(diagnostic)}`;
   return { message, id: path, loc: { file: path, line, column: column - 1 } };
 }

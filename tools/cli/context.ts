@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import {
   type Colours,
   coloursFor,
-  findingToJson,
-  renderFindings,
+  diagnosticToJson,
+  renderDiagnostics,
   sourceFiles,
 } from "../../plugin/diagnostics/index.ts";
 import type { Io } from "./io.ts";
@@ -47,21 +47,21 @@ export async function perform(
   const line = progressLine(io, options.verbose === true);
   const show = (outcome: Outcome): void => {
     line.end();
-    const findings = renderFindings(outcome.findings, sourceFiles(outcome.root, io.cwd), colour);
-    const parts = [findings, outcome.text].filter((part) => part !== "");
+    const diagnostics = renderDiagnostics(outcome.diagnostics, sourceFiles(outcome.root, io.cwd), colour);
+    const parts = [diagnostics, outcome.text].filter((part) => part !== "");
     if (parts.length > 0) io.out(`${parts.join("\n\n")}\n`);
   };
   const outcome = await finishing(line.end, () => work({ io, colours: coloursFor(colour), progress: line.show, show }));
   const code = exitCodeOf(outcome);
   if (options.json === true) {
     const sources = sourceFiles(outcome.root, io.cwd);
-    const findings = outcome.findings.map((finding) => findingToJson(finding, sources.name));
+    const diagnostics = outcome.diagnostics.map((diagnostic) => diagnosticToJson(diagnostic, sources.name));
     const report = {
       command: command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name(),
       ok: code === 0,
       exitCode: code,
       error: null,
-      findings,
+      diagnostics,
       result: outcome.result,
     };
     io.out(`${JSON.stringify(report, undefined, 2)}\n`);

@@ -1,15 +1,15 @@
 import { statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
-import { Mistake } from "../usageError.ts";
+import { UsageError } from "../usageError.ts";
 
 /** The absolute path of the folder that the user named. */
 export function existingFolder(folder: string, cwd: string): string {
   const path = resolve(cwd, folder);
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined)
-    throw new Mistake(`There is no folder ${folder}.`, "Name the folder that holds the protocol.");
+    throw new UsageError(`There is no folder ${folder}.`, "Name the folder that holds the protocol.");
   if (!stats.isDirectory()) {
-    throw new Mistake(`${folder} is a file, not a folder.`, "Name the folder that holds the protocol.");
+    throw new UsageError(`${folder} is a file, not a folder.`, "Name the folder that holds the protocol.");
   }
   return path;
 }

@@ -16,7 +16,7 @@ import {
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { shown } from "./folder.ts";
 import type { Io } from "./io.ts";
-import { Mistake, theUsersErrors } from "../usageError.ts";
+import { UsageError, theUsersErrors } from "../usageError.ts";
 
 /** The absolute path of the module that describes a system. */
 export function systemFile(folder: string): string {
@@ -72,7 +72,7 @@ export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadNam
         }));
   const [first, ...others] = all.filter(({ name }) => wanted === undefined || name === wanted);
   if (first !== undefined) return { workloads: [first, ...others], source };
-  throw new Mistake(
+  throw new UsageError(
     `There is no ${String(wanted)} workload in ${shown(folder, io.cwd)}.`,
     `The workloads there are: ${all.map(({ name }) => name).join(", ")}. The declared one needs a run.ts.`,
   );
@@ -97,7 +97,7 @@ function withModules(system: SystemDefinition, { modules }: ProtocolSource): Sys
 async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
   const exported = await loadDefault(file, io, "It says which nodes there are: export default system({ … }).");
   if (isSystemDefinition(exported)) return exported;
-  throw new Mistake(
+  throw new UsageError(
     `The default export of ${shown(file, io.cwd)} is not a system.`,
     'It has to be: export default system({ name, roles, clients }), with system from "riven/runtime".',
   );
@@ -106,7 +106,7 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
 /** Reads the source, not the last build, so that the schema describes the classes that are about to run. */
 function readSource(folder: string): ProtocolSource | undefined {
   const opened = openProject(folder);
-  if (opened.findings !== undefined) return undefined;
+  if (opened.diagnostics !== undefined) return undefined;
   const protocol = readProtocol(opened.project);
   const spec = deriveWorkload(folder, protocol, deriveSchema(opened.project, protocol));
   return { spec, modules: roleModules(opened.project.root, protocol) };
@@ -115,7 +115,7 @@ function readSource(folder: string): ProtocolSource | undefined {
 function requireSource(file: string, io: Io): ProtocolSource {
   const source = readSource(dirname(file));
   if (source !== undefined) return source;
-  throw new Mistake(
+  throw new UsageError(
     `There is no ${shown(file, io.cwd)}, and no protocol from which to generate a system.`,
     `Run riven check ${shown(dirname(file), io.cwd)} to see why.`,
   );
@@ -137,7 +137,7 @@ export async function loadRewritten(folder: string, io: Io): Promise<RewrittenSy
   const build = `Run riven build ${shown(folder, io.cwd)} first.`;
   const exported = await loadDefault(rewrittenFile(folder), io, build);
   if (!isRewrittenSystem(exported)) {
-    throw new Mistake(
+    throw new UsageError(
       `The default export of ${shown(rewrittenFile(folder), io.cwd)} is not a rewritten system.`,
       build,
     );
@@ -147,13 +147,13 @@ export async function loadRewritten(folder: string, io: Io): Promise<RewrittenSy
 
 /** Loads the default export of one of the user's modules. */
 export async function loadDefault(file: string, io: Io, whatItIs: string): Promise<unknown> {
-  if (!existsSync(file)) throw new Mistake(`There is no ${shown(file, io.cwd)}.`, whatItIs);
+  if (!existsSync(file)) throw new UsageError(`There is no ${shown(file, io.cwd)}.`, whatItIs);
   return defaultExport(await importFile(file, io));
 }
 
 function importFile(file: string, io: Io): Promise<unknown> {
   return io.importModule(file).catch((error: unknown) => {
-    throw new Mistake(`${shown(file, io.cwd)} could not be loaded: ${describe(error)}`);
+    throw new UsageError(`${shown(file, io.cwd)} could not be loaded: ${describe(error)}`);
   });
 }
 

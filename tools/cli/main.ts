@@ -16,7 +16,7 @@ import { declareVerify } from "./commands/verify.ts";
 import { declareViz } from "./commands/viz.ts";
 import { perform, type Run } from "./context.ts";
 import type { Io } from "./io.ts";
-import { Mistake } from "../usageError.ts";
+import { UsageError } from "../usageError.ts";
 import { ExitCode } from "./outcome.ts";
 
 /** In the order of the help. */
@@ -53,8 +53,8 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
       if (json) report(io, json, ExitCode.usage, error.message.replace(/^error: /, ""), "");
       return ExitCode.usage;
     }
-    if (error instanceof Mistake) {
-      report(io, json, ExitCode.usage, error.message, error.remedy ?? "");
+    if (error instanceof UsageError) {
+      report(io, json, ExitCode.usage, error.message, error.help ?? "");
       return ExitCode.usage;
     }
     report(io, json, ExitCode.bug, `${bugReport(io.version)}\n\n${printError(error)}`, "");
@@ -82,22 +82,22 @@ function createProgram(io: Io, json: boolean, run: Run): Command {
     .exitOverride()
     .addHelpText(
       "after",
-      "\nriven <command> --help shows examples. Exit codes: 0 all is well, 1 findings, 2 wrong usage, 70 a bug in Riven.",
+      "\nriven <command> --help shows examples. Exit codes: 0 all is well, 1 diagnostics, 2 wrong usage, 70 a bug in Riven.",
     );
   for (const declare of COMMANDS) declare(program, run);
   return program;
 }
 
-function report(io: Io, json: boolean, exitCode: number, error: string, remedy: string): void {
+function report(io: Io, json: boolean, exitCode: number, error: string, help: string): void {
   if (json) {
-    const text = [error, remedy].filter((part) => part !== "").join(" ");
+    const text = [error, help].filter((part) => part !== "").join(" ");
     io.out(
-      `${JSON.stringify({ command: null, ok: false, exitCode, error: text, findings: [], result: null }, undefined, 2)}\n`,
+      `${JSON.stringify({ command: null, ok: false, exitCode, error: text, diagnostics: [], result: null }, undefined, 2)}\n`,
     );
     return;
   }
   io.err(`error: ${error}\n`);
-  if (remedy !== "") io.err(`${remedy}\n`);
+  if (help !== "") io.err(`${help}\n`);
 }
 
 function bugReport(version: string): string {

@@ -1,19 +1,19 @@
 /** The activations of a run, from when they begin. */
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
-import type { Lives } from "./faults/incarnations.ts";
+import type { Incarnations } from "./faults/incarnations.ts";
 import type { Activation, Cause, Fragment } from "./trace/run.ts";
 
 export class Activations {
   readonly #deployment: Deployment;
-  readonly #lives: Lives;
+  readonly #incarnations: Incarnations;
   readonly #all: Activation[] = [];
   /** Those of the start and recovery handlers of nodes that have just started. */
   readonly #starting = new Map<string, Activation>();
   #lastId = 0;
 
-  constructor(deployment: Deployment, lives: Lives) {
+  constructor(deployment: Deployment, incarnations: Incarnations) {
     this.#deployment = deployment;
-    this.#lives = lives;
+    this.#incarnations = incarnations;
   }
 
   /** Activations and messages draw from the same numbers. */
@@ -29,7 +29,7 @@ export class Activations {
 
   /** One that is not, or not yet, part of the run. */
   create(id: number, { node }: DeployedInstance, handler: string, cause: Cause): Activation {
-    const incarnation = this.#lives.incarnationOf(node);
+    const incarnation = this.#incarnations.incarnationOf(node);
     const ran = { fragments: [], undone: [], redone: [] };
     return { id, node, incarnation, handler, cause, ...ran, lostForwards: 0, isCutShort: false, missed: [] };
   }
@@ -37,7 +37,7 @@ export class Activations {
   /** A start or recovery handler runs on several instances of a node, for each its part: one activation. */
   ofStart(instance: DeployedInstance, handler: string): Activation {
     const { node, role } = instance;
-    const name = `${String(node.number)} ${String(this.#lives.incarnationOf(node))} ${handler}`;
+    const name = `${String(node.number)} ${String(this.#incarnations.incarnationOf(node))} ${handler}`;
     const known = this.#starting.get(name);
     if (known !== undefined) return known;
     const kind =
@@ -52,7 +52,7 @@ export class Activations {
     for (const activation of this.#all) {
       settle(activation);
       const { fragments, undone } = activation;
-      if (fragments.length > 0 && undone.some(({ instance }) => this.#lives.keepsNothingElse(instance)))
+      if (fragments.length > 0 && undone.some(({ instance }) => this.#incarnations.keepsNothingElse(instance)))
         activation.isCutShort = true;
       if (this.#wasInterrupted(activation)) activation.lostForwards++;
     }
@@ -61,7 +61,7 @@ export class Activations {
 
   /** Whether a partition crashed before it had come to its part of a recovery handler. */
   #wasInterrupted({ cause, node, incarnation, handler, fragments }: Activation): boolean {
-    if (cause.kind !== "recover" || incarnation === this.#lives.incarnationOf(node)) return false;
+    if (cause.kind !== "recover" || incarnation === this.#incarnations.incarnationOf(node)) return false;
     const role = this.#deployment.roles.get(node.role);
     const component = role?.timers.get(handler)?.component;
     const began = fragments.filter(

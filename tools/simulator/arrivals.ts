@@ -8,10 +8,10 @@ import {
   printInstance,
   type Stamp,
 } from "../../runtime/index.ts";
-import type { Chooser } from "./schedulers/scheduler.ts";
+import type { Scheduler } from "./schedulers/scheduler.ts";
 import { FlawedCommits } from "./faults/flawedCommits.ts";
 import type { Forwards } from "./faults/forwards.ts";
-import type { Lives } from "./faults/incarnations.ts";
+import type { Incarnations } from "./faults/incarnations.ts";
 import type { Network, Travelling } from "./network.ts";
 import type { Rounds } from "./rounds.ts";
 import type { Flaws } from "./options.ts";
@@ -28,11 +28,11 @@ interface Channels {
 
 export interface ArrivalsOptions {
   readonly deployment: Deployment;
-  readonly chooser: Chooser;
+  readonly scheduler: Scheduler;
   readonly stage: Channels;
   readonly network: Network;
   readonly forwards: Forwards;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly rounds: Rounds;
   readonly trace: Trace;
   readonly flaws: Flaws;
@@ -105,18 +105,18 @@ export class Arrivals {
   }
 
   #send(origin: DeployedInstance, acknowledgement: Acknowledgement): void {
-    const { deployment, network, lives } = this.#options;
+    const { deployment, network, incarnations } = this.#options;
     const destination = deployment.instances[acknowledgement.sender];
     if (destination === undefined) throw new Error(`Nobody is number ${String(acknowledgement.sender)}.`);
-    const incarnation = lives.incarnationOf(origin.node);
+    const incarnation = incarnations.incarnationOf(origin.node);
     network.send({ destination, origin, incarnation, carries: { kind: "acknowledgement", acknowledgement } });
   }
 
   #isCopied({ carries }: Travelling, { stamp }: Outgoing): boolean {
-    const { flaws, chooser } = this.#options;
+    const { flaws, scheduler } = this.#options;
     const isFlawed = flaws.repeatsForwards === true && carries.kind === "forward" && stamp?.channel !== "repeatable";
     if (!isFlawed && !(flaws.repeatsMessages === true && carries.kind === "message")) return false;
-    return chooser.choose(FLAWED_REPETITION, "network") === 0;
+    return scheduler.choose(FLAWED_REPETITION, "network") === 0;
   }
 
   #skip(stamp: Stamp, { number }: DeployedInstance): boolean {

@@ -4,7 +4,7 @@ import type { ExternalEvent, NodeSnapshot, Snapshot } from "../../decorators/sna
 import { type DeployedInstance, type Deployment, roleOf } from "../../runtime/index.ts";
 
 /** One for a whole run: after each step it is told what the step may have changed. */
-export class StageSnapshot implements Snapshot {
+export class ClusterSnapshot implements Snapshot {
   readonly #deployment: Deployment;
   readonly #look: (instance: DeployedInstance) => object;
   readonly #views = new Map<DeployedInstance, object>();

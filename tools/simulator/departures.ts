@@ -12,7 +12,7 @@ import type { Activations } from "./activations.ts";
 import { acknowledgementOf } from "./arrivals.ts";
 import { misroute, nameAfterPartition } from "./faults/flawedRouting.ts";
 import type { Forwards } from "./faults/forwards.ts";
-import type { Lives } from "./faults/incarnations.ts";
+import type { Incarnations } from "./faults/incarnations.ts";
 import type { Network, Travelling } from "./network.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import { SealedSends } from "./trace/sealedSends.ts";
@@ -23,7 +23,7 @@ export interface DeparturesOptions {
   readonly deployment: Deployment;
   readonly network: Network;
   readonly forwards: Forwards;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly activations: Activations;
   readonly trace: Trace;
   readonly flaws: Flaws;
@@ -137,9 +137,9 @@ export class Departures {
   }
 
   #put(outgoing: Outgoing, origin: DeployedInstance, carries: Travelling["carries"]): void {
-    const { forwards, network, lives, flaws, hear } = this.#options;
+    const { forwards, network, incarnations, flaws, hear } = this.#options;
     const { destination, stamp } = outgoing;
-    const travelling = { destination, origin, incarnation: lives.incarnationOf(origin.node), carries };
+    const travelling = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), carries };
     forwards.noteSent(travelling);
     network.send(travelling);
     if (stamp !== undefined && flaws.holdsNothing === true) hear(origin, acknowledgementOf(stamp, destination));

@@ -1,17 +1,17 @@
 /** The deterministic simulator: `riven/simulator`. */
 export { simulate } from "./simulate.ts";
 export { type FaultOptions, type Flaws, type SimulationOptions, type Watch } from "./options.ts";
-export type { Alternative, Chooser, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
-export { bytesChooser, drawBytes } from "./schedulers/bytesScheduler.ts";
+export type { Alternative, Scheduler, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
+export { bytesScheduler, drawBytes } from "./schedulers/bytesScheduler.ts";
 export { exhaust, type Exhausted, type ExhaustOptions } from "./schedulers/exhaust.ts";
 export { edgesOf, fuzz, type Fuzzed, type FuzzedRun, type FuzzOptions } from "./schedulers/fuzz.ts";
-export { laggingChooser } from "./schedulers/laggingScheduler.ts";
-export { pctChooser, type PctOptions } from "./schedulers/pctScheduler.ts";
-export { posChooser } from "./schedulers/posScheduler.ts";
-export { randomChooser } from "./schedulers/randomScheduler.ts";
-export { recordChoices, replayChooser } from "./schedulers/replayScheduler.ts";
+export { laggingScheduler } from "./schedulers/laggingScheduler.ts";
+export { pctScheduler, type PctOptions } from "./schedulers/pctScheduler.ts";
+export { posScheduler } from "./schedulers/posScheduler.ts";
+export { randomScheduler } from "./schedulers/randomScheduler.ts";
+export { recordChoices, replayScheduler } from "./schedulers/replayScheduler.ts";
 export { streamsOf } from "./schedulers/streams.ts";
-export { swarmChooser } from "./schedulers/swarmScheduler.ts";
+export { swarmScheduler } from "./schedulers/swarmScheduler.ts";
 export {
   explore,
   type Exploration,
@@ -28,9 +28,9 @@ export type { FaultBudget } from "./modelcheck/world.ts";
 export type { StateNumber, Transition, TransitionSystem } from "./modelcheck/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
 export { isRunaway, monitorActivations, withWatchdog } from "./host/watchdog.ts";
-export { Stage, type Order } from "./simulatedCluster.ts";
+export { SimulatedCluster, type Order } from "./simulatedCluster.ts";
 export { type DurableFields, type Step } from "./trace/run.ts";
-export { StageSnapshot } from "./clusterSnapshot.ts";
+export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
 export { changesOf, isContainer } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
@@ -38,7 +38,7 @@ export type {
   Activation,
   Cause,
   ChannelCounts,
-  Comeback,
+  Restart,
   CoordinationCounts,
   Durability,
   ExternalStep,

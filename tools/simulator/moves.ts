@@ -1,10 +1,10 @@
 /** What can happen next in a run, and which of it does. */
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
-import type { Alternative, Chooser } from "./schedulers/scheduler.ts";
-import type { Disasters } from "./faults/faultInjector.ts";
+import type { Alternative, Scheduler } from "./schedulers/scheduler.ts";
+import type { FaultInjector } from "./faults/faultInjector.ts";
 import type { EventIds } from "./trace/eventIds.ts";
 import type { Forwards } from "./faults/forwards.ts";
-import type { Lives } from "./faults/incarnations.ts";
+import type { Incarnations } from "./faults/incarnations.ts";
 import type { Arrival, Network } from "./network.ts";
 import type { OneShots } from "./host/oneShots.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
@@ -36,15 +36,15 @@ interface Processes {
 
 export interface MovesOptions {
   readonly deployment: Deployment;
-  readonly chooser: Chooser;
+  readonly scheduler: Scheduler;
   readonly ids: EventIds;
   readonly stage: Processes;
   readonly network: Network;
   readonly forwards: Forwards;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly clients: readonly SimulatedClient[];
   readonly oneShots: OneShots;
-  readonly disasters: Disasters | undefined;
+  readonly injector: FaultInjector | undefined;
 }
 
 export class Moves {
@@ -67,10 +67,10 @@ export class Moves {
 
   /** Undefined when nothing can happen any more. */
   choose(): Move | undefined {
-    const { chooser, ids } = this.#options;
+    const { scheduler, ids } = this.#options;
     const moves = this.#possible();
     if (moves.length === 0) return undefined;
-    const chosen = moves[chooser.choose(moves.length, "schedule", moves)];
+    const chosen = moves[scheduler.choose(moves.length, "schedule", moves)];
     if (chosen === undefined) throw new Error("What was chosen is not there.");
     ids.retire(chosen.id);
     return chosen;
@@ -78,11 +78,11 @@ export class Moves {
 
   /** Messages first, in the order in which they were sent: always taking the first one is a run of its own. */
   #possible(): readonly Move[] {
-    const { ids, network, forwards, clients, lives, disasters, stage } = this.#options;
+    const { ids, network, forwards, clients, incarnations, injector: disasters, stage } = this.#options;
     const moves: Move[] = network.arrivals();
     if (forwards.resendable.length > 0) moves.push({ id: ids.of(forwards), kind: "resend", place: undefined });
     for (const client of clients) if (client.mayIssue) moves.push(this.#operation(client));
-    for (const instance of lives.unstarted) {
+    for (const instance of incarnations.unstarted) {
       if (!stage.isStopped(instance))
         moves.push({ id: ids.of(instance), kind: "start", place: instance.number, instance });
     }
@@ -92,16 +92,16 @@ export class Moves {
     if (moves.length === 0 && mayGoUnanswered) this.#giveUp(moves);
     const isQuiet = moves.length === 0;
     const atRest = isQuiet && disasters?.areOver !== false;
-    if (isQuiet && !atRest) moves.push({ id: ids.of(lives), kind: "heal", place: undefined });
+    if (isQuiet && !atRest) moves.push({ id: ids.of(incarnations), kind: "heal", place: undefined });
     if (isQuiet || disasters?.letTimersFire() !== false) this.#addTimers(moves, atRest);
     return moves;
   }
 
   #addSyncs(moves: Move[]): void {
-    const { ids, lives, stage } = this.#options;
+    const { ids, incarnations, stage } = this.#options;
     for (const instance of this.#storing) {
       const storage = stage.storageOf(instance);
-      if (!lives.isUp(instance) || !storage.mayEndSync) continue;
+      if (!incarnations.isUp(instance) || !storage.mayEndSync) continue;
       moves.push({ id: ids.of(storage), kind: "sync", place: instance.number, instance });
     }
   }
@@ -135,7 +135,7 @@ export class Moves {
 
   /** A timer may be slow: it does not fire at an instance that is stopped. */
   #mayFireAt(instance: DeployedInstance): boolean {
-    const { lives, stage } = this.#options;
-    return lives.isUp(instance) && !stage.isStopped(instance);
+    const { incarnations, stage } = this.#options;
+    return incarnations.isUp(instance) && !stage.isStopped(instance);
   }
 }

@@ -1,12 +1,12 @@
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
-import type { Chooser } from "./schedulers/scheduler.ts";
+import type { Scheduler } from "./schedulers/scheduler.ts";
 
 export interface SimulationOptions {
   /** May be shared by any number of runs. */
   readonly deployment: Deployment;
   /** How many operations each client issues. */
   readonly operations: number;
-  readonly chooser: Chooser;
+  readonly scheduler: Scheduler;
   /**
    * Whether messages are lost, links clog, and processes die and come back: each at a rate that is drawn for the run,
    * until a healing phase in which everything is up and every link is clean. Not unless said.

@@ -58,7 +58,7 @@ interface Life<Owner> {
 }
 
 /** `Owner` is what those who run steps want to be reminded of when messages of a step leave later. */
-export class Stage<Owner> {
+export class SimulatedCluster<Owner> {
   /** One sentence about each message that its handler did not accept. */
   readonly rejections: string[] = [];
   readonly #deployment: Deployment;
@@ -166,9 +166,9 @@ export class Stage<Owner> {
 
   /** What channels have made wait, in all lives. */
   get channelCounters(): { readonly held: number; readonly parked: number } {
-    const lives = [...this.#parts.values()].map(({ life }) => life.host.counters);
+    const incarnations = [...this.#parts.values()].map(({ life }) => life.host.counters);
     const sum = (count: "held" | "parked"): number =>
-      lives.reduce((total, counters) => total + counters[count], this.#countedBefore[count]);
+      incarnations.reduce((total, counters) => total + counters[count], this.#countedBefore[count]);
     return { held: sum("held"), parked: sum("parked") };
   }
 

@@ -12,14 +12,14 @@ import {
 } from "../../runtime/index.ts";
 import { Activations } from "./activations.ts";
 import { Arrivals } from "./arrivals.ts";
-import type { Chooser } from "./schedulers/scheduler.ts";
+import type { Scheduler } from "./schedulers/scheduler.ts";
 import { Departures } from "./departures.ts";
-import { Disasters } from "./faults/faultInjector.ts";
+import { FaultInjector } from "./faults/faultInjector.ts";
 import { EventIds } from "./trace/eventIds.ts";
 import { Faults } from "./faults/faults.ts";
 import { Forwards } from "./faults/forwards.ts";
 import { Ledger } from "./faults/ledger.ts";
-import { Lives } from "./faults/incarnations.ts";
+import { Incarnations } from "./faults/incarnations.ts";
 import { Moves, type Move } from "./moves.ts";
 import { Network, type Travelling } from "./network.ts";
 import { OneShots } from "./host/oneShots.ts";
@@ -37,7 +37,7 @@ import {
 import type { Flaws, SimulationOptions, Watch } from "./options.ts";
 import { SimulatedClient } from "./simulatedClient.ts";
 import type { PendingTimer } from "./host/simulatedClock.ts";
-import { Stage, type Order, type Release } from "./simulatedCluster.ts";
+import { SimulatedCluster, type Order, type Release } from "./simulatedCluster.ts";
 import { Trace } from "./trace/trace.ts";
 
 /** What a step was part of: nothing, when an external node did it. */
@@ -53,18 +53,18 @@ const FAULTY_STEPS = 5_000;
 
 export class Simulation {
   readonly #deployment: Deployment;
-  readonly #chooser: Chooser;
+  readonly #scheduler: Scheduler;
   readonly #ids = new EventIds();
   readonly #maxSteps: number;
   readonly #watch: Watch | undefined;
   readonly #flaws: Flaws;
-  readonly #stage: Stage<Work>;
+  readonly #stage: SimulatedCluster<Work>;
   readonly #network: Network;
-  readonly #lives: Lives;
+  readonly #incarnations: Incarnations;
   readonly #ledger = new Ledger();
   readonly #forwards: Forwards;
   /** There while something can go wrong, or has to be put right. */
-  readonly #disasters: Disasters | undefined;
+  readonly #injector: FaultInjector | undefined;
   readonly #outside: Outside;
   readonly #moves: Moves;
   readonly #arrivals: Arrivals;
@@ -76,30 +76,30 @@ export class Simulation {
   readonly #problems: string[] = [];
   #now = 0;
 
-  constructor({ deployment, operations, chooser, maxSteps, faults, flaws, watch }: SimulationOptions) {
+  constructor({ deployment, operations, scheduler, maxSteps, faults, flaws, watch }: SimulationOptions) {
     this.#deployment = deployment;
-    this.#chooser = chooser;
+    this.#scheduler = scheduler;
     this.#maxSteps = maxSteps ?? 100_000;
     this.#watch = watch;
     this.#flaws = flaws ?? {};
-    this.#stage = new Stage(deployment, deployment.instances, this.#flaws);
+    this.#stage = new SimulatedCluster(deployment, deployment.instances, this.#flaws);
     this.#network = new Network(deployment, this.#ids, this.#flaws.overtakes);
-    this.#lives = new Lives(deployment, this.#stage, this.#flaws);
-    this.#forwards = new Forwards(deployment, chooser, this.#lives, this.#flaws.neverResends === true);
-    const drawn = faults === undefined || faults === false ? undefined : new Faults(chooser, faults);
+    this.#incarnations = new Incarnations(deployment, this.#stage, this.#flaws);
+    this.#forwards = new Forwards(deployment, scheduler, this.#incarnations, this.#flaws.neverResends === true);
+    const drawn = faults === undefined || faults === false ? undefined : new Faults(scheduler, faults);
     const clients = deployment.instances
       .filter(({ role }) => deployment.roles.get(role)?.external === true)
       .map((instance) => {
         if (deployment.roles.get(instance.role)?.issuesOperations !== true) return new SimulatedClient(instance, 0, 0);
-        const window = 1 + chooser.choose(2, "workload");
+        const window = 1 + scheduler.choose(2, "workload");
         return new SimulatedClient(instance, operations, drawn?.areClientsImpatient === true ? operations : window);
       });
-    const [stage, network, lives, forwards] = [this.#stage, this.#network, this.#lives, this.#forwards];
+    const [stage, network, incarnations, forwards] = [this.#stage, this.#network, this.#incarnations, this.#forwards];
     const [trace, ledger, rounds] = [this.#trace, this.#ledger, new Rounds(deployment, stage)];
-    const activations = new Activations(deployment, lives);
+    const activations = new Activations(deployment, incarnations);
     [this.#rounds, this.#activations] = [rounds, activations];
-    const shared = { deployment, network, forwards, lives, trace, flaws: this.#flaws };
-    this.#arrivals = new Arrivals({ ...shared, chooser, stage, rounds });
+    const shared = { deployment, network, forwards, incarnations, trace, flaws: this.#flaws };
+    this.#arrivals = new Arrivals({ ...shared, scheduler, stage, rounds });
     this.#departures = new Departures({
       ...shared,
       activations,
@@ -110,14 +110,14 @@ export class Simulation {
       const onComeback = (node: DeployedNode): void => {
         forwards.noteComeback(node);
         rounds.noteComeback(node);
-        for (const instance of lives.partsOf(node)) this.#arrivals.forget(instance);
+        for (const instance of incarnations.partsOf(node)) this.#arrivals.forget(instance);
       };
-      this.#disasters = new Disasters({
+      this.#injector = new FaultInjector({
         faults: drawn,
         deployment,
         stage,
         network,
-        lives,
+        incarnations,
         ledger,
         flaws: this.#flaws,
         onComeback,
@@ -127,30 +127,30 @@ export class Simulation {
       clients,
       perform: (instance, handler, id, order) => this.#perform(instance, handler, id, order, OUTSIDE),
       send: (sent, origin) => this.#departures.send(sent, origin, undefined, this.#now),
-      choose: (n) => (n > 1 ? chooser.choose(n, "workload") : 0),
+      choose: (n) => (n > 1 ? scheduler.choose(n, "workload") : 0),
       now: () => this.#now,
       onProblem: (problem) => this.#problems.push(problem),
     });
-    const [oneShots, disasters] = [this.#oneShots, this.#disasters];
+    const [oneShots, injector] = [this.#oneShots, this.#injector];
     this.#moves = new Moves({
       deployment,
-      chooser,
+      scheduler,
       ids: this.#ids,
       stage,
       network,
       forwards,
-      lives,
+      incarnations,
       clients,
       oneShots,
-      disasters,
+      injector,
     });
   }
 
   run(): SimulatedRun {
     for (; this.#now < this.#maxSteps; this.#now++) {
       this.#watch?.(this.#now, this.#deployment, (instance) => this.#stage.look(instance));
-      if (this.#now >= FAULTY_STEPS) this.#disasters?.end(this.#now);
-      for (const event of this.#disasters?.strike(this.#now) ?? []) this.#trace.note(event);
+      if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
+      for (const event of this.#injector?.strike(this.#now) ?? []) this.#trace.note(event);
       const move = this.#moves.choose();
       if (move === undefined) return this.#summary(true);
       this.#make(move);
@@ -158,19 +158,19 @@ export class Simulation {
     return this.#summary(false);
   }
 
-  #summary(isAtRest: boolean): SimulatedRun {
+  #summary(isQuiescent: boolean): SimulatedRun {
     const { once, repeatable, ordered, acknowledged } = this.#forwards.counts;
     return {
       deployment: this.#deployment,
-      isAtRest,
+      isQuiescent,
       steps: this.#now,
       activations: this.#activations.settle(),
       parked: this.#parked(),
       stopped: this.#deployment.instances.filter((instance) => this.#stage.isStopped(instance)),
       external: this.#outside.history,
-      comebacks: this.#disasters?.comebacks ?? [],
+      comebacks: this.#injector?.comebacks ?? [],
       operations: this.#outside.operations,
-      faults: this.#disasters?.counts ?? NO_FAULTS,
+      faults: this.#injector?.counts ?? NO_FAULTS,
       forwards: once + repeatable + ordered + acknowledged,
       channels: { ...this.#forwards.counts, ...this.#stage.channelCounters },
       coordination: this.#rounds.counts,
@@ -213,7 +213,7 @@ export class Simulation {
       case "resend":
         return this.#resend();
       case "heal":
-        this.#disasters?.heal(this.#now);
+        this.#injector?.heal(this.#now);
         return;
       case "operation":
         return this.#outside.issue(move.client);
@@ -232,7 +232,7 @@ export class Simulation {
 
   #arrive(travelling: Travelling): void {
     const { carries, destination } = travelling;
-    if (this.#disasters?.losesMessage(travelling, this.#isStale(travelling)) === true) {
+    if (this.#injector?.losesMessage(travelling, this.#isStale(travelling)) === true) {
       this.#trace.note(`lost ${carries.kind === "acknowledgement" ? carries.kind : carries.outgoing.handler}`);
       this.#forwards.noteLost(travelling);
       return;
@@ -248,7 +248,7 @@ export class Simulation {
     if (
       carries.kind === "message" ||
       carries.kind === "fragment" ||
-      incarnation === this.#lives.incarnationOf(origin.node)
+      incarnation === this.#incarnations.incarnationOf(origin.node)
     )
       return false;
     return carries.kind === "acknowledgement" || this.#flaws.staleForwards !== true;
@@ -295,7 +295,7 @@ export class Simulation {
 
   #resend(): void {
     const { resendable } = this.#forwards;
-    const chosen = resendable[this.#chooser.choose(resendable.length, "network")];
+    const chosen = resendable[this.#scheduler.choose(resendable.length, "network")];
     if (chosen === undefined) return;
     this.#trace.note("something is sent again");
     this.#forwards.noteResent(chosen);
@@ -322,7 +322,7 @@ export class Simulation {
   /** A process handles nothing before its start handlers have run, and a coordinator has repeated what was decided. */
   #ensureStarted(instance: DeployedInstance): void {
     if (this.#stage.isStopped(instance)) return;
-    const handlers = this.#lives.takeStartHandlers(instance);
+    const handlers = this.#incarnations.takeStartHandlers(instance);
     if (handlers.length === 0) return;
     for (const round of [...(this.#stage.coordinationOf(instance)?.repeats ?? [])]) {
       const activation = this.#rounds.repeated(instance, round);
@@ -350,7 +350,7 @@ export class Simulation {
     const step = this.#perform(instance, handler, activation.id, order, work);
     const fragment: Fragment = {
       instance,
-      incarnation: this.#lives.incarnationOf(instance.node),
+      incarnation: this.#incarnations.incarnationOf(instance.node),
       handler,
       at: this.#now,
       accesses: step.accesses,
@@ -367,7 +367,7 @@ export class Simulation {
 
   #sync(instance: DeployedInstance): void {
     const points = this.#stage.storageOf(instance).syncPoints;
-    const point = points[this.#chooser.choose(points.length, "schedule")];
+    const point = points[this.#scheduler.choose(points.length, "schedule")];
     if (point === undefined) return;
     this.#trace.note(`${printInstance(instance)} is stable up to ${String(point)}`);
     const releases = this.#stage.sync(instance, point);
@@ -388,7 +388,7 @@ export class Simulation {
   #release({ activation, fragment }: Work, instance: DeployedInstance, sent: readonly Outgoing[]): void {
     if (sent.length === 0 || fragment === undefined) return;
     fragment.durability.left = true;
-    this.#disasters?.noteSent(instance, `${instance.role}.${fragment.handler}`);
+    this.#injector?.noteSent(instance, `${instance.role}.${fragment.handler}`);
     fragment.sent.push(...this.#departures.send(sent, instance, activation, this.#now));
   }
 

@@ -1,5 +1,5 @@
 /** Refinement, checked by running: the rewritten system against the original. */
-export { CHOOSERS, type ChooserName } from "./portfolio.ts";
+export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
 export { verifySystem, type VerifyOptions } from "./campaign/verifySystem.ts";
 export { mergeReach, type Reach, type Rejected } from "./reach.ts";
 export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";

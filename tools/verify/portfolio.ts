@@ -1,26 +1,26 @@
 /** Who decides in the run of a seed. No strategy finds everything, so each gets a share of the seeds. */
 import {
-  bytesChooser,
+  bytesScheduler,
   drawBytes,
-  laggingChooser,
-  pctChooser,
-  posChooser,
-  randomChooser,
+  laggingScheduler,
+  pctScheduler,
+  posScheduler,
+  randomScheduler,
   streamsOf,
-  swarmChooser,
-  type Chooser,
+  swarmScheduler,
+  type Scheduler,
 } from "../simulator/index.ts";
 
-export const CHOOSERS = ["random", "swarm", "pct", "pos", "lagging", "bytes"] as const;
-export type ChooserName = (typeof CHOOSERS)[number];
+export const SCHEDULERS = ["random", "swarm", "pct", "pos", "lagging", "bytes"] as const;
+export type SchedulerName = (typeof SCHEDULERS)[number];
 
 /**
  * One seed after another. The length has no factor in common with the number of ways in which keys are spread (see
  * plannedRun.ts), so that each strategy meets all of them.
  */
-const PORTFOLIO: readonly ChooserName[] = ["random", "swarm", "random", "pos", "pct"];
+const PORTFOLIO: readonly SchedulerName[] = ["random", "swarm", "random", "pos", "pct"];
 /** Generated clients seldom send the right pair of messages, so the schedule has to make the most of each pair. */
-const FOR_GENERATED_CLIENTS: readonly ChooserName[] = [
+const FOR_GENERATED_CLIENTS: readonly SchedulerName[] = [
   "pct",
   "lagging",
   "random",
@@ -36,26 +36,26 @@ const EVENTS = [25, 50, 100, 200, 500] as const;
 /** Of a string that nobody has made on purpose. */
 const BYTES = 2048;
 
-export function chooserOf(seed: number, isGenerated: boolean): ChooserName {
+export function schedulerOf(seed: number, isGenerated: boolean): SchedulerName {
   const portfolio = isGenerated ? FOR_GENERATED_CLIENTS : PORTFOLIO;
   return portfolio[seed % portfolio.length] ?? "random";
 }
 
-/** A chooser that decides one run, and the same for the same seed. */
-export function createChooser(name: ChooserName, seed: number): Chooser {
+/** A scheduler that decides one run, and the same for the same seed. */
+export function createScheduler(name: SchedulerName, seed: number): Scheduler {
   switch (name) {
     case "random":
-      return randomChooser(seed);
+      return randomScheduler(seed);
     case "swarm":
-      return swarmChooser(seed);
+      return swarmScheduler(seed);
     case "pct":
-      return pctChooser(seed, { depth: drawn(seed, DEPTHS), events: drawn(seed + 1, EVENTS) });
+      return pctScheduler(seed, { depth: drawn(seed, DEPTHS), events: drawn(seed + 1, EVENTS) });
     case "pos":
-      return posChooser(seed);
+      return posScheduler(seed);
     case "lagging":
-      return laggingChooser(seed);
+      return laggingScheduler(seed);
     case "bytes":
-      return bytesChooser(drawBytes(streamsOf(seed).strategy, BYTES));
+      return bytesScheduler(drawBytes(streamsOf(seed).strategy, BYTES));
   }
 }
 

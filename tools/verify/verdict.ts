@@ -1,7 +1,7 @@
 /** What verification says, as plain data. */
 
 import type { ChannelCounts, CoordinationCounts } from "../simulator/index.ts";
-import type { ChooserName } from "./portfolio.ts";
+import type { SchedulerName } from "./portfolio.ts";
 import type { Reach } from "./reach.ts";
 
 /**
@@ -21,7 +21,7 @@ export interface Violation {
   /** Verifying this seed alone shows the violation again. */
   readonly seed: number;
   /** Who decided in this run, and how many runs it took to come upon it, this one included. */
-  readonly chooser: ChooserName;
+  readonly scheduler: SchedulerName;
   readonly runs: number;
   /** The `Role.handler` that the violation is about, if it is about a single one. */
   readonly handler?: string;
@@ -47,7 +47,7 @@ export interface Caveat {
 }
 
 /** What is wrong with a run. */
-export type Problem = Omit<Violation, "seed" | "chooser" | "runs">;
+export type Problem = Omit<Violation, "seed" | "scheduler" | "runs">;
 
 /**
  * - `refines`: this run could have been one of the original
@@ -69,8 +69,8 @@ export type Verdict = "refines" | "counterexample" | "bound reached" | "nothing 
 /** How much of the rewritten system the runs have exercised. */
 export interface Coverage {
   readonly runs: number;
-  /** How many of them each chooser decided. */
-  readonly runsByChooser: Readonly<Partial<Record<ChooserName, number>>>;
+  /** How many of them each scheduler decided. */
+  readonly runsByScheduler: Readonly<Partial<Record<SchedulerName, number>>>;
   /** What happened in all of them: messages that arrived, timers that fired, operations that were issued, and so on. */
   readonly steps: number;
   /** Runs that were cut off before they came to rest. They were not judged, and count for nothing else. */
@@ -107,7 +107,7 @@ export interface Coverage {
   /** States that all nodes of the original, together, have been in; undefined when they were not counted. */
   readonly distinctStates: number | undefined;
   /** Instances of rewritten roles that handled something in some run, and how many there are. */
-  readonly partsTouched: number;
+  readonly instancesTouched: number;
   readonly parts: number;
   /** Ways in which rewritten nodes ran activations: a handler, and the components that ran its fragments, in order. */
   readonly pathsTaken: number;

@@ -3,7 +3,7 @@
  * a key that is put together, a function of either. One entry has one key, so it has one partition, whatever the function is;
  * what the rules have to show is that every handler that touches the entry is routed by the value of that function.
  */
-import type { KeyPart } from "../../model/component.ts";
+import type { KeySegment } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { printTerm, sameTerm, type Term } from "../../model/term.ts";
 import { compoundOf, readPart } from "./compoundKeys.ts";
@@ -131,8 +131,8 @@ export function toOwner(
   handler: Handler | undefined,
   key: Term,
   equations: readonly Equation[],
-  toKeyPart: (term: Term) => KeyPart | undefined,
-): KeyPart | undefined {
+  toKeySegment: (term: Term) => KeySegment | undefined,
+): KeySegment | undefined {
   const column: Term = { kind: "payload", path: [String(position)] };
   let whole: Term = column;
   let terms: readonly Term[] = formsOf(key, equations);
@@ -143,5 +143,5 @@ export function toOwner(
     whole = part;
     terms = formsOf(compound.parts[index]?.term ?? key, equations);
   }
-  return toKeyPart(replaceTerm(image, KEY, whole));
+  return toKeySegment(replaceTerm(image, KEY, whole));
 }

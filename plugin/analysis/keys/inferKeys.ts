@@ -11,7 +11,7 @@ import type { NotUnderstood } from "../../model/effect.ts";
 import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { columnFlaw, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { keyProblem, type KeyProblem } from "./keyProblem.ts";
-import { explainMismatch, keylessObstacle, type KeyObstacle } from "./keyBlockers.ts";
+import { explainMismatch, keylessBlocker, type KeyBlocker } from "./keyBlockers.ts";
 import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace } from "./keyPlaces.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
 import { isItself, printOwnership, type Ownership } from "../dependencies/ownership.ts";
@@ -29,7 +29,7 @@ export interface KeyPolicy {
 export interface RefusedKey {
   readonly handler: string;
   readonly key: KeyTerm;
-  readonly obstacle: KeyObstacle;
+  readonly blocker: KeyBlocker;
 }
 
 /** Handlers that share mutable state, directly or through others. */
@@ -47,7 +47,7 @@ export interface KeyAnalysis {
   readonly stateless: readonly string[];
   /** Timers and start handlers whose state, if any, is theirs alone: they run on the first partition. */
   readonly pinned: readonly string[];
-  /** They run on every partition, for what is there; see `findRecoveryObstacle`. */
+  /** They run on every partition, for what is there; see `findRecoveryBlocker`. */
   readonly recovering: readonly string[];
   /** Not empty: nothing can be said about these handlers, so they cannot be spread. */
   readonly notUnderstood: readonly (NotUnderstood & { readonly handler: string })[];
@@ -56,7 +56,7 @@ export interface KeyAnalysis {
 /** Either all legal policies, or the first thing that stands in the way of any. */
 export type KeySolution =
   | { readonly policies: readonly [KeyPolicy, ...KeyPolicy[]] }
-  | { readonly policies: readonly []; readonly obstacle: KeyObstacle };
+  | { readonly policies: readonly []; readonly blocker: KeyBlocker };
 
 /**
  * The keys of the component of a role that consists of these handlers.
@@ -113,10 +113,10 @@ export function solveKeys(
       const accesses = problem.footprints.get(name)?.accesses ?? [];
       const elsewhere = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
       // Adding the column would not help a handler that needs all entries at once.
-      const worse = flaw.kind === "missing" ? keylessObstacle(accesses, elsewhere) : undefined;
-      if (worse !== undefined) return { policies: [], obstacle: worse };
+      const worse = flaw.kind === "missing" ? keylessBlocker(accesses, elsewhere) : undefined;
+      if (worse !== undefined) return { policies: [], blocker: worse };
       const access = accesses[0];
-      return { policies: [], obstacle: { kind: "column", handler: name, key, flaw, access } };
+      return { policies: [], blocker: { kind: "column", handler: name, key, flaw, access } };
     }
   }
   return extend(problem, group, new Map(wanted), new Map());
@@ -139,7 +139,7 @@ function extend(
         const elsewhere = group.flatMap((name) => accessesTo(problem, name, field));
         return {
           policies: [],
-          obstacle: explainMismatch(problem, { handler, key, accesses, elsewhere, place: chosen }),
+          blocker: explainMismatch(problem, { handler, key, accesses, elsewhere, place: chosen }),
         };
       }
       if (chosen === undefined) {
@@ -197,19 +197,19 @@ function give(
   const field = access.cell.field;
   const elsewhere = [...keys.keys()].flatMap((name) => accessesTo(problem, name, field));
   const handler = problem.handlers.get(access.handler);
-  if (!hasKey(handler)) return { policies: [], obstacle: { kind: "timer", access, other: elsewhere[0] } };
+  if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere[0] } };
   const routes = handler === undefined ? [] : routesFor(problem, access, place);
   const found = routes.find((route) => handler !== undefined && columnFlaw(handler, route, problem.role) === undefined);
   if (found !== undefined) return extend(problem, group, new Map([...keys, [access.handler, found]]), places);
   const [key] = routes;
   const flaw = key === undefined || handler === undefined ? undefined : columnFlaw(handler, key, problem.role);
   if (key !== undefined && flaw !== undefined) {
-    return { policies: [], obstacle: { kind: "column", handler: access.handler, key, flaw, access } };
+    return { policies: [], blocker: { kind: "column", handler: access.handler, key, flaw, access } };
   }
   const accesses = [access];
   return {
     policies: [],
-    obstacle: explainMismatch(problem, { handler: access.handler, key: undefined, accesses, elsewhere, place }),
+    blocker: explainMismatch(problem, { handler: access.handler, key: undefined, accesses, elsewhere, place }),
   };
 }
 
@@ -236,7 +236,7 @@ function analyseGroup(problem: KeyProblem, handlers: readonly string[]): KeyGrou
     solved.flatMap(({ solution }) => solution.policies).map((policy) => [printPolicy(policy), policy] as const),
   );
   const refused = solved.flatMap(({ seed, solution }) =>
-    "obstacle" in solution ? [{ ...seed, obstacle: solution.obstacle }] : [],
+    "blocker" in solution ? [{ ...seed, blocker: solution.blocker }] : [],
   );
   return { handlers, fields, policies: [...policies.values()], refused };
 }

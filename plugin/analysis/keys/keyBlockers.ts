@@ -8,7 +8,7 @@ import type { KeyProblem } from "./keyProblem.ts";
 import { equationsOf, matches, placeAt, placesFor, type KeyPlace } from "./keyPlaces.ts";
 import { isColumn, isKeyTerm, simplify, type ColumnFlaw, type KeyTerm } from "./keyTerms.ts";
 
-export type KeyObstacle =
+export type KeyBlocker =
   /** The message cannot be routed by this column at all; `access` is a piece of state that its handler touches. */
   | {
       readonly kind: "column";
@@ -83,7 +83,7 @@ export interface Mismatch {
 }
 
 /** Finds the access to blame, and says what is the matter with it. */
-export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyObstacle {
+export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlocker {
   const { key, accesses, elsewhere } = mismatch;
   const place = mismatch.place ?? likelyPlace(problem, accesses, key);
   const { position } = place;
@@ -92,7 +92,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyObs
   const [first] = misfits;
   if (first === undefined) throw new Error("A mismatch has an access that does not match.");
   if (first.cell.keys.length === 0)
-    return keylessObstacle(misfits, [...accesses, ...elsewhere]) ?? { kind: "keyless", access: first };
+    return keylessBlocker(misfits, [...accesses, ...elsewhere]) ?? { kind: "keyless", access: first };
   const bad = first;
   const found = bad.cell.keys[position] ?? bad.cell.keys[0];
   if (found === undefined) throw new Error("An access without keys has been dealt with.");
@@ -130,7 +130,7 @@ function explainFunction(
   { key: wanted, accesses, elsewhere }: Mismatch,
   access: StateAccess,
   term: Term,
-): KeyObstacle | undefined {
+): KeyBlocker | undefined {
   if (wanted === undefined) return undefined;
   const equations = equationsOf(problem, access.handler);
   const equation = (problem.scope?.unreliable.get(access.handler) ?? []).find((one) => {
@@ -163,11 +163,11 @@ function accessesWith(problem: KeyProblem, handler: string, key: KeyTerm, not: T
   return accesses.find((access) => has(access, key) && !has(access, not));
 }
 
-/** The obstacle that an access without any key is, whatever the key; undefined when all accesses have keys. */
-export function keylessObstacle(
+/** The blocker that an access without any key is, whatever the key; undefined when all accesses have keys. */
+export function keylessBlocker(
   accesses: readonly StateAccess[],
   elsewhere: readonly StateAccess[],
-): Extract<KeyObstacle, { readonly kind: "keyless" | "whole" }> | undefined {
+): Extract<KeyBlocker, { readonly kind: "keyless" | "whole" }> | undefined {
   const bare = accesses.filter(({ cell }) => cell.keys.length === 0);
   const access = bare.find(({ write }) => write !== undefined) ?? bare[0];
   if (access === undefined) return undefined;

@@ -1,9 +1,9 @@
 /** The values that messages can be routed by: a column, the sender, or what a function makes of these. */
 import { findColumn, mayBeMissing } from "../../model/columns.ts";
-import type { KeyPart } from "../../model/component.ts";
-import { printKeyPart } from "../../model/printKeySegment.ts";
+import type { KeySegment } from "../../model/component.ts";
+import { printKeySegment } from "../../model/printKeySegment.ts";
 import type { Field, Handler, Role, Shape } from "../../model/protocol.ts";
-import type { RequestedKeyPart } from "../../model/requestedPlan.ts";
+import type { RequestedKeySegment } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { printTerm, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
@@ -46,14 +46,14 @@ export function isRouteTerm(term: KeyTerm): term is RouteTerm {
 }
 
 /** @throws Error when the term is about something else than columns, the sender and constants. */
-export function toKeyPart(term: RouteTerm): KeyPart {
-  const part = keyPartOf(term);
+export function toKeySegment(term: RouteTerm): KeySegment {
+  const part = keySegmentOf(term);
   if (part === undefined) throw new Error(`Nothing is routed by ${printTerm(term)}.`);
   return part;
 }
 
 /** A term as part of a key; undefined when it is about more than columns, the sender and constants. */
-export function keyPartOf(term: Term): KeyPart | undefined {
+export function keySegmentOf(term: Term): KeySegment | undefined {
   switch (term.kind) {
     case "sender":
       return { kind: "sender" };
@@ -66,7 +66,7 @@ export function keyPartOf(term: Term): KeyPart | undefined {
         : undefined;
     }
     case "pure": {
-      const args = term.args.flatMap((arg) => keyPartOf(arg) ?? []);
+      const args = term.args.flatMap((arg) => keySegmentOf(arg) ?? []);
       return args.length === term.args.length ? { kind: "applied", name: term.name, args } : undefined;
     }
     default:
@@ -75,14 +75,14 @@ export function keyPartOf(term: Term): KeyPart | undefined {
 }
 
 /** The key that a plan asks for. */
-export function toKeyTerm(part: RequestedKeyPart): RouteTerm {
+export function toKeyTerm(part: RequestedKeySegment): RouteTerm {
   return part;
 }
 
 /** A key as a plan names it: `id`, `order.sku`, `from.id`, `hash(value)`. */
 export function printKey(term: KeyTerm): string {
-  const part = keyPartOf(term);
-  return part === undefined ? printTerm(term) : printKeyPart(part);
+  const part = keySegmentOf(term);
+  return part === undefined ? printTerm(term) : printKeySegment(part);
 }
 
 /** Why a message cannot be routed by a column, or by what a function makes of columns. */

@@ -11,7 +11,7 @@ import { subterms, type Cell, type Term } from "../../model/term.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 
-export interface RecoveryObstacle {
+export interface RecoveryBlocker {
   readonly kind: "recovery";
   readonly handler: string;
   readonly span: Span;
@@ -44,12 +44,12 @@ export type KeyPositions = { readonly [field: string]: readonly number[] };
  *
  * @param positions Of the fields that the component has.
  */
-export function findRecoveryObstacle(
+export function findRecoveryBlocker(
   role: Role,
   handler: Handler,
   positions: KeyPositions,
-): RecoveryObstacle | undefined {
-  const found = (span: Span, flaw: RecoveryFlaw): RecoveryObstacle => ({
+): RecoveryBlocker | undefined {
+  const found = (span: Span, flaw: RecoveryFlaw): RecoveryBlocker => ({
     kind: "recovery",
     handler: handler.name,
     span,
@@ -73,7 +73,7 @@ export function findRecoveryObstacle(
     if (flaw !== undefined) return found(effect.span, flaw);
   }
   const wholes = body.reads.filter(({ cell }) => isWhole(cell)).map(({ span }) => span);
-  const carried = carriedBetweenTurns(body.root, wholes);
+  const carried = loopCarried(body.root, wholes);
   return carried === undefined
     ? undefined
     : found(carried.span, { kind: "other-turns", why: `\`${carried.name}\` is declared outside of the loop` });
@@ -136,7 +136,7 @@ const SCALAR = /^(string|number|bigint|boolean|"[^"]*"|-?\d+n?|true|false)$/;
  *
  * @param wholes Where collections are observed as a whole: the heads of these loops.
  */
-function carriedBetweenTurns(
+function loopCarried(
   region: Region,
   wholes: readonly Span[],
 ): { readonly name: string; readonly span: Span } | undefined {
@@ -152,7 +152,7 @@ function carriedBetweenTurns(
     return shared === undefined ? undefined : { name: shared.name, span: region.span };
   }
   for (const child of region.children) {
-    const found = carriedBetweenTurns(child, wholes);
+    const found = loopCarried(child, wholes);
     if (found !== undefined) return found;
   }
   return undefined;

@@ -7,14 +7,14 @@ import { termsIn } from "./terms/formula.ts";
 import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
 import { isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
-import type { OrderObstacle } from "./orderBlocker.ts";
+import type { OrderBlocker } from "./orderBlocker.ts";
 import { cellsOfRule, findUnasked, findUndecided, type Rule } from "./rules.ts";
 import { absentCell } from "./marks.ts";
 import { isDead, placeOf } from "./steering.ts";
 import { isWrite, type Guard } from "./views.ts";
 
-/** The first obstacle, or undefined. */
-export function judgeEffect(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderObstacle | undefined {
+/** The first blocker, or undefined. */
+export function checkEffect(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
   const { effect } = rule;
   const growth = component.writes.find((write) => write.effect === effect)?.growth;
   if (growth?.kind === "nothing") return undefined;
@@ -23,10 +23,10 @@ export function judgeEffect(component: ComponentView, rule: Rule, rules: readonl
     (effect.kind === "timer"
       ? { kind: "timer", handler: nameOf(rule), span: effect.span, other: undefined }
       : undefined) ??
-    (growth?.kind === "obstacle" ? growth.obstacle : undefined) ??
+    (growth?.kind === "blocker" ? growth.blocker : undefined) ??
     showsState(component, rule) ??
     (growth?.kind === "delete" ? deletes(component, rule) : undefined) ??
-    rule.steering.obstacle ??
+    rule.steering.blocker ??
     repeats(component, rule) ??
     // Of two reasons, the handler that does not ask is the better one where nothing happens once.
     (rule.steering.once === undefined ? missesChange(component, rule, rules) : undefined) ??
@@ -40,7 +40,7 @@ function nameOf({ handler }: Rule): string {
   return handler.handler.name;
 }
 
-function observesOrder(component: ComponentView, rule: Rule): OrderObstacle | undefined {
+function observesOrder(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   const { effect } = rule;
   const cell = cellsTouched(component, rule).find(({ aspect }) => aspect === "order");
   if (cell === undefined) return undefined;
@@ -89,7 +89,7 @@ function withoutReads(term: Term): readonly Term[] {
   return term.kind === "pure" ? term.args.flatMap(withoutReads) : [];
 }
 
-function showsState(component: ComponentView, rule: Rule): OrderObstacle | undefined {
+function showsState(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   for (const operand of operandsOf(component, rule.effect)) {
     const cell = readCells(operand.term).find((one) => !isSettled(component, rule, one));
     if (cell === undefined) continue;
@@ -155,7 +155,7 @@ function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Ce
 }
 
 /** A deletion is right when a tombstone stands for what is deleted, wherever it is looked at. */
-function deletes(component: ComponentView, rule: Rule): OrderObstacle | undefined {
+function deletes(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   if (rule.effect.kind !== "write") return undefined;
   const { effect, steering } = rule;
   const { once } = steering;
@@ -181,7 +181,7 @@ function deletes(component: ComponentView, rule: Rule): OrderObstacle | undefine
 }
 
 /** A message that leaves, a record that is written, or a count: once for each time that the activation is repeated. */
-function repeats(component: ComponentView, { effect, steering, guards, handler }: Rule): OrderObstacle | undefined {
+function repeats(component: ComponentView, { effect, steering, guards, handler }: Rule): OrderBlocker | undefined {
   const isCount = component.writes.some((write) => write.effect === effect && write.growth.kind === "count");
   if ((effect.kind === "write" && !isCount) || steering.once !== undefined) return undefined;
   if (steering.up.length === 0 && !handler.forwarded) return undefined;
@@ -190,7 +190,7 @@ function repeats(component: ComponentView, { effect, steering, guards, handler }
 }
 
 /** What happens once for a key, or when something holds for a key, has to be the same for all activations with the key. */
-function differs(component: ComponentView, rule: Rule): OrderObstacle | undefined {
+function differs(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   const { once } = rule.steering;
   const place = { handler: nameOf(rule), span: rule.effect.span } as const;
   const cells = cellsOfRule(component, rule);
@@ -224,7 +224,7 @@ function withoutState(term: Term): Term {
   }
 }
 
-function missesChange(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderObstacle | undefined {
+function missesChange(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
   const { effect, guards } = rule;
   const place = { handler: nameOf(rule), span: effect.span } as const;
   const unasked = findUnasked(component, rule, rules);
@@ -249,7 +249,7 @@ function missesChange(component: ComponentView, rule: Rule, rules: readonly Rule
 }
 
 /** A condition, or the key by which something happens once, is about other activations than those that ask. */
-function mixesKeys(component: ComponentView, rule: Rule): OrderObstacle | undefined {
+function mixesKeys(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   const undecided = findUndecided(component, rule);
   if (undecided === undefined) return undefined;
   const { effect } = rule;

@@ -5,12 +5,12 @@ import { cellsRead, type Cell } from "../../model/term.ts";
 import type { ComponentView } from "./component.ts";
 import { isPresenceOf } from "./joins.ts";
 import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
-import type { OrderObstacle } from "./orderBlocker.ts";
+import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardsOf, impliedBy, type HandlerView } from "./views.ts";
 
-export function judgeThrows(component: ComponentView, view: HandlerView): readonly OrderObstacle[] {
+export function checkThrows(component: ComponentView, view: HandlerView): readonly OrderBlocker[] {
   const { body, name } = view.handler;
-  return (body?.throws ?? []).flatMap((site): readonly OrderObstacle[] => {
+  return (body?.throws ?? []).flatMap((site): readonly OrderBlocker[] => {
     if (!dependsOnState(component, view, site, body?.reads ?? [])) return [];
     const why = `${site.why}; and whether it does depends on what has been handled before`;
     return [{ kind: "not-understood", handler: name, span: site.span, why, other: undefined }];

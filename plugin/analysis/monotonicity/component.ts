@@ -3,11 +3,11 @@ import type { Role } from "../../model/protocol.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { isFixed } from "./terms/normaliseTerms.ts";
 import { classifyWrite, elementsOf, isContainerTerm, type ClassifiedWrite } from "./joins.ts";
-import { growingOf } from "./monotoneState.ts";
+import { monotoneStateOf } from "./monotoneState.ts";
 import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
 import type { Parking } from "./orderBlocker.ts";
 import { sameTerm, writtenKey } from "../../model/term.ts";
-import { cellsAsked, type Growing } from "./monotoneGuards.ts";
+import { cellsAsked, type MonotoneState } from "./monotoneGuards.ts";
 import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 
@@ -15,7 +15,7 @@ export interface ComponentView {
   readonly role: Role;
   readonly handlers: readonly HandlerView[];
   readonly writes: readonly ClassifiedWrite[];
-  readonly growing: Growing;
+  readonly growing: MonotoneState;
 }
 
 export function viewComponent(
@@ -30,7 +30,7 @@ export function viewComponent(
   const writes = handlers.flatMap(({ effects }) =>
     effects.filter(isWrite).map((view) => classifyWrite(role, view, meaning)),
   );
-  return { role, handlers, writes, growing: growingOf(role, writes, meaning) };
+  return { role, handlers, writes, growing: monotoneStateOf(role, writes, meaning) };
 }
 
 /** The cells that an effect depends on in any way: by its guards, and by its operands. */

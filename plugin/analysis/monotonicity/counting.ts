@@ -30,7 +30,7 @@ export function growsByOne(component: ComponentView, item: EffectView, { formula
     ? writes.every(({ growth }) => growth.kind !== "max" && growth.kind !== "delete") &&
         own.every(
           (write) =>
-            (isAskedEachTime(write) || isSameInEachTurn(write.effect.cell.keys.at(-1))) &&
+            (isAskedEachTime(write) || isLoopInvariant(write.effect.cell.keys.at(-1))) &&
             own.every((other) => isSamePlace(other.effect.cell, write.effect.cell)),
         )
     : writes.every(isCountOfOne) && own.length <= 1 && own.every(isAskedEachTime);
@@ -43,7 +43,7 @@ function isAboveInitialSize({ role }: ComponentView, elements: readonly string[]
 }
 
 /** Whether an element is the same one however often an activation adds it. */
-function isSameInEachTurn(element: Term | undefined): boolean {
+function isLoopInvariant(element: Term | undefined): boolean {
   if (element === undefined) return false;
   switch (element.kind) {
     case "literal":
@@ -55,7 +55,7 @@ function isSameInEachTurn(element: Term | undefined): boolean {
       return true;
     case "pure":
     case "record":
-      return subterms(element).every(isSameInEachTurn);
+      return subterms(element).every(isLoopInvariant);
     case "element":
     case "read":
     case "choice":

@@ -11,9 +11,9 @@ import { inferFootprint } from "../footprints/inferFootprints.ts";
 import { viewComponent } from "./component.ts";
 import { describeSensitivity } from "./describeSensitivity.ts";
 import { findConflicts } from "./joins.ts";
-import { judgeThrows } from "./checkThrows.ts";
-import { judgeEffect } from "./checkEffect.ts";
-import type { OrderObstacle, OrderSensitivity, Parking } from "./orderBlocker.ts";
+import { checkThrows } from "./checkThrows.ts";
+import { checkEffect } from "./checkEffect.ts";
+import type { OrderBlocker, OrderSensitivity, Parking } from "./orderBlocker.ts";
 import { findParkings } from "./parking.ts";
 import { findRival, type Rule } from "./rules.ts";
 import { steeringOf } from "./steering.ts";
@@ -24,8 +24,8 @@ import { steeringOf } from "./steering.ts";
  */
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
   const plain = analyse(role, input.forwarded, {});
-  if (plain.obstacles.length === 0) return plain;
-  const blocked = new Set(plain.obstacles.map(({ handler }) => handler));
+  if (plain.blockers.length === 0) return plain;
+  const blocked = new Set(plain.blockers.map(({ handler }) => handler));
   const parkings = Object.entries(findParkings(role, input.forwarded));
   const parks = Object.fromEntries(parkings.filter(([handler]) => blocked.has(handler)));
   return Object.keys(parks).length === 0 ? plain : analyse(role, input.forwarded, parks);
@@ -37,7 +37,7 @@ function analyse(
   parks: { readonly [handler: string]: Parking },
 ): OrderSensitivity {
   const apart = role.handlers.flatMap((handler) => notFollowed(role, handler));
-  if (apart.length > 0) return { obstacles: apart, parks: {}, facts: [] };
+  if (apart.length > 0) return { blockers: apart, parks: {}, facts: [] };
   const component = viewComponent(role, forwarded, parks);
   const rules = component.handlers.flatMap(({ effects }) =>
     effects.map((view): Rule => {
@@ -46,28 +46,28 @@ function analyse(
       return { ...item, steering: steeringOf(component, item) };
     }),
   );
-  const thrown = component.handlers.flatMap((handler) => judgeThrows(component, handler));
-  const obstacles = [...rules.flatMap((rule) => judgeEffect(component, rule, rules) ?? []), ...thrown];
+  const thrown = component.handlers.flatMap((handler) => checkThrows(component, handler));
+  const blockers = [...rules.flatMap((rule) => checkEffect(component, rule, rules) ?? []), ...thrown];
   const conflicts = findConflicts(role, component.writes);
-  const rivals = findRival(component, rules).map(({ mark, other, isBare }): OrderObstacle => {
+  const rivals = findRival(component, rules).map(({ mark, other, isBare }): OrderBlocker => {
     const { span, cell } = mark.effect;
     const handler = mark.handler.handler.name;
     const marks = isBare ? "nothing" : "something else";
     return { kind: "not-a-join", handler, span, cell, why: "first-wins", other: other.effect.span, marks };
   });
   const all = [
-    ...obstacles,
-    ...[...conflicts, ...rivals].filter(({ span }) => !obstacles.some((one) => one.span === span)),
+    ...blockers,
+    ...[...conflicts, ...rivals].filter(({ span }) => !blockers.some((one) => one.span === span)),
   ];
-  return { obstacles: all, parks, facts: all.length > 0 ? [] : describeSensitivity(component, rules) };
+  return { blockers: all, parks, facts: all.length > 0 ? [] : describeSensitivity(component, rules) };
 }
 
 /** What cannot be looked at by effects. */
-function notFollowed(role: Role, handler: Handler): readonly OrderObstacle[] {
+function notFollowed(role: Role, handler: Handler): readonly OrderBlocker[] {
   const { everything } = inferFootprint(role, handler);
   const place = { handler: handler.name, other: undefined } as const;
   return [
-    ...everything.map(({ why, span }): OrderObstacle => ({ kind: "not-understood", ...place, why, span })),
+    ...everything.map(({ why, span }): OrderBlocker => ({ kind: "not-understood", ...place, why, span })),
     ...(handler.trigger.kind === "after" ? [{ kind: "timer", ...place, span: handler.nameSpan } as const] : []),
   ];
 }

@@ -9,7 +9,7 @@ import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from ".
 import { defaultsIn, isKept } from "./maximum.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
 import { bindKeys, isOfKey, nameAssumptions } from "./keyDetermined.ts";
-import type { OrderObstacle } from "./orderBlocker.ts";
+import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 import { writtenMaximum } from "./writtenMaximum.ts";
 
@@ -27,7 +27,7 @@ export type Growth =
   /** It puts back what is there. */
   | { readonly kind: "nothing" }
   | { readonly kind: "delete" }
-  | { readonly kind: "obstacle"; readonly obstacle: OrderObstacle };
+  | { readonly kind: "blocker"; readonly blocker: OrderBlocker };
 
 export interface ClassifiedWrite extends WriteView {
   readonly growth: Growth;
@@ -41,7 +41,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
   const own = view.guards.filter((guard) => !isAbsenceOf(guard.formula, cell));
   const isIfAbsent = operation === "putIfAbsent" || own.length < view.guards.length;
   const is = (growth: Growth, guards: readonly Guard[] = own): ClassifiedWrite => ({ ...view, growth, guards });
-  const refuse = (obstacle: OrderObstacle): ClassifiedWrite => is({ kind: "obstacle", obstacle });
+  const refuse = (blocker: OrderBlocker): ClassifiedWrite => is({ kind: "blocker", blocker });
   const place = { handler: handler.handler.name, span, cell } as const;
   const noJoin = (why: "overwrites" | "first-wins" | "appends"): ClassifiedWrite =>
     refuse({ kind: "not-a-join", ...place, why, other: otherWrite(role, effect) });
@@ -123,7 +123,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
 /** Whether a write depends on what was there before this activation wrote there. That a constant is there already does not matter. */
 function looksBack({ handler, effect }: WriteView, growth: Growth): boolean {
   const { field, keys } = effect.cell;
-  if (growth.kind === "obstacle") return false;
+  if (growth.kind === "blocker") return false;
   const asked = growth.kind === "value" ? [] : effect.guard.map(({ term }) => term);
   return [...asked, ...(effect.value === undefined ? [] : [effect.value])]
     .flatMap(cellsRead)
@@ -225,7 +225,7 @@ function hasPartsWritten(role: Role, cell: Cell): boolean {
   });
 }
 
-function otherWrite(role: Role, effect: WriteEffect): OrderObstacle["other"] {
+function otherWrite(role: Role, effect: WriteEffect): OrderBlocker["other"] {
   const here = locationOf(role, effect.cell);
   const others = writesOf(role).filter((one) => one.effect !== effect);
   return others.find((one) => sameLocation(locationOf(role, one.effect.cell), here))?.effect.span;
@@ -238,8 +238,8 @@ function writesOf(role: Role): readonly { readonly handler: Handler; readonly ef
 }
 
 /** Writes of one place that are joins each for itself, but not with each other: two constants, a maximum and a constant. */
-export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): readonly OrderObstacle[] {
-  return writes.flatMap((write, i): readonly OrderObstacle[] => {
+export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): readonly OrderBlocker[] {
+  return writes.flatMap((write, i): readonly OrderBlocker[] => {
     const here = locationOf(role, write.effect.cell);
     const name = nameGrowth(write);
     if (name === undefined) return [];
@@ -272,7 +272,7 @@ function nameGrowth({ growth, effect, handler }: ClassifiedWrite): string | unde
       return growth.kind;
     case "nothing":
     case "delete":
-    case "obstacle":
+    case "blocker":
       return undefined;
   }
 }

@@ -10,7 +10,7 @@ import type { Guard, WriteView } from "./views.ts";
  *
  * @param covered What something else is taken for: `m.n ?? 0` does so for null, and `{ n = 0 }` for undefined only.
  */
-export function isDoubtful(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
+export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
   const lacks = (part: Term, orNull: boolean): boolean =>
     (orNull ? covered !== "null" : covered === undefined) &&
     !view.guards.some((guard) => demands(guard, part, orNull) || demands(guard, term, orNull));
@@ -19,11 +19,11 @@ export function isDoubtful(view: WriteView, term: Term, covered?: "null" | "unde
     const [first, ...others] = term.args;
     const isDefault = term.name === "??" && first !== undefined;
     return (
-      (isDefault && isDoubtful(view, first, isDefaultForUndefined(term) ? "undefined" : "null")) ||
-      others.some((part) => isDoubtful(view, part, covered))
+      (isDefault && mayBeIncomparable(view, first, isDefaultForUndefined(term) ? "undefined" : "null")) ||
+      others.some((part) => mayBeIncomparable(view, part, covered))
     );
   }
-  if (wholeOf(term) === undefined || isFixed(term)) return subterms(term).some((part) => isDoubtful(view, part));
+  if (wholeOf(term) === undefined || isFixed(term)) return subterms(term).some((part) => mayBeIncomparable(view, part));
   const columns = view.handler.handler.payload?.columns ?? [];
   const shape = shapeOfPart(columns, term);
   if (shape.kind === "scalar" && shape.gives === undefined) return true;

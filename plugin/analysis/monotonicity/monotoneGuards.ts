@@ -4,7 +4,7 @@ import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/fo
 import { isFixed, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 
 /** What grows, by the kind of growth: how many entries there are is known to grow wherever nothing is deleted. */
-export interface Growing {
+export interface MonotoneState {
   /** How the value at a cell grows, if it does. */
   readonly value: (cell: Cell) => "max" | "count" | undefined;
   /** What may be read there when there is nothing; undefined: there always is something. */
@@ -13,29 +13,29 @@ export interface Growing {
 }
 
 /** Whether a condition cannot become false again. What reads no state does not change at all. */
-export function isUpClosed(formula: Formula, growing: Growing): boolean {
+export function isMonotoneGuard(formula: Formula, growing: MonotoneState): boolean {
   return formula.kind === "test"
-    ? isTestUpClosed(formula.test, growing)
-    : formula.of.every((part) => isUpClosed(part, growing));
+    ? isMonotoneTest(formula.test, growing)
+    : formula.of.every((part) => isMonotoneGuard(part, growing));
 }
 
-function isTestUpClosed(test: Test, growing: Growing): boolean {
+function isMonotoneTest(test: Test, growing: MonotoneState): boolean {
   switch (test.kind) {
     case "present":
       return !test.negated && !test.cell.keys.some(readsState);
     case "compare":
       if (!readsState(test.left) && !readsState(test.right)) return true;
       if (test.is !== ">=" && test.is !== ">") return false;
-      return isGrowing(test.left, growing) && !readsState(test.right) && !holdsWithout(test, growing);
+      return isMonotoneValue(test.left, growing) && !readsState(test.right) && !holdsWithout(test, growing);
     case "each":
-      return isFixed(test.over) && isUpClosed(test.of, growing);
+      return isFixed(test.over) && isMonotoneGuard(test.of, growing);
     case "truth":
       return !readsState(test.term);
   }
 }
 
 /** Whether a comparison may hold because there is no value yet: then a small one makes it false. */
-function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, growing: Growing): boolean {
+function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, growing: MonotoneState): boolean {
   const holds = (value: null | undefined): boolean => value === null || orMissing === true; // `null >= 0` is true
   const mayHold = (term: Term): boolean => {
     switch (term.kind) {
@@ -56,8 +56,8 @@ function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, g
 }
 
 /** Whether a number only grows as the state does. */
-export function isGrowing(term: Term, growing: Growing): boolean {
-  const grows = (one: Term): boolean => isGrowing(one, growing);
+export function isMonotoneValue(term: Term, growing: MonotoneState): boolean {
+  const grows = (one: Term): boolean => isMonotoneValue(one, growing);
   const isConstant = (one: Term): boolean => !readsState(one);
   switch (term.kind) {
     case "read":
@@ -71,7 +71,7 @@ export function isGrowing(term: Term, growing: Growing): boolean {
           return second !== undefined && grows(first) && isLowest(second) && !isMaximum(first, growing);
         case "?:": {
           if (second === undefined || third === undefined) return false;
-          const present = isUpClosed(formulaOf(first, false, growing.meaning), growing);
+          const present = isMonotoneGuard(formulaOf(first, false, growing.meaning), growing);
           return (
             present &&
             readsState(first) &&
@@ -101,7 +101,7 @@ export function isGrowing(term: Term, growing: Growing): boolean {
           if (first.kind !== "pure" || first.name !== ".filter") return false;
           const [over, body] = first.args;
           if (over === undefined || body === undefined || !isFixed(over)) return false;
-          return isUpClosed(formulaOf(body, false, growing.meaning), growing);
+          return isMonotoneGuard(formulaOf(body, false, growing.meaning), growing);
         }
         default:
           return false;
@@ -123,7 +123,7 @@ export function isGrowing(term: Term, growing: Growing): boolean {
 }
 
 /** Whether it is the maximum of what came, which may be below any default. */
-function isMaximum(term: Term, growing: Growing): boolean {
+function isMaximum(term: Term, growing: MonotoneState): boolean {
   return cellsRead(term).some((cell) => cell.aspect === "value" && growing.value(cell) === "max");
 }
 
@@ -158,10 +158,13 @@ function isPositive(term: Term): boolean {
 }
 
 /** `size === n`: true for a while only; the two sides, growing one first. */
-export function exactSize(formula: Formula, growing: Growing): { readonly size: Term; readonly is: Term } | undefined {
+export function exactSize(
+  formula: Formula,
+  growing: MonotoneState,
+): { readonly size: Term; readonly is: Term } | undefined {
   if (formula.kind !== "test" || formula.test.kind !== "compare" || formula.test.is !== "===") return undefined;
   const { left, right } = formula.test;
-  const size = left.kind === "read" && isGrowing(left, growing);
+  const size = left.kind === "read" && isMonotoneValue(left, growing);
   return size && !readsState(right) ? { size: left, is: right } : undefined;
 }
 

@@ -4,9 +4,9 @@ import type { Cell } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, partsAt, sameLocation, shapeAt } from "./terms/locations.ts";
-import type { Growing } from "./monotoneGuards.ts";
+import type { MonotoneState } from "./monotoneGuards.ts";
 
-export function growingOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): Growing {
+export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): MonotoneState {
   return {
     meaning,
     value(cell) {

@@ -14,7 +14,7 @@ interface Steered extends Place {
   readonly other: Span;
 }
 
-export type OrderObstacle =
+export type OrderBlocker =
   /** A write whose result depends on the order of writes: a value is set, the first or the last writer wins. */
   | (Place & {
       readonly kind: "not-a-join";
@@ -65,7 +65,7 @@ export interface Parking {
 
 export interface OrderSensitivity {
   /** Empty: the code is insensitive to the order, and to the repetition, of what it handles. */
-  readonly obstacles: readonly OrderObstacle[];
+  readonly blockers: readonly OrderBlocker[];
   /** Direct handlers that must wait for an entry, by name. */
   readonly parks: { readonly [handler: string]: Parking };
   /** What was found, in sentences for a proof. */

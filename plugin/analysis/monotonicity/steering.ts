@@ -10,8 +10,8 @@ import { isInside, isOptional, locationOf, sameLocation } from "./terms/location
 import { absentCell, findMark, isMarkFor, isMarking, withoutTestOf, type Once } from "./marks.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
 import { isOfKey, withoutAssumptions } from "./keyDetermined.ts";
-import type { OrderObstacle } from "./orderBlocker.ts";
-import { exactSize, isUpClosed, type Growing } from "./monotoneGuards.ts";
+import type { OrderBlocker } from "./orderBlocker.ts";
+import { exactSize, isMonotoneGuard, type MonotoneState } from "./monotoneGuards.ts";
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
 
 export interface Steering {
@@ -22,11 +22,11 @@ export interface Steering {
   readonly once: Once | undefined;
   /** What else the activation has to be like. */
   readonly filters: readonly Guard[];
-  readonly obstacle: OrderObstacle | undefined;
+  readonly blocker: OrderBlocker | undefined;
 }
 
 export function steeringOf(component: ComponentView, item: EffectView): Steering {
-  const growing: Growing = {
+  const growing: MonotoneState = {
     ...component.growing,
     missing: (cell) => (isCertain(component, item, cell) ? undefined : component.growing.missing(cell)),
   };
@@ -37,19 +37,19 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
   let once: Once | undefined;
   const own = component.writes.find(({ effect }) => effect === item.effect);
   if (own !== undefined && isMarking(own)) once = { keys: own.effect.cell.keys, mark: own };
-  const done = (obstacle?: OrderObstacle): Steering => ({ up, exact, once, filters, obstacle });
+  const done = (blocker?: OrderBlocker): Steering => ({ up, exact, once, filters, blocker });
   const guards = item.guards.filter((guard) => !isEnsured(component, item, guard));
   for (const guard of guards) {
     const { formula } = guard;
     const absent = absentCell(formula);
     if (!guard.readsState) filters.push(guard);
-    else if (isUpClosed(formula, growing)) up.push(guard);
+    else if (isMonotoneGuard(formula, growing)) up.push(guard);
     else if (exactSize(formula, growing) !== undefined) exact.push(guard);
-    else if (absent === undefined) return done(notUpClosed(item, guard));
+    else if (absent === undefined) return done(notMonotone(item, guard));
     else {
       const mark = findMark(component, item, absent);
       if (mark === undefined) {
-        if (!isWrite(item) || !isDead(component, item, absent)) return done(notUpClosed(item, guard));
+        if (!isWrite(item) || !isDead(component, item, absent)) return done(notMonotone(item, guard));
         filters.push(guard);
       } else if (once === undefined && isMarkFor(mark, item, withoutTestOf(guards, absent), absent.keys)) {
         once = { keys: absent.keys, mark };
@@ -59,23 +59,23 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
   for (const { guard, cell, mark } of skipped) {
     // The activations that are skipped would ask again for what was asked when the element came.
     const isNew = mark.effect.operation === "add";
-    if (!isNew) return done(notUpClosed(item, guard));
+    if (!isNew) return done(notMonotone(item, guard));
     once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
     const keys = once?.keys;
     if (keys === undefined || !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys, mark.effect.turns)))
-      return done(notUpClosed(item, guard));
+      return done(notMonotone(item, guard));
     filters.push(guard);
   }
   const [first, ...others] = exact;
   if (first !== undefined) {
     once ??= countOf(component, item, guards, first);
     if (once === undefined || others.length > 0 || up.length > 0 || !growsByOne(component, item, first))
-      return done(notUpClosed(item, first));
+      return done(notMonotone(item, first));
   }
   return done();
 }
 
-function notUpClosed(item: EffectView, { formula, span }: Guard): OrderObstacle {
+function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   const [term] = termsIn(formula);
   const negated = absentCell(formula) !== undefined;
   return {

@@ -2,7 +2,7 @@
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, subterms, type Primitive, type Term } from "../../model/term.ts";
 import { termsIn } from "./terms/formula.ts";
-import { isDoubtful } from "./mayBeIncomparable.ts";
+import { mayBeIncomparable } from "./mayBeIncomparable.ts";
 import { isOfType } from "./terms/isOfType.ts";
 import { leavesOf, type Leaf } from "./terms/leaves.ts";
 import { isOptional, locationOf, shapeAt } from "./terms/locations.ts";
@@ -104,7 +104,9 @@ function mayLack(role: Role, kept: Leaf["kept"]): boolean {
 function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
   const type = typeAt(role, kept);
   const columns = view.handler.handler.payload?.columns ?? [];
-  return type !== undefined && isNeverNaN(next) && !isDoubtful(view, next) && isOfType(role, columns, next, type);
+  return (
+    type !== undefined && isNeverNaN(next) && !mayBeIncomparable(view, next) && isOfType(role, columns, next, type)
+  );
 }
 
 function typeAt(role: Role, kept: Leaf["kept"]): Primitive | undefined {

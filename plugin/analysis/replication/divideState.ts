@@ -3,13 +3,13 @@ import type { Handler, Role } from "../../model/protocol.ts";
 import { findHandler, findTimer } from "../../model/protocol.ts";
 import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
 import { isKeyed } from "./replicatedHandler.ts";
-import { shapeOf, type SpreadState } from "./partitionedState.ts";
+import { shapeOf, type PartitionedState } from "./partitionedState.ts";
 
 export interface Division {
   /** Fields of which every partition has a copy. */
   readonly copies: ReadonlySet<string>;
   /** The fields whose entries are spread. */
-  readonly state: SpreadState;
+  readonly state: PartitionedState;
   /** What every partition runs: what changes a copy, or concerns all entries. */
   readonly replicated: readonly Handler[];
   /** Everything else. */
@@ -53,7 +53,7 @@ function divide(
   all: ReadonlySet<string>,
   copies: ReadonlySet<string>,
 ): Division | undefined {
-  const state: SpreadState = { role, fields: new Set([...all].filter((field) => !copies.has(field))) };
+  const state: PartitionedState = { role, fields: new Set([...all].filter((field) => !copies.has(field))) };
   const byMessages = new Set(
     handlers.filter(({ trigger }) => trigger.kind === "message").flatMap(({ name }) => fieldsIn(footprints.get(name))),
   );

@@ -8,7 +8,7 @@ import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
 import { entryList } from "./entryLists.ts";
 
-export type DivisionObstacle =
+export type DivisionBlocker =
   /** Some of the state survives a crash, and some does not. */
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
   /** All of a field is used on every partition, but its entries are not told apart by their first key alone. */
@@ -25,11 +25,11 @@ export type DivisionObstacle =
     };
 
 /** @param outcome How the fields that are no copies are spread. */
-export function findUnspreadable(division: Division, outcome: Partitioning): readonly DivisionObstacle[] {
+export function findUnspreadable(division: Division, outcome: Partitioning): readonly DivisionBlocker[] {
   return [...mixedDurability(division), ...deeperKeys(division, outcome), ...recovering(division)].slice(0, 1);
 }
 
-function mixedDurability({ copies, state: { role, fields } }: Division): readonly DivisionObstacle[] {
+function mixedDurability({ copies, state: { role, fields } }: Division): readonly DivisionBlocker[] {
   const mine = role.fields.filter(
     ({ name }) => (copies.has(name) || fields.has(name)) && findTimer(role, name) === undefined,
   );
@@ -39,10 +39,10 @@ function mixedDurability({ copies, state: { role, fields } }: Division): readonl
   return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
 }
 
-function deeperKeys(division: Division, { positions, owners }: Partitioning): readonly DivisionObstacle[] {
+function deeperKeys(division: Division, { positions, owners }: Partitioning): readonly DivisionBlocker[] {
   const { state, replicated, others } = division;
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
-  return concerned.flatMap((handler): readonly DivisionObstacle[] => {
+  return concerned.flatMap((handler): readonly DivisionBlocker[] => {
     const accesses = inferFootprint(state.role, handler).accesses.filter(({ cell }) => state.fields.has(cell.field));
     const deep = accesses.find(({ cell }) => positions[cell.field]?.every((position) => position === 0) !== true);
     if (deep !== undefined) return [{ kind: "deeper-key", access: deep, span: deep.span }];
@@ -55,7 +55,7 @@ function deeperKeys(division: Division, { positions, owners }: Partitioning): re
   });
 }
 
-function recovering({ copies, state, others }: Division): readonly DivisionObstacle[] {
+function recovering({ copies, state, others }: Division): readonly DivisionBlocker[] {
   return others
     .filter(({ trigger }) => trigger.kind === "recover")
     .flatMap((handler) =>
@@ -65,7 +65,7 @@ function recovering({ copies, state, others }: Division): readonly DivisionObsta
           if (field !== undefined && copies.has(field)) return true;
           return !effect.guard.some(({ term, negated }) => !negated && entryList(term, state) !== undefined);
         })
-        .map((effect): DivisionObstacle => ({ kind: "recovery", handler, effect, span: effect.span })),
+        .map((effect): DivisionBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
     );
 }
 
@@ -73,7 +73,7 @@ function recovering({ copies, state, others }: Division): readonly DivisionObsta
 export function findStartingEntries(
   protocol: Protocol,
   { state, replicated, others }: Division,
-): readonly DivisionObstacle[] {
+): readonly DivisionBlocker[] {
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
   const used = new Set(
     concerned.flatMap((handler) =>

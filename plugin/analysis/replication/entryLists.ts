@@ -3,7 +3,14 @@
  * Such a list is the union of the lists that the partitions have, if each of its elements comes from one entry.
  */
 import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
-import { columnOf, identifyingColumns, isWhole, lacksColumn, shapeOf, type SpreadState } from "./partitionedState.ts";
+import {
+  columnOf,
+  identifyingColumns,
+  isWhole,
+  lacksColumn,
+  shapeOf,
+  type PartitionedState,
+} from "./partitionedState.ts";
 
 /** What is iterated over, once for each entry of a field. */
 export interface EntryList {
@@ -21,7 +28,7 @@ type Element =
   | { readonly kind: "unknown" };
 
 /** A term as a list with some elements for each entry, and all elements from one entry; undefined: it is none. */
-export function entryList(term: Term, state: SpreadState): EntryList | undefined {
+export function entryList(term: Term, state: PartitionedState): EntryList | undefined {
   if (term.kind === "read") return listOfField(term, term.cell, state);
   if (term.kind !== "pure") return undefined;
   const [first, ...others] = term.args;
@@ -56,7 +63,7 @@ function elementAfter(method: string, list: EntryList, [body]: readonly Term[]):
   return method === ".map" && body !== undefined ? { kind: "computed", body, from: list } : { kind: "unknown" };
 }
 
-function listOfField(term: Term, cell: Cell, state: SpreadState): EntryList | undefined {
+function listOfField(term: Term, cell: Cell, state: PartitionedState): EntryList | undefined {
   const isAll = cell.aspect === "order" || cell.aspect === "entries";
   if (!state.fields.has(cell.field) || !isWhole(cell) || !isAll) return undefined;
   const shape = shapeOf(state.role, cell.field);
@@ -64,14 +71,14 @@ function listOfField(term: Term, cell: Cell, state: SpreadState): EntryList | un
   return { over: term, element: { kind: shape.kind === "set" ? "key" : "entry", field: cell.field } };
 }
 
-function viewOf(term: Term, of: Term, kind: "key" | "value" | "entry", state: SpreadState): EntryList | undefined {
+function viewOf(term: Term, of: Term, kind: "key" | "value" | "entry", state: PartitionedState): EntryList | undefined {
   const list = of.kind === "read" ? entryList(of, state) : undefined;
   if (list?.element.kind === "key") return { over: term, element: list.element };
   return list?.element.kind === "entry" ? { over: term, element: { kind, field: list.element.field } } : undefined;
 }
 
 /** A list that others were spread into, or that was filled in loops. */
-function union(term: Extract<Term, { readonly kind: "pure" }>, state: SpreadState): EntryList | undefined {
+function union(term: Extract<Term, { readonly kind: "pure" }>, state: PartitionedState): EntryList | undefined {
   const lists = term.args.map((arg) => entryList(arg, state) ?? pushedInLoop(arg, state));
   const [first, ...others] = lists;
   if (first === undefined || lists.includes(undefined)) return undefined;
@@ -86,7 +93,7 @@ function isSameElement(one: Element, other: Element): boolean {
 }
 
 /** `when(value, all of log, …)`: what was pushed in a loop, once for each entry for which the conditions hold. */
-function pushedInLoop(term: Term, state: SpreadState): EntryList | undefined {
+function pushedInLoop(term: Term, state: PartitionedState): EntryList | undefined {
   if (term.kind !== "pure" || term.name !== "when") return undefined;
   const [value, ...conditions] = term.args;
   if (value === undefined) return undefined;
@@ -118,12 +125,12 @@ function isAlike(one: unknown, other: unknown): boolean {
 }
 
 /** Whether a value in a turn depends, of all that is spread, on the turn's own entry alone. */
-function isOfOneEntry(term: Term, list: EntryList, state: SpreadState): boolean {
+function isOfOneEntry(term: Term, list: EntryList, state: PartitionedState): boolean {
   return foreignPart(term, list, state) === undefined;
 }
 
 /** What in a term is about other entries than the turn's own, or how all of them are arranged. */
-export function foreignPart(term: Term, list: EntryList, state: SpreadState): Term | undefined {
+export function foreignPart(term: Term, list: EntryList, state: PartitionedState): Term | undefined {
   if (isElementOf(term, list)) return undefined;
   if (term.kind === "mixed" || term.kind === "unknown") return term;
   if (term.kind === "read" && state.fields.has(term.cell.field)) {
@@ -134,7 +141,7 @@ export function foreignPart(term: Term, list: EntryList, state: SpreadState): Te
   return firstForeign(subterms(term), list, state);
 }
 
-function firstForeign(terms: readonly Term[], list: EntryList, state: SpreadState): Term | undefined {
+function firstForeign(terms: readonly Term[], list: EntryList, state: PartitionedState): Term | undefined {
   for (const term of terms) {
     const found = foreignPart(term, list, state);
     if (found !== undefined) return found;
@@ -143,7 +150,7 @@ function firstForeign(terms: readonly Term[], list: EntryList, state: SpreadStat
 }
 
 /** Whether a value is the key of the turn's own entry. */
-export function isOwnKey(term: Term, list: EntryList, state: SpreadState): boolean {
+export function isOwnKey(term: Term, list: EntryList, state: PartitionedState): boolean {
   const path = pathFrom(term, list);
   if (path !== undefined) return isKeyAt(path, list, state);
   if (term.kind !== "read" || !state.fields.has(term.cell.field)) return false;
@@ -167,7 +174,7 @@ export function pathFrom(term: Term, list: EntryList): readonly string[] | undef
 }
 
 /** Whether elements of a list have the key of their entry at this path. */
-export function isKeyAt(path: readonly string[], list: EntryList, state: SpreadState): boolean {
+export function isKeyAt(path: readonly string[], list: EntryList, state: PartitionedState): boolean {
   const { element } = list;
   switch (element.kind) {
     case "key":
@@ -192,12 +199,12 @@ export function isKeyAt(path: readonly string[], list: EntryList, state: SpreadS
   }
 }
 
-function isKeyColumn(path: readonly string[], field: string, { role }: SpreadState): boolean {
+function isKeyColumn(path: readonly string[], field: string, { role }: PartitionedState): boolean {
   return path.length === 1 && path.every((column) => identifyingColumns(role, field).includes(column));
 }
 
 /** The part of a value that a callback makes. */
-function partOf(value: Term, name: string, from: EntryList, { role }: SpreadState): Term | undefined {
+function partOf(value: Term, name: string, from: EntryList, { role }: PartitionedState): Term | undefined {
   if (value.kind === "record") {
     const named = value.fields[name];
     if (named?.kind !== "pure" || named.name !== "overridden") return columnOf(value, name);

@@ -2,14 +2,14 @@
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 
-export interface SpreadState {
+export interface PartitionedState {
   readonly role: Role;
   /** Fields whose entries are on different partitions; pending timers with a key are such a field, too. */
   readonly fields: ReadonlySet<string>;
 }
 
 /** Whether a value depends on any entry that is spread, or on how many there are. */
-export function dependsOnSpread(term: Term, { fields }: SpreadState): boolean {
+export function dependsOnPartitioned(term: Term, { fields }: PartitionedState): boolean {
   return cellsRead(term).some(({ field }) => fields.has(field));
 }
 

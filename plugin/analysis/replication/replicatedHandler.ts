@@ -10,10 +10,10 @@ import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts"
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { entryList, foreignPart, isOwnKey, type EntryList } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
-import { dependsOnSpread, isEmpty, isWhole, type SpreadState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
-export interface ReplicationObstacle {
+export interface ReplicationBlocker {
   readonly handler: string;
   readonly span: Span;
   readonly flaw: ReplicationFlaw;
@@ -47,53 +47,53 @@ export interface SealedSend {
 export interface ReplicatedJudgement {
   readonly sends: { readonly [message: string]: ReplicatedSend };
   readonly sealed: readonly SealedSend[];
-  readonly obstacles: readonly ReplicationObstacle[];
+  readonly blockers: readonly ReplicationBlocker[];
 }
 
 /** @param state What is spread; everything else that the handler touches has copies. */
-export function judgeReplicated(handler: Handler, state: SpreadState): ReplicatedJudgement {
+export function checkReplicated(handler: Handler, state: PartitionedState): ReplicatedJudgement {
   const { body } = handler;
-  const found = (span: Span, flaw: ReplicationFlaw): ReplicationObstacle => ({ handler: handler.name, span, flaw });
-  const obstacles: ReplicationObstacle[] = [];
+  const found = (span: Span, flaw: ReplicationFlaw): ReplicationBlocker => ({ handler: handler.name, span, flaw });
+  const blockers: ReplicationBlocker[] = [];
   if (handler.trigger.kind === "message" && handler.trigger.fifo)
-    obstacles.push(found(handler.nameSpan, { kind: "fifo" }));
-  const dark = inferFootprint(state.role, handler).everything;
-  if (dark.length > 0) {
+    blockers.push(found(handler.nameSpan, { kind: "fifo" }));
+  const opaque = inferFootprint(state.role, handler).everything;
+  if (opaque.length > 0) {
     return {
       sends: {},
       sealed: [],
-      obstacles: [...obstacles, ...dark.map(({ why, span }) => found(span, { kind: "dark", why }))],
+      blockers: [...blockers, ...opaque.map(({ why, span }) => found(span, { kind: "dark", why }))],
     };
   }
   const keyed = keyedAccess(handler, state);
-  if (keyed !== undefined) return { sends: {}, sealed: [], obstacles: [...obstacles, found(keyed.access.span, keyed)] };
-  if (body === undefined) return { sends: {}, sealed: [], obstacles };
+  if (keyed !== undefined) return { sends: {}, sealed: [], blockers: [...blockers, found(keyed.access.span, keyed)] };
+  if (body === undefined) return { sends: {}, sealed: [], blockers };
   const sent: { readonly effect: SendEffect; readonly as: ReplicatedSend }[] = [];
   const sealed: SealedSend[] = [];
   for (const effect of body.effects) {
     if (effect.kind === "send") {
-      const judged = judgeSend(effect, state);
-      if ("flaw" in judged) obstacles.push(found(effect.span, judged.flaw));
+      const judged = checkSend(effect, state);
+      if ("flaw" in judged) blockers.push(found(effect.span, judged.flaw));
       else {
         sent.push({ effect, as: judged.as });
         if (judged.seals.length > 0) sealed.push({ handler: handler.name, effect, seals: judged.seals });
       }
     } else {
       const flaw = flawOfChange(effect, state);
-      if (flaw !== undefined) obstacles.push(found(effect.span, flaw));
+      if (flaw !== undefined) blockers.push(found(effect.span, flaw));
     }
   }
-  obstacles.push(
+  blockers.push(
     ...sentTwoWays(sent).map((flaw) => found(flaw.effect.span, flaw)),
     ...body.throws
-      .filter((site) => causesOfThrow(body, site)?.some((term) => dependsOnSpread(term, state)) !== false)
+      .filter((site) => causesOfThrow(body, site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
       .map((site) => found(site.span, { kind: "throws", site })),
     ...frozenChanges(body, state).map((site) => found(site.span, { kind: "throws", site })),
   );
   const sends = sent
     .filter(({ as }) => as.kind !== "once")
     .flatMap(({ effect, as }) => messagesOf(effect).map((message) => [message, as] as const));
-  return { sends: Object.fromEntries(sends), sealed, obstacles };
+  return { sends: Object.fromEntries(sends), sealed, blockers };
 }
 
 /** `Role.message`, for each role that may be at the destination. */
@@ -103,7 +103,7 @@ function messagesOf({ roles, message }: SendEffect): readonly string[] {
 
 function keyedAccess(
   handler: Handler,
-  state: SpreadState,
+  state: PartitionedState,
 ): Extract<ReplicationFlaw, { readonly kind: "keyed" }> | undefined {
   const { accesses } = inferFootprint(state.role, handler);
   const access = accesses.find(({ cell }) => isKeyed(cell, state));
@@ -112,12 +112,12 @@ function keyedAccess(
 }
 
 /** An entry under a key that has nothing to do with what is spread: it is on one partition. */
-export function isKeyed({ field, keys }: Cell, state: SpreadState): boolean {
+export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean {
   const [key] = keys;
-  return state.fields.has(field) && key !== undefined && !dependsOnSpread(key, state);
+  return state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state);
 }
 
-function flawOfChange(effect: Exclude<Effect, SendEffect>, state: SpreadState): ReplicationFlaw | undefined {
+function flawOfChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationFlaw | undefined {
   switch (effect.kind) {
     case "append":
       return { kind: "journal", effect };
@@ -143,9 +143,9 @@ function flawOfChange(effect: Exclude<Effect, SendEffect>, state: SpreadState): 
   }
 }
 
-function judgeSend(
+function checkSend(
   effect: SendEffect,
-  state: SpreadState,
+  state: PartitionedState,
 ): { readonly flaw: ReplicationFlaw } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
   if (!touches(effect, state)) return { as: { kind: "once" }, seals: [] };
   const loop = loopAround(effect, state);
@@ -157,7 +157,7 @@ function judgeSend(
     ...effect.guard.map(({ term }) => term),
     ...(effect.destination.kind === "one" ? [effect.destination.id] : []),
   ];
-  if (around.some((term) => dependsOnSpread(term, state))) return { flaw: { kind: "sent-by-entries", effect } };
+  if (around.some((term) => dependsOnPartitioned(term, state))) return { flaw: { kind: "sent-by-entries", effect } };
   if (effect.payload === undefined) return { flaw: { kind: "not-a-union", effect, column: undefined } };
   const { seals, others } = findSeals(effect.payload, state);
   const [bad] = others;
@@ -168,23 +168,23 @@ function judgeSend(
 }
 
 /** Whether an effect depends, in any way, on what is spread. */
-function touches(effect: Effect, state: SpreadState): boolean {
+function touches(effect: Effect, state: PartitionedState): boolean {
   const { reads } = inferEffectFootprint(effect);
   return (
     reads.some(({ cell }) => state.fields.has(cell.field)) ||
-    termsOf(effect).some((term) => dependsOnSpread(term, state))
+    termsOf(effect).some((term) => dependsOnPartitioned(term, state))
   );
 }
 
 /** The one loop over entries that an effect is in; undefined also when there are several. */
-function loopAround(effect: Effect, state: SpreadState): EntryList | undefined {
+function loopAround(effect: Effect, state: PartitionedState): EntryList | undefined {
   const loops = effect.guard.flatMap(({ term, negated }) => (negated ? [] : (entryList(term, state) ?? [])));
   const [loop, ...others] = loops;
   return others.length > 0 ? undefined : loop;
 }
 
 /** What in an effect is not about the entry of its turn. */
-function foreignIn(effect: Effect, loop: EntryList, state: SpreadState): Term | undefined {
+function foreignIn(effect: Effect, loop: EntryList, state: PartitionedState): Term | undefined {
   const terms = termsOf(effect).filter((term) => term !== loop.over);
   return terms.flatMap((term) => foreignPart(term, loop, state) ?? [])[0];
 }
@@ -213,7 +213,7 @@ function sentTwoWays(
 }
 
 /** An entry that came in a message is frozen: changing a part of it throws, on the partition that has such an entry. */
-function frozenChanges({ effects }: HandlerBody, { role, fields }: SpreadState): readonly ThrowSite[] {
+function frozenChanges({ effects }: HandlerBody, { role, fields }: PartitionedState): readonly ThrowSite[] {
   const writes = role.handlers.flatMap(({ body }) => body?.effects ?? []).filter((effect) => effect.kind === "write");
   return effects.flatMap((effect): readonly ThrowSite[] => {
     if (effect.kind !== "write" || !fields.has(effect.cell.field)) return [];

@@ -58,8 +58,8 @@ function consumption(
   taken: Set<string>,
 ): Span | undefined {
   // It may look at the order of everything.
-  const [dark] = inferFootprint(role, handler).everything;
-  if (dark !== undefined) return dark.span;
+  const [opaque] = inferFootprint(role, handler).everything;
+  if (opaque !== undefined) return opaque.span;
   const { body } = handler;
   if (body === undefined) return undefined;
   const turns: Turn[] = [];
@@ -75,7 +75,7 @@ function consumption(
     (site) => causesOfThrow(body, site)?.every((term) => isOrderFree(term, source)) !== true,
   );
   if (thrown !== undefined) return thrown.span;
-  const seen = judgeTurns(turns, source) ?? turns.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
+  const seen = checkIterations(turns, source) ?? turns.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
   for (const { effect } of turns) {
     const { writes } = inferEffectFootprint(effect);
@@ -105,7 +105,7 @@ interface Turn {
  * Where it shows which turn comes first. What one turn changes, no other may see: it is kept under the own element's key, or it
  * is a join, and nobody looks at it before all turns are over.
  */
-function judgeTurns(turns: readonly Turn[], source: Source): Span | undefined {
+function checkIterations(turns: readonly Turn[], source: Source): Span | undefined {
   const isOwn = ({ loop }: Turn, [key]: readonly Term[]): boolean =>
     key !== undefined && isIdentifying(key, loop, source);
   const joins = new Map<string, string | undefined>();
@@ -119,7 +119,7 @@ function judgeTurns(turns: readonly Turn[], source: Source): Span | undefined {
   for (const turn of turns) {
     const { effect, loop } = turn;
     const { reads, writes } = inferEffectFootprint(effect);
-    const isApart = termsOf(effect).every((term) => term === loop || isOfOwnTurn(term, loop, source));
+    const isApart = termsOf(effect).every((term) => term === loop || isOfOwnIteration(term, loop, source));
     // Records of a journal stand one after another.
     if (!isApart || effect.kind === "append") return effect.span;
     const join = joinOf(effect);
@@ -174,7 +174,7 @@ function isList(term: Term, source: Source): boolean {
     isPerElement &&
     first !== undefined &&
     isList(first, source) &&
-    others.every((one) => isOfOwnTurn(one, first, source))
+    others.every((one) => isOfOwnIteration(one, first, source))
   );
 }
 
@@ -197,10 +197,10 @@ function isOrderFree(term: Term, source: Source): boolean {
     const list = first !== undefined && isList(first, source) ? first : undefined;
     if (FOLDS.has(term.name) && list !== undefined) {
       // `includes(value, 1)` leaves out whatever comes first.
-      return others.length <= 1 && others.every((one) => isOfOwnTurn(one, list, source));
+      return others.length <= 1 && others.every((one) => isOfOwnIteration(one, list, source));
     }
     if (EXTREMES.has(term.name)) {
-      return term.args.every((one) => isOrderFree(one, source) || isSpreadList(one, source));
+      return term.args.every((one) => isOrderFree(one, source) || isPartitionedList(one, source));
     }
     return term.args.every((one) => isOrderFree(one, source));
   }
@@ -209,19 +209,19 @@ function isOrderFree(term: Term, source: Source): boolean {
 }
 
 /** `...list`, as arguments. */
-function isSpreadList(term: Term, source: Source): boolean {
+function isPartitionedList(term: Term, source: Source): boolean {
   if (term.kind !== "pure" || term.name !== "...") return false;
   const [list] = term.args;
   return list !== undefined && isList(list, source);
 }
 
 /** Whether a value in a turn depends on the turn's own element, and otherwise not on the source's order. */
-function isOfOwnTurn(term: Term, loop: Term, source: Source): boolean {
+function isOfOwnIteration(term: Term, loop: Term, source: Source): boolean {
   if (term.kind === "element" && (term.of === loop || isSameRead(term.of, loop))) return true;
   // What is mixed may be about earlier turns.
   if (term.kind === "mixed") return false;
   if (isOrderFree(term, source)) return true;
-  return subterms(term).length > 0 && subterms(term).every((part) => isOfOwnTurn(part, loop, source));
+  return subterms(term).length > 0 && subterms(term).every((part) => isOfOwnIteration(part, loop, source));
 }
 
 function isSameRead(one: Term, other: Term): boolean {

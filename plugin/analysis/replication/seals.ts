@@ -5,7 +5,7 @@
 import type { SealedColumn } from "../../model/component.ts";
 import { subterms, type Cell, type Term } from "../../model/term.ts";
 import { entryList, isKeyAt, pathFrom } from "./entryLists.ts";
-import { dependsOnSpread, isWhole, shapeOf, type SpreadState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 
 export interface Seal {
   readonly column: SealedColumn;
@@ -24,7 +24,7 @@ export interface NoSeal {
 /** The columns of a payload that depend on what is spread. */
 export function findSeals(
   payload: Term,
-  state: SpreadState,
+  state: PartitionedState,
 ): { readonly seals: readonly Seal[]; readonly others: readonly NoSeal[] } {
   const found = sealsIn(payload, [], state);
   return {
@@ -33,13 +33,14 @@ export function findSeals(
   };
 }
 
-function sealsIn(term: Term, path: readonly string[], state: SpreadState): readonly (Seal | NoSeal)[] {
-  if (!dependsOnSpread(term, state)) return [];
+function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | NoSeal)[] {
+  if (!dependsOnPartitioned(term, state)) return [];
   if (path.length > 0) {
     const seal = sealOf(term, path, state);
     if (seal !== undefined) return [seal];
   }
-  if (term.kind !== "record" || term.spreads.some((spread) => dependsOnSpread(spread, state))) return [{ path, term }];
+  if (term.kind !== "record" || term.spreads.some((spread) => dependsOnPartitioned(spread, state)))
+    return [{ path, term }];
   return Object.entries(term.fields).flatMap(([name, value]) => sealsIn(value, [...path, name], state));
 }
 
@@ -47,7 +48,7 @@ function sealsIn(term: Term, path: readonly string[], state: SpreadState): reado
 const MAP: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 1 && path[0] === "0" };
 const SET: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 0 };
 
-function sealOf(term: Term, path: readonly string[], state: SpreadState): Seal | undefined {
+function sealOf(term: Term, path: readonly string[], state: PartitionedState): Seal | undefined {
   const column = { path };
   if (term.kind === "read") {
     const container = wholeField(term.cell, state);
@@ -84,7 +85,7 @@ function sealOf(term: Term, path: readonly string[], state: SpreadState): Seal |
   }
 }
 
-function wholeField(cell: Cell, { role }: SpreadState): Omit<Seal, "column"> | undefined {
+function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"> | undefined {
   const shape = shapeOf(role, cell.field);
   if (!isWhole(cell) || cell.aspect !== "value" || shape === undefined || "lattice" in shape) return undefined;
   return shape.kind === "set" ? SET : shape.kind === "map" ? MAP : undefined;
@@ -94,7 +95,7 @@ function wholeField(cell: Cell, { role }: SpreadState): Omit<Seal, "column"> | u
  * The comparison that a list is sorted by in the end, written out, when it is a total order of the entries: it compares their
  * keys, so no two are equal. `(a, b) => a.slot - b.slot` of numbers, and the same downwards.
  */
-function orderOf(term: Term, state: SpreadState): string | undefined {
+function orderOf(term: Term, state: PartitionedState): string | undefined {
   if (term.kind !== "pure") return undefined;
   const [of, comparison] = term.args;
   if (of === undefined) return undefined;

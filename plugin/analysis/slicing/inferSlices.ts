@@ -10,14 +10,14 @@
 import type { Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
-import type { Cut, CutObstacle, Cuts, RefusedEffect, Surroundings } from "./slice.ts";
+import type { Slice, SliceBlocker, Slices, RefusedEffect, Surroundings } from "./slice.ts";
 import { isWrittenLoop } from "./sliceOperands.ts";
-import { cutRun, namesDeclaredAt, type Run } from "./sliceStatements.ts";
+import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
 import { visibleNames } from "./freshNames.ts";
 import { regionReads } from "../footprints/regionReads.ts";
 import { sequencesOf, type Sequence } from "./sequences.ts";
 
-export type { Cut, CutObstacle, Cuts, RefusedEffect } from "./slice.ts";
+export type { Slice, SliceBlocker, Slices, RefusedEffect } from "./slice.ts";
 
 /**
  * The statements that leave `handler` when these effects are to run elsewhere, or why an effect cannot.
@@ -25,15 +25,15 @@ export type { Cut, CutObstacle, Cuts, RefusedEffect } from "./slice.ts";
  * @param effects Ids of effects of the handler.
  * @param owned The fields of the cells (`timers.name` for a timer) that belong to where the statements go.
  */
-export function inferCuts(
+export function inferSlices(
   protocol: Protocol,
   role: Role,
   handler: Handler,
   effects: readonly number[],
   owned: readonly string[] = [],
-): Cuts {
+): Slices {
   const { body } = handler;
-  if (body === undefined) return { cuts: [], refused: [] };
+  if (body === undefined) return { slices: [], refused: [] };
   const around: Surroundings = {
     role,
     handler,
@@ -59,7 +59,7 @@ export function smallestStatements(handler: Handler, effects: readonly number[])
 }
 
 /** Looks for cuts inside a region that cannot leave as a whole, for the reason given. */
-function descend(around: Surroundings, region: Region, reason: CutObstacle | undefined, isTail: boolean): Cuts {
+function descend(around: Surroundings, region: Region, reason: SliceBlocker | undefined, isTail: boolean): Slices {
   const children = cuttableChildren(region);
   const covered = new Set(children.flatMap(({ effects }) => effects));
   const direct = region.effects.filter((id) => around.leaving.has(id) && !covered.has(id));
@@ -68,37 +68,37 @@ function descend(around: Surroundings, region: Region, reason: CutObstacle | und
   const sequences = sequencesOf(region, children.filter(isOne), isTail, around.text);
   const found = [
     ...sequences.map((sequence) =>
-      cutSequence(around, sequence, sequences.length === 1 && region === around.body.root),
+      sliceSequence(around, sequence, sequences.length === 1 && region === around.body.root),
     ),
     ...children
       .filter((child) => !isOne(child) && isLeaving(around, child))
       .map((child) => descend(around, child, { kind: "exits", region: child }, true)),
   ];
   return {
-    cuts: found.flatMap(({ cuts }) => cuts),
-    refused: [...refused, ...found.flatMap((cuts) => cuts.refused)],
+    slices: found.flatMap(({ slices }) => slices),
+    refused: [...refused, ...found.flatMap((slices) => slices.refused)],
   };
 }
 
 /** Takes out of a block the longest runs that can leave; what they leave over is looked into. */
-function cutSequence(around: Surroundings, sequence: Sequence, isBody: boolean): Cuts {
+function sliceSequence(around: Surroundings, sequence: Sequence, isBody: boolean): Slices {
   const { regions } = sequence;
-  const cuts: Cut[] = [];
+  const slices: Slice[] = [];
   const refused: RefusedEffect[] = [];
   for (let first = 0; first < regions.length; first += 1) {
     const longest = longestRun(around, sequence, first, isBody);
     const region = regions[first];
     if (longest !== undefined) {
-      cuts.push(longest.cut);
+      slices.push(longest.slice);
       first += longest.length - 1;
     } else if (region !== undefined && isLeaving(around, region)) {
       const isLast = sequence.isTail && first === regions.length - 1;
-      const inside = descend(around, region, obstacleOf(around, sequence, first, isBody), isLast);
-      cuts.push(...inside.cuts);
+      const inside = descend(around, region, blockerOf(around, sequence, first, isBody), isLast);
+      slices.push(...inside.slices);
       refused.push(...inside.refused);
     }
   }
-  return { cuts, refused };
+  return { slices, refused };
 }
 
 function longestRun(
@@ -106,26 +106,26 @@ function longestRun(
   sequence: Sequence,
   first: number,
   isBody: boolean,
-): { readonly cut: Cut; readonly length: number } | undefined {
+): { readonly slice: Slice; readonly length: number } | undefined {
   for (let end = sequence.regions.length; end > first; end -= 1) {
     const run = runOf(sequence, first, end, isBody);
     if (run?.regions.some((region) => isLeaving(around, region)) !== true) return undefined;
-    const result = cutRun(around, run);
-    if ("cut" in result && isWorthwhile(around, run, result.cut))
-      return { cut: result.cut, length: run.regions.length };
+    const result = sliceStatements(around, run);
+    if ("slice" in result && isWorthwhile(around, run, result.slice))
+      return { slice: result.slice, length: run.regions.length };
   }
   return undefined;
 }
 
 /** The reason why the statement, with those that go on with what it declares, cannot leave. */
-function obstacleOf(around: Surroundings, sequence: Sequence, first: number, isBody: boolean): CutObstacle | undefined {
+function blockerOf(around: Surroundings, sequence: Sequence, first: number, isBody: boolean): SliceBlocker | undefined {
   const { regions } = sequence;
   const declared = regions.slice(first, first + 1).flatMap(namesDeclaredAt);
   const last = regions.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
   const [alone, together] = [first, Math.max(first, last)].map((end) => {
     const run = runOf(sequence, first, end + 1, isBody);
-    const result = run === undefined ? undefined : cutRun(around, run);
-    return result !== undefined && "obstacle" in result ? result.obstacle : undefined;
+    const result = run === undefined ? undefined : sliceStatements(around, run);
+    return result !== undefined && "blocker" in result ? result.blocker : undefined;
   });
   return alone?.kind === "assigns" && together !== undefined && together.kind !== "stays" ? together : alone;
 }
@@ -143,7 +143,7 @@ function runOf({ regions, isTail }: Sequence, first: number, end: number, isBody
 }
 
 /** Whether a run begins and ends with something that has to leave, or is needed by nothing else. */
-function isWorthwhile(around: Surroundings, { regions, isBody }: Run, cut: Cut): boolean {
+function isWorthwhile(around: Surroundings, { regions, isBody }: Run, slice: Slice): boolean {
   if (isBody && around.owned.size > 0) return true;
   const [first] = regions;
   const last = regions.at(-1) ?? first;
@@ -151,8 +151,8 @@ function isWorthwhile(around: Surroundings, { regions, isBody }: Run, cut: Cut):
   const declared = regions.flatMap(namesDeclaredAt);
   const isUsed = (name: string): boolean => regions.some(({ uses }) => uses.some((use) => use.name === name));
   const isPrepared =
-    namesDeclaredAt(first).some(isUsed) && !cut.hoisted.some(({ operand }) => contains(first.span, operand.span));
-  const isEnd = hasToLeave(last) || cut.region.exits || last.uses.some(({ name }) => declared.includes(name));
+    namesDeclaredAt(first).some(isUsed) && !slice.hoisted.some(({ operand }) => contains(first.span, operand.span));
+  const isEnd = hasToLeave(last) || slice.region.exits || last.uses.some(({ name }) => declared.includes(name));
   return (hasToLeave(first) || isPrepared) && isEnd;
 }
 
@@ -164,10 +164,10 @@ function touchesOwned({ owned }: Surroundings, region: Region): boolean {
   return regionReads(region).some(({ cell }) => owned.has(cell.field));
 }
 
-function refuse({ body }: Surroundings, id: number, obstacle: CutObstacle): RefusedEffect {
+function refuse({ body }: Surroundings, id: number, blocker: SliceBlocker): RefusedEffect {
   const effect = body.effects.find((one) => one.id === id);
   if (effect === undefined) throw new Error("Only effects of the handler are cut out of it.");
-  return { effect, obstacle };
+  return { effect, blocker };
 }
 
 /** Whether a statement may be put in the place of this region. Bodies of functions and calls are no statements. */

@@ -11,17 +11,17 @@ import type { Access, Condition, Destination, Effect, HandlerBody, Operand, Regi
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { subterms, type Cell, type Term } from "../../model/term.ts";
-import type { Cut } from "./inferSlices.ts";
+import type { Slice } from "./inferSlices.ts";
 import { findReads, placesOf } from "../footprints/regionReads.ts";
 import { FORWARDED } from "../footprints/forwardedValue.ts";
 
 /** Statements that run in another component than the one where the message of their handler enters. */
-export interface PlacedCut {
+export interface PlacedSlice {
   readonly handler: string;
-  readonly cut: Pick<Cut, "region" | "effects" | "live" | "references" | "hoisted">;
+  readonly slice: Pick<Slice, "region" | "effects" | "live" | "references" | "hoisted">;
 }
 
-export interface ForwardedCut extends PlacedCut {
+export interface ForwardedSlice extends PlacedSlice {
   readonly name: string;
 }
 
@@ -30,35 +30,35 @@ export interface ComponentCode {
   /** Handlers whose messages enter there. */
   readonly handlers: readonly string[];
   /** What left these handlers, for wherever. */
-  readonly left: readonly PlacedCut[];
+  readonly left: readonly PlacedSlice[];
   /** What runs there of handlers that enter elsewhere. */
-  readonly forwarded: readonly ForwardedCut[];
+  readonly forwarded: readonly ForwardedSlice[];
 }
 
 export function projectComponent(role: Role, code: ComponentCode): Role {
   const entering = role.handlers
     .filter(({ name }) => code.handlers.includes(name))
     .map((handler) =>
-      withoutCuts(
+      withoutSlices(
         handler,
-        code.left.filter((left) => left.handler === handler.name).map(({ cut }) => cut),
+        code.left.filter((left) => left.handler === handler.name).map(({ slice }) => slice),
       ),
     );
-  const forwarded = code.forwarded.flatMap(({ name, handler, cut }) => {
+  const forwarded = code.forwarded.flatMap(({ name, handler, slice }) => {
     const original = findHandler(role, handler);
-    return original === undefined ? [] : [asHandler(original, name, cut)];
+    return original === undefined ? [] : [asHandler(original, name, slice)];
   });
   return { ...role, handlers: [...entering, ...forwarded] };
 }
 
-function withoutCuts(handler: Handler, cuts: readonly PlacedCut["cut"][]): Handler {
+function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]): Handler {
   const { body } = handler;
-  if (body === undefined || cuts.length === 0) return handler;
+  if (body === undefined || slices.length === 0) return handler;
   const gone = withForgetting(
     body,
-    cuts.flatMap(({ effects }) => effects),
+    slices.flatMap(({ effects }) => effects),
   );
-  const leaves = cuts.map((cut) => findReads(body, cut));
+  const leaves = slices.map((slice) => findReads(body, slice));
   return {
     ...handler,
     body: {
@@ -66,27 +66,27 @@ function withoutCuts(handler: Handler, cuts: readonly PlacedCut["cut"][]): Handl
       effects: body.effects.filter(({ id }) => !gone.has(id)),
       reads: body.reads.filter((read) => !leaves.some(({ only }) => only.has(read)) && !isAskedBy(body, gone, read)),
       throws: body.throws.filter(
-        (one) => !cuts.some(({ region, hoisted }) => contains(region.span, one.span) && !isAhead(one.span, hoisted)),
+        (one) => !slices.some(({ region, hoisted }) => contains(region.span, one.span) && !isAhead(one.span, hoisted)),
       ),
-      root: withoutRegions(body.root, cuts, gone),
+      root: withoutRegions(body.root, slices, gone),
     },
   };
 }
 
 /** The tree without what left; the values that are computed ahead are computed where it stood. */
-function withoutRegions(region: Region, cuts: readonly PlacedCut["cut"][], gone: ReadonlySet<number>): Region {
-  const placed = new Set<PlacedCut["cut"]>();
+function withoutRegions(region: Region, slices: readonly PlacedSlice["slice"][], gone: ReadonlySet<number>): Region {
+  const placed = new Set<PlacedSlice["slice"]>();
   const children = region.children.flatMap((child): readonly Region[] => {
-    const cut = cuts.find((one) => one.region === child || contains(one.region.span, child.span));
-    if (cut === undefined) return [withoutRegions(child, cuts, gone)];
-    if (placed.has(cut)) return [];
-    placed.add(cut);
-    return [ahead(cut)];
+    const slice = slices.find((one) => one.region === child || contains(one.region.span, child.span));
+    if (slice === undefined) return [withoutRegions(child, slices, gone)];
+    if (placed.has(slice)) return [];
+    placed.add(slice);
+    return [ahead(slice)];
   });
   return { ...region, effects: region.effects.filter((id) => !gone.has(id)), children };
 }
 
-function ahead({ region, hoisted }: PlacedCut["cut"]): Region {
+function ahead({ region, hoisted }: PlacedSlice["slice"]): Region {
   return {
     ...region,
     kind: "statement",
@@ -102,15 +102,15 @@ function ahead({ region, hoisted }: PlacedCut["cut"]): Region {
   };
 }
 
-function asHandler(handler: Handler, name: string, cut: PlacedCut["cut"]): Handler {
+function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]): Handler {
   const { body } = handler;
   const trigger = { kind: "message", fifo: false } as const; // a fragment of a timer does not fire, and channels have their own order
   if (body === undefined) return { ...handler, name, trigger };
-  const { region, hoisted } = cut;
-  const reads = findReads(body, cut);
-  const done = withForgetting(body, cut.effects);
+  const { region, hoisted } = slice;
+  const reads = findReads(body, slice);
+  const done = withForgetting(body, slice.effects);
   const here = body.reads.filter((read) => reads.all.has(read) || isAskedBy(body, done, read));
-  const view = forwardedView(body, cut, here);
+  const view = forwardedView(body, slice, here);
   const places = placesOf(region);
   const isInside = (span: Span): boolean => places.some((place) => contains(place, span));
   const effects = body.effects
@@ -145,13 +145,13 @@ interface View {
   readonly nodes: ReadonlyMap<string, Term>;
 }
 
-function forwardedView(body: HandlerBody, cut: PlacedCut["cut"], here: readonly Access[]): View {
+function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: readonly Access[]): View {
   const kept = new Set(here);
   const elsewhere = new Map<Cell, number>();
   body.reads.forEach((read, i) => {
     if (!kept.has(read)) elsewhere.set(read.cell, i);
   });
-  const outer = new Set(cut.region.uses.flatMap(({ term }) => (term === undefined ? [] : loopsIn(term))));
+  const outer = new Set(slice.region.uses.flatMap(({ term }) => (term === undefined ? [] : loopsIn(term))));
   // What is read is known by the identity of its cell, so each has one counterpart.
   const cells = new Map<Cell, Cell>();
   const accesses = new Map<Access, Access>();
@@ -175,7 +175,7 @@ function forwardedView(body: HandlerBody, cut: PlacedCut["cut"], here: readonly 
         return there === one.cell ? one : { ...one, cell: there };
       }),
     isHere: (access) => kept.has(access),
-    nodes: new Map(cut.references.map(({ name, field }) => [field, nodeOf(cut, name)])),
+    nodes: new Map(slice.references.map(({ name, field }) => [field, nodeOf(slice, name)])),
   };
 }
 
@@ -183,7 +183,7 @@ function element(loop: number): Term {
   return given("element", loop);
 }
 
-function nodeOf({ region }: PlacedCut["cut"], name: string): Term {
+function nodeOf({ region }: PlacedSlice["slice"], name: string): Term {
   const term = region.uses.find((use) => use.name === name)?.term;
   return term?.kind === "element" ? element(term.loop) : given(name, 0);
 }

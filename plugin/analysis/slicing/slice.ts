@@ -5,7 +5,7 @@ import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
 /** A statement that can leave its handler, or several that follow each other (a block without braces). */
-export interface Cut {
+export interface Slice {
   readonly region: Region;
   /** It is all that the handler does: the activation happens where the cut goes to. */
   readonly whole: boolean;
@@ -19,7 +19,7 @@ export interface Cut {
 }
 
 /** Why a statement cannot leave. */
-export type CutObstacle =
+export type SliceBlocker =
   /** It does something else too, which stays. */
   | { readonly kind: "stays"; readonly effect: Effect; readonly region: Region }
   /** It returns from, or breaks out of, what is around it. */
@@ -56,11 +56,11 @@ export type CutObstacle =
 export interface RefusedEffect {
   readonly effect: Effect;
   /** What stands in the way of the smallest statement around the effect. */
-  readonly obstacle: CutObstacle;
+  readonly blocker: SliceBlocker;
 }
 
-export interface Cuts {
-  readonly cuts: readonly Cut[];
+export interface Slices {
+  readonly slices: readonly Slice[];
   readonly refused: readonly RefusedEffect[];
 }
 

@@ -4,10 +4,10 @@ import { timerCell } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { severalObjects } from "./copies.ts";
-import type { Cut, CutObstacle, Surroundings } from "./slice.ts";
+import type { Slice, SliceBlocker, Surroundings } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
 import { freshName, operandName } from "./freshNames.ts";
-import { findKeptCopy } from "./storedCopies.ts";
+import { findStoredCopy } from "./storedCopies.ts";
 import { occursOnlyIn } from "./occurrences.ts";
 import { placesOf } from "../footprints/regionReads.ts";
 import { mayTravel, travelOf } from "./travel.ts";
@@ -77,7 +77,10 @@ export function namesDeclaredAt({ kind, declares }: Region): readonly string[] {
   return kind === "statement" ? declares : [];
 }
 
-export function cutRun(around: Surroundings, run: Run): { readonly cut: Cut } | { readonly obstacle: CutObstacle } {
+export function sliceStatements(
+  around: Surroundings,
+  run: Run,
+): { readonly slice: Slice } | { readonly blocker: SliceBlocker } {
   const { body } = around;
   const region = joinRegions(run.regions);
   const mayThrow = run.isBody && around.owned.size > 0;
@@ -88,25 +91,25 @@ export function cutRun(around: Surroundings, run: Run): { readonly cut: Cut } | 
   const acting = new Set(certain.flatMap(({ operand }) => operand.effects ?? []));
   const stays = region.effects.find((id) => !acting.has(id) && !mayLeave(around, id));
   const effect = body.effects.find(({ id }) => id === stays);
-  if (effect !== undefined) return { obstacle: { kind: "stays", effect, region } };
-  if (region.exits && !(run.isTail && region.endsFunction === true)) return { obstacle: { kind: "exits", region } };
+  if (effect !== undefined) return { blocker: { kind: "stays", effect, region } };
+  if (region.exits && !(run.isTail && region.endsFunction === true)) return { blocker: { kind: "exits", region } };
   const shared = run.regions.flatMap(namesDeclaredAt).filter((name) => isUsedIn(run.beside, name));
   const [assigned] = [...region.assigns, ...region.changes, ...shared];
-  if (assigned !== undefined) return { obstacle: { kind: "assigns", name: assigned, region } };
+  if (assigned !== undefined) return { blocker: { kind: "assigns", name: assigned, region } };
 
   const guard = region.kind === "branch" ? found.find(({ operand }) => region.operands.includes(operand)) : undefined;
-  if (guard !== undefined) return { obstacle: { kind: "guard", operand: guard.operand, region } };
+  if (guard !== undefined) return { blocker: { kind: "guard", operand: guard.operand, region } };
   const declared = namesDeclaredIn(region);
   for (const one of found) {
-    const obstacle = operandObstacle(one, region, declared);
-    if (obstacle !== undefined) return { obstacle };
+    const blocker = operandBlocker(one, region, declared);
+    if (blocker !== undefined) return { blocker };
   }
-  const obstacle =
-    tornObstacle(around, torn, region) ??
-    unaccountedObstacle(around, region, operands, mayThrow) ??
-    nameObstacle(around, region, operands);
-  if (obstacle !== undefined) return { obstacle };
-  return { cut: makeCut(around, region, run.isBody && acting.size === 0, operands) };
+  const blocker =
+    tornBlocker(around, torn, region) ??
+    unaccountedBlocker(around, region, operands, mayThrow) ??
+    nameBlocker(around, region, operands);
+  if (blocker !== undefined) return { blocker };
+  return { slice: makeSlice(around, region, run.isBody && acting.size === 0, operands) };
 }
 
 /** Whether an effect is one of those that leave, and is on nothing that stays. */
@@ -134,7 +137,7 @@ function isUsedIn(regions: readonly Region[], name: string): boolean {
   return regions.some(({ uses }) => uses.some((use) => use.name === name));
 }
 
-function tornObstacle({ owned }: Surroundings, [operand]: readonly Operand[], region: Region): CutObstacle | undefined {
+function tornBlocker({ owned }: Surroundings, [operand]: readonly Operand[], region: Region): SliceBlocker | undefined {
   const fields = operand?.reads.map(({ cell }) => cell.field) ?? [];
   const [own] = fields.filter((field) => owned.has(field));
   const [other] = fields.filter((field) => !owned.has(field));
@@ -144,11 +147,11 @@ function tornObstacle({ owned }: Surroundings, [operand]: readonly Operand[], re
     : { kind: "torn", operand, owned: own, other, region };
 }
 
-function operandObstacle(
+function operandBlocker(
   { operand, evaluated, helper }: FoundOperand,
   region: Region,
   declared: ReadonlySet<string>,
-): CutObstacle | undefined {
+): SliceBlocker | undefined {
   if (helper !== undefined) return { kind: "helper", helper, operand, region };
   const inner = operand.uses.find((name) => declared.has(name));
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
@@ -167,12 +170,12 @@ function namesDeclaredIn(region: Region): ReadonlySet<string> {
 }
 
 /** Fails closed: every observation of what stays, and every possible exception, has to be part of an operand. */
-function unaccountedObstacle(
+function unaccountedBlocker(
   around: Surroundings,
   region: Region,
   operands: readonly Operand[],
   mayThrow: boolean,
-): CutObstacle | undefined {
+): SliceBlocker | undefined {
   const found = findUnaccounted(around.body, around.owned, region, operands, mayThrow);
   return found === undefined ? undefined : { kind: "unaccounted", ...found, region };
 }
@@ -196,7 +199,7 @@ function findUnaccounted(
 }
 
 /** What stands in the way of the values of local names. */
-function nameObstacle(around: Surroundings, region: Region, ahead: readonly Operand[]): CutObstacle | undefined {
+function nameBlocker(around: Surroundings, region: Region, ahead: readonly Operand[]): SliceBlocker | undefined {
   const { role, handler, owned } = around;
   const uses = travellingUses(around, region, ahead);
   for (const { name, term } of uses) {
@@ -210,7 +213,7 @@ function nameObstacle(around: Surroundings, region: Region, ahead: readonly Oper
   const comparison = region.comparisons.find((span) => !ahead.some((operand) => contains(operand.span, span)));
   if (comparison !== undefined && severalObjects(handler, copied, ahead))
     return { kind: "identity", span: comparison, region };
-  return findKeptCopy(around, region, copied, ahead);
+  return findStoredCopy(around, region, copied, ahead);
 }
 
 /** The names whose values the statement needs where it goes: not those that only occur in what is evaluated before. */
@@ -223,7 +226,7 @@ function travellingUses({ text }: Surroundings, region: Region, ahead: readonly 
   );
 }
 
-function makeCut(around: Surroundings, region: Region, whole: boolean, operands: readonly Operand[]): Cut {
+function makeSlice(around: Surroundings, region: Region, whole: boolean, operands: readonly Operand[]): Slice {
   const taken = new Set(around.taken);
   const hoisted = operands.map((operand) => {
     const name = freshName(operandName(operand), taken);

@@ -5,18 +5,18 @@
 import type { LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
-import type { CutObstacle, Surroundings } from "./slice.ts";
+import type { SliceBlocker, Surroundings } from "./slice.ts";
 import { isReceivedWhole, isScalarType } from "./copies.ts";
 import { occursIn, textWithout } from "./occurrences.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 
 /** A write inside `region` that may keep one of these values, if it is an object that is not part of a message. */
-export function findKeptCopy(
+export function findStoredCopy(
   around: Surroundings,
   region: Region,
   uses: readonly LocalUse[],
   ahead: readonly Operand[],
-): CutObstacle | undefined {
+): SliceBlocker | undefined {
   const reached = new Set(uses.filter((use) => !isReceivedWhole(around.handler, use)).map(({ name }) => name));
   const spans = ahead.filter(({ type }) => !isScalarType(type)).map(({ span }) => span);
   if (reached.size + spans.length === 0) return undefined;

@@ -2,7 +2,7 @@ import type { DiagnosticEntry } from "../entry.ts";
 import { exampleOf } from "../examples/example.ts";
 import { ts } from "../examples/ts.ts";
 
-/** RVN15x: comments that disable findings, and do not do what they say. */
+/** RVN15x: comments that disable diagnostics, and do not do what they say. */
 export const commentCodes = {
   RVN150: {
     name: "error-disabled",
@@ -10,9 +10,9 @@ export const commentCodes = {
     group: "language",
     title: "A comment disables an error.",
     explanation:
-      "A warning or a hint is advice: who knows better says so, and why. An error is not. It says that the rewritten protocol would do what the " +
+      "A warning or a hint is help: who knows better says so, and why. An error is not. It says that the rewritten protocol would do what the " +
       "original never does, or that nothing can be known about it, and that stays so whatever a comment says.",
-    remedy: "Mend what the error is about, or leave that step out of the plan. Then remove the code from the comment.",
+    help: "Mend what the error is about, or leave that step out of the plan. Then remove the code from the comment.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -39,10 +39,10 @@ export const commentCodes = {
     name: "disabled-without-reason",
     severity: "warning",
     group: "language",
-    title: "A comment disables a finding and does not say why.",
+    title: "A comment disables a diagnostic and does not say why.",
     explanation:
-      "Whoever reads the line next has to decide whether the finding still does not matter. Only the reason tells. It stands behind two dashes.",
-    remedy: "Add the reason: `// riven-disable-next-line RVN104 -- shown in the workshop only`.",
+      "Whoever reads the line next has to decide whether the diagnostic still does not matter. Only the reason tells. It stands behind two dashes.",
+    help: "Add the reason: `// riven-disable-next-line RVN104 -- shown in the workshop only`.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -68,7 +68,7 @@ export const commentCodes = {
     explanation:
       "There are `riven-disable-next-line`, `riven-disable-line` and `riven-disable-file`, each followed by the codes that it disables. A comment that " +
       "says something else has no effect, though it looks as if it had.",
-    remedy: "Correct the name of the comment or the code. `riven check` prints the code of each finding.",
+    help: "Correct the name of the comment or the code. `riven check` prints the code of each diagnostic.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -92,11 +92,11 @@ export const commentCodes = {
     name: "nothing-to-disable",
     severity: "warning",
     group: "language",
-    title: "A comment disables a finding that is not there.",
+    title: "A comment disables a diagnostic that is not there.",
     explanation:
-      "The code around it has changed, or the comment stands at another line than the finding. Left where it is, it would hide the next finding of " +
+      "The code around it has changed, or the comment stands at another line than the diagnostic. Left where it is, it would hide the next diagnostic of " +
       "that kind, for a reason that was given for another one.",
-    remedy: "Remove the comment, or put it directly above the line of the finding.",
+    help: "Remove the comment, or put it directly above the line of the diagnostic.",
     example: exampleOf({
       wrong: {
         members: ts`

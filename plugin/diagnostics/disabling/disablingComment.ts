@@ -6,7 +6,7 @@ export interface DisablingComment {
   readonly span: Span;
   /** `riven-disable-next-line`, or something like it. */
   readonly name: Word;
-  /** What follows, up to the two dashes or the end: the codes of findings. */
+  /** What follows, up to the two dashes or the end: the codes of diagnostics. */
   readonly words: readonly Word[];
   /** What stands behind the two dashes; empty: nothing, or there are no dashes. */
   readonly reason: string;

@@ -1,11 +1,11 @@
 /**
- * Leaves out the findings that comments in the source disable, and says what is wrong with such comments. Errors cannot be
+ * Leaves out the diagnostics that comments in the source disable, and says what is wrong with such comments. Errors cannot be
  * disabled: a rewrite that is not safe does not become so by being asked for.
  */
-import { diagnostics, type Code } from "../codes.ts";
-import { createFinding } from "../createDiagnostic.ts";
+import { catalog, type Code } from "../codes.ts";
+import { createDiagnostic } from "../createDiagnostic.ts";
 import type { DiagnosticEntry } from "../entry.ts";
-import type { Finding, Fix } from "../diagnostic.ts";
+import type { Diagnostic, Fix } from "../diagnostic.ts";
 import { nearestName } from "../nearestName.ts";
 import type { DisablingComment, Word } from "./disablingComment.ts";
 
@@ -13,8 +13,11 @@ const NEXT_LINE = "riven-disable-next-line";
 const SAME_LINE = "riven-disable-line";
 const WHOLE_FILE = "riven-disable-file";
 
-export function obeyComments(findings: readonly Finding[], comments: readonly DisablingComment[]): readonly Finding[] {
-  const disabled = new Set<Finding>();
+export function obeyComments(
+  diagnostics: readonly Diagnostic[],
+  comments: readonly DisablingComment[],
+): readonly Diagnostic[] {
+  const disabled = new Set<Diagnostic>();
   const complaints = comments.flatMap((comment) => {
     const isMeant = scopeOf(comment);
     if (isMeant === undefined) return [unknownComment(comment)];
@@ -25,24 +28,24 @@ export function obeyComments(findings: readonly Finding[], comments: readonly Di
         const code = codeNamed(word.text);
         if (code === undefined) return [unknownCode(comment, word)];
         if (isError(code)) return [errorDisabled(comment, word, code)];
-        const hidden = findings.filter((finding) => finding.code === code && isMeant(finding));
-        for (const finding of hidden) disabled.add(finding);
+        const hidden = diagnostics.filter((diagnostic) => diagnostic.code === code && isMeant(diagnostic));
+        for (const diagnostic of hidden) disabled.add(diagnostic);
         return hidden.length === 0 && comment.own ? [nothingToDisable(comment, word, code)] : [];
       }),
       ...(comment.reason === "" && words.length > 0 ? [withoutReason(comment, words.length)] : []),
     ];
   });
-  return [...findings.filter((finding) => !disabled.has(finding)), ...complaints];
+  return [...diagnostics.filter((diagnostic) => !disabled.has(diagnostic)), ...complaints];
 }
 
-/** Which findings a comment is about, by their places; undefined when its name says nothing. */
-function scopeOf({ name, span, nextLine }: DisablingComment): ((finding: Finding) => boolean) | undefined {
-  const inFile = (finding: Finding): boolean => finding.span.file === span.file;
+/** Which diagnostics a comment is about, by their places; undefined when its name says nothing. */
+function scopeOf({ name, span, nextLine }: DisablingComment): ((diagnostic: Diagnostic) => boolean) | undefined {
+  const inFile = (diagnostic: Diagnostic): boolean => diagnostic.span.file === span.file;
   switch (name.text) {
     case NEXT_LINE:
-      return (finding) => inFile(finding) && finding.span.line === nextLine;
+      return (diagnostic) => inFile(diagnostic) && diagnostic.span.line === nextLine;
     case SAME_LINE:
-      return (finding) => inFile(finding) && finding.span.line === span.line;
+      return (diagnostic) => inFile(diagnostic) && diagnostic.span.line === span.line;
     case WHOLE_FILE:
       return inFile;
     default:
@@ -57,51 +60,51 @@ function codesIn({ words, reason }: DisablingComment): readonly Word[] {
 }
 
 function codeNamed(text: string): Code | undefined {
-  return Object.hasOwn(diagnostics, text) ? (text as Code) : undefined;
+  return Object.hasOwn(catalog, text) ? (text as Code) : undefined;
 }
 
 function isError(code: Code): boolean {
-  const entry: DiagnosticEntry = diagnostics[code];
+  const entry: DiagnosticEntry = catalog[code];
   return entry.severity === "error";
 }
 
 function printCode(code: Code): string {
-  return `${code} (${diagnostics[code].name})`;
+  return `${code} (${catalog[code].name})`;
 }
 
-function unknownComment({ name, removal }: DisablingComment): Finding {
+function unknownComment({ name, removal }: DisablingComment): Diagnostic {
   const names = [NEXT_LINE, SAME_LINE, WHOLE_FILE];
   const meant = nearestName(name.text, names);
-  return createFinding("RVN152", `\`${name.text}\` is no comment that Riven knows.`, name.span, {
-    advice: `Write ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
+  return createDiagnostic("RVN152", `\`${name.text}\` is no comment that Riven knows.`, name.span, {
+    help: `Write ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
     fixes: [...(meant === undefined ? [] : [replace(name, meant)]), { title: "Remove the comment", edits: [removal] }],
   });
 }
 
-function withoutCodes({ span, removal }: DisablingComment): Finding {
-  return createFinding("RVN152", "The comment does not say which findings it disables.", span, {
-    advice: "Name their codes: `// riven-disable-next-line RVN104 -- the reason`.",
+function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
+  return createDiagnostic("RVN152", "The comment does not say which diagnostics it disables.", span, {
+    help: "Name their codes: `// riven-disable-next-line RVN104 -- the reason`.",
     fixes: [{ title: "Remove the comment", edits: [removal] }],
   });
 }
 
-function unknownCode(comment: DisablingComment, word: Word): Finding {
-  const codes = (Object.keys(diagnostics) as Code[]).filter((code) => !isError(code));
+function unknownCode(comment: DisablingComment, word: Word): Diagnostic {
+  const codes = (Object.keys(catalog) as Code[]).filter((code) => !isError(code));
   const meant =
-    codes.find((code) => code === word.text.toUpperCase() || diagnostics[code].name === word.text) ??
+    codes.find((code) => code === word.text.toUpperCase() || catalog[code].name === word.text) ??
     nearestName(word.text, codes);
-  return createFinding("RVN152", `\`${word.text}\` is not the code of a finding.`, word.span, {
+  return createDiagnostic("RVN152", `\`${word.text}\` is not the code of a diagnostic.`, word.span, {
     fixes: [...(meant === undefined ? [] : [replace(word, meant)]), remove(comment, word)],
   });
 }
 
-function errorDisabled(comment: DisablingComment, word: Word, code: Code): Finding {
-  return createFinding("RVN150", `${printCode(code)} is an error, and errors cannot be disabled.`, word.span, {
+function errorDisabled(comment: DisablingComment, word: Word, code: Code): Diagnostic {
+  return createDiagnostic("RVN150", `${printCode(code)} is an error, and errors cannot be disabled.`, word.span, {
     fixes: [remove(comment, word)],
   });
 }
 
-function nothingToDisable(comment: DisablingComment, word: Word, code: Code): Finding {
+function nothingToDisable(comment: DisablingComment, word: Word, code: Code): Diagnostic {
   const { name, nextLine } = comment;
   const where =
     name.text === WHOLE_FILE
@@ -109,16 +112,16 @@ function nothingToDisable(comment: DisablingComment, word: Word, code: Code): Fi
       : name.text === SAME_LINE
         ? "on this line"
         : `on line ${String(nextLine)}`;
-  return createFinding("RVN153", `There is no ${printCode(code)} ${where} that could be disabled.`, word.span, {
+  return createDiagnostic("RVN153", `There is no ${printCode(code)} ${where} that could be disabled.`, word.span, {
     fixes: [remove(comment, word)],
   });
 }
 
-function withoutReason({ span, words, removal }: DisablingComment, codes: number): Finding {
+function withoutReason({ span, words, removal }: DisablingComment, codes: number): Diagnostic {
   const reason = words[codes];
   const fixes: readonly Fix[] =
     reason === undefined
-      ? [{ title: "Remove the comment, so that the finding is shown again", edits: [removal], disables: true }]
+      ? [{ title: "Remove the comment, so that the diagnostic is shown again", edits: [removal], disables: true }]
       : [
           {
             title: "Put `--` before the reason",
@@ -127,9 +130,9 @@ function withoutReason({ span, words, removal }: DisablingComment, codes: number
         ];
   const message =
     reason === undefined
-      ? "The comment does not say why the finding does not matter here."
+      ? "The comment does not say why the diagnostic does not matter here."
       : "The reason has to stand behind two dashes.";
-  return createFinding("RVN151", message, span, { fixes });
+  return createDiagnostic("RVN151", message, span, { fixes });
 }
 
 function startOf({ span }: Word): Pick<Word["span"], "end" | "endLine" | "endColumn"> {

@@ -1,4 +1,4 @@
-/** Examples of findings: small protocols that can be pasted into a project, with everything that they need. */
+/** Examples of diagnostics: small protocols that can be pasted into a project, with everything that they need. */
 
 /** Stands among the files of an example for what is typed in a terminal. */
 export const TERMINAL = "terminal";
@@ -9,7 +9,7 @@ export interface ExampleFiles {
 }
 
 export interface Example {
-  /** Gets the finding. */
+  /** Gets the diagnostic. */
   readonly wrong: ExampleFiles;
   /** Does not, nor any other. */
   readonly right: ExampleFiles;

@@ -3,8 +3,8 @@
  * offsets in its text.
  */
 import { isAbsolute, join } from "node:path";
-import type { Edit, Finding, Fix } from "../../diagnostics/diagnostic.ts";
-import { mend } from "../../applyFixes.ts";
+import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
+import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -20,14 +20,14 @@ import { planSteps } from "./planSteps.ts";
 /** What is found in a protocol; the files of all spans are absolute. */
 export interface Checked {
   readonly folder: string;
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
 }
 
 export class Assistant {
   readonly #engine = new Engine();
   readonly #lastReadable = new LastReadable();
   readonly #explored = new WeakMap<Role, RoleRewrites>();
-  readonly #fixes = new WeakMap<Finding, readonly Fix[]>();
+  readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
   readonly #stopWhenObsolete: () => void;
 
   /** @param stopWhenObsolete Is called between the steps of long work, and may throw to end it. */
@@ -69,18 +69,18 @@ export class Assistant {
     return this.#engine.rehearse(folder, turn, this.#options());
   }
 
-  /** The findings that touch a piece of a file, with the fixes that were tried and found to mend them. */
-  fixesAt(file: string, start: number, end: number): readonly Finding[] {
+  /** The diagnostics that touch a piece of a file, with the fixes that were tried and found to mend them. */
+  fixesAt(file: string, start: number, end: number): readonly Diagnostic[] {
     const folder = this.protocolOf(file);
     if (folder === undefined) return [];
     const result = this.#engine.check(folder, this.#options());
-    const touched = result.findings.filter(
+    const touched = result.diagnostics.filter(
       ({ span }) => join(result.root, span.file) === file && span.start <= end && start <= span.end,
     );
-    const untried = touched.filter((finding) => !this.#fixes.has(finding));
+    const untried = touched.filter((diagnostic) => !this.#fixes.has(diagnostic));
     if (untried.length > 0) this.#tryFixes(folder, result, untried);
-    return touched.map((finding) =>
-      withAbsoluteFiles({ ...finding, fixes: this.#fixes.get(finding) ?? finding.fixes }, result.root),
+    return touched.map((diagnostic) =>
+      withAbsoluteFiles({ ...diagnostic, fixes: this.#fixes.get(diagnostic) ?? diagnostic.fixes }, result.root),
     );
   }
 
@@ -89,7 +89,7 @@ export class Assistant {
     const folder = this.protocolOf(file);
     if (folder === undefined) return [];
     const open = this.#engine.open(folder);
-    return mend(open).changed.map(({ path, before, text }) => ({
+    return applyFixes(open).changed.map(({ path, before, text }) => ({
       span: { ...wholeText(before), file: join(open.root, path) },
       newText: text,
     }));
@@ -159,34 +159,34 @@ export class Assistant {
     return found;
   }
 
-  #tryFixes(folder: string, result: CompileResult, wanted: readonly Finding[]): void {
+  #tryFixes(folder: string, result: CompileResult, wanted: readonly Diagnostic[]): void {
     const offered = offerFixes(
       this.#engine.open(folder),
-      result.findings,
+      result.diagnostics,
       result,
-      (edited) => compileProject(edited, this.#options()).findings,
-      (finding) => wanted.includes(finding),
+      (edited) => compileProject(edited, this.#options()).diagnostics,
+      (diagnostic) => wanted.includes(diagnostic),
     );
-    result.findings.forEach((finding, i) => {
-      if (wanted.includes(finding)) this.#fixes.set(finding, offered[i]?.fixes ?? []);
+    result.diagnostics.forEach((diagnostic, i) => {
+      if (wanted.includes(diagnostic)) this.#fixes.set(diagnostic, offered[i]?.fixes ?? []);
     });
   }
 }
 
-function checkedOf({ result: { folder, root }, findings }: Shown): Checked {
-  return { folder, findings: findings.map((finding) => withAbsoluteFiles(finding, root)) };
+function checkedOf({ result: { folder, root }, diagnostics }: Shown): Checked {
+  return { folder, diagnostics: diagnostics.map((diagnostic) => withAbsoluteFiles(diagnostic, root)) };
 }
 
 function relativeTo({ root }: CompileResult, file: string): string {
   return relativePath(root, file);
 }
 
-function withAbsoluteFiles(finding: Finding, root: string): Finding {
+function withAbsoluteFiles(diagnostic: Diagnostic, root: string): Diagnostic {
   return {
-    ...finding,
-    span: absolute(finding.span, root),
-    related: finding.related.map(({ message, span }) => ({ message, span: absolute(span, root) })),
-    fixes: finding.fixes.map((fix) => fixWithAbsoluteFiles(fix, root)),
+    ...diagnostic,
+    span: absolute(diagnostic.span, root),
+    related: diagnostic.related.map(({ message, span }) => ({ message, span: absolute(span, root) })),
+    fixes: diagnostic.fixes.map((fix) => fixWithAbsoluteFiles(fix, root)),
   };
 }
 

@@ -1,7 +1,7 @@
 /** What is known of a role, a handler or a field, for who points at its name. Markdown. */
 import { describeField, describeHandler } from "../../describe/describeRoles.ts";
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
@@ -129,8 +129,10 @@ function keys({ legal, refused }: KeyOptions): string {
   return why.length === 0 ? "" : `Cannot be partitioned:\n${reasons(why)}`;
 }
 
-function reasons(findings: readonly Finding[]): string {
-  const distinct = [...new Map(findings.map((finding) => [`${finding.code} ${finding.message}`, finding])).values()];
+function reasons(diagnostics: readonly Diagnostic[]): string {
+  const distinct = [
+    ...new Map(diagnostics.map((diagnostic) => [`${diagnostic.code} ${diagnostic.message}`, diagnostic])).values(),
+  ];
   return distinct
     .slice(0, REASONS_SHOWN)
     .map(({ message, code: number, span }) => `- ${message} (${number}, line ${String(span.line)})`)

@@ -71,8 +71,8 @@ export class Engine {
     const known = this.#analysed.get(folder);
     if (known !== undefined) return known.result;
     const opened = this.#programs.open(folder);
-    if (opened.findings !== undefined) {
-      const result = nothing(folder, opened.findings);
+    if (opened.diagnostics !== undefined) {
+      const result = nothing(folder, opened.diagnostics);
       this.#analysed.set(folder, { result, reached: undefined, isComplete: true });
       return result;
     }
@@ -87,7 +87,7 @@ export class Engine {
     const known = this.#analysed.get(folder);
     if (known === undefined || known.isComplete) return analysed;
     const opened = this.#programs.open(folder);
-    if (opened.findings !== undefined) return analysed;
+    if (opened.diagnostics !== undefined) return analysed;
     const result = withOutput(opened.project, analysed, options);
     this.#analysed.set(folder, { ...known, result, isComplete: true });
     return result;
@@ -126,7 +126,7 @@ export class Engine {
    */
   open(folder: string): OpenProject {
     const opened = this.#programs.open(folder);
-    if (opened.findings !== undefined) throw new Error(`There is no protocol in ${folder}.`);
+    if (opened.diagnostics !== undefined) throw new Error(`There is no protocol in ${folder}.`);
     return opened.project;
   }
 

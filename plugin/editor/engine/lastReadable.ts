@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
@@ -16,7 +16,7 @@ type TextOf = (file: string) => string | undefined;
 export interface Shown {
   readonly result: CompileResult;
   /** The diagnostics to show, at their current places. */
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
   /** Moves a span of `result` to the current text; undefined when an edit has touched one of its ends. */
   readonly move: (span: Span) => Span | undefined;
 }
@@ -35,28 +35,28 @@ export class LastReadable {
       const texts = [...filesOf(current)].map((file) => [file, textOf(resolve(root, file)) ?? ""] as const);
       this.#byFolder.set(folder, { result: current, texts: new Map(texts) });
     }
-    if (!current.isUnreadable) return { result: current, findings: current.findings, move: (span) => span };
-    if (last === undefined) return { result: current, findings: current.findings, move: () => undefined };
+    if (!current.isUnreadable) return { result: current, diagnostics: current.diagnostics, move: (span) => span };
+    if (last === undefined) return { result: current, diagnostics: current.diagnostics, move: () => undefined };
     const movers = new Map(
       [...last.texts].map(([file, text]) => [file, mover(text, textOf(resolve(root, file)) ?? "")]),
     );
     const move = (span: Span): Span | undefined => movers.get(span.file)?.(span);
-    const kept = last.result.findings.flatMap((finding): readonly Finding[] => {
-      const span = move(finding.span);
-      if (span === undefined || finding.code === "RVN100") return [];
-      const related = finding.related.flatMap(({ message, span: old }) => {
+    const kept = last.result.diagnostics.flatMap((diagnostic): readonly Diagnostic[] => {
+      const span = move(diagnostic.span);
+      if (span === undefined || diagnostic.code === "RVN100") return [];
+      const related = diagnostic.related.flatMap(({ message, span: old }) => {
         const moved = move(old);
         return moved === undefined ? [] : [{ message, span: moved }];
       });
       // The fixes were tried on another text.
-      return [{ ...finding, span, related, fixes: [] }];
+      return [{ ...diagnostic, span, related, fixes: [] }];
     });
-    return { result: last.result, findings: [...current.findings, ...kept], move };
+    return { result: last.result, diagnostics: [...current.diagnostics, ...kept], move };
   }
 }
 
-function filesOf({ protocol, findings }: CompileResult): ReadonlySet<string> {
-  const spans = findings.flatMap((finding) => [finding, ...finding.related].map(({ span }) => span));
+function filesOf({ protocol, diagnostics }: CompileResult): ReadonlySet<string> {
+  const spans = diagnostics.flatMap((diagnostic) => [diagnostic, ...diagnostic.related].map(({ span }) => span));
   return new Set([...protocol.modules, ...spans].map(({ file }) => file));
 }
 

@@ -1,10 +1,10 @@
 /** Whether a handler can be a component of its own, as far as the rules were asked. */
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
 
 export type OwnComponent =
   | { readonly kind: "legal"; readonly rule: string; readonly statement: string; readonly with: readonly string[] }
-  | { readonly kind: "refused"; readonly refusals: readonly Finding[] }
+  | { readonly kind: "refused"; readonly refusals: readonly Diagnostic[] }
   /** It is all that the role does. */
   | { readonly kind: "alone" };
 

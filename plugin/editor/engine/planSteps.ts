@@ -1,8 +1,8 @@
 /** Steps that could be added to a plan, at the role or handler that somebody points at. Only what is proven safe is offered. */
 import { Node, type SourceFile } from "ts-morph";
 import { withLineEndings } from "../../diagnostics/applyEdits.ts";
-import { diagnostics } from "../../diagnostics/codes.ts";
-import type { Edit, Finding, Fix } from "../../diagnostics/diagnostic.ts";
+import { catalog } from "../../diagnostics/codes.ts";
+import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { defaultEnding, specifierOf } from "../../emit/text/specifiers.ts";
 import { addsNoError } from "../../fixes/checkFix.ts";
 import { PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
@@ -32,7 +32,8 @@ export function planSteps(
   options: CompileOptions,
 ): readonly Fix[] {
   // An error in the language voids the analysis of every role, and with it every proof.
-  if (result.findings.some((finding) => isError(finding) && diagnostics[finding.code].group === "language")) return [];
+  if (result.diagnostics.some((diagnostic) => isError(diagnostic) && catalog[diagnostic.code].group === "language"))
+    return [];
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
   const role = result.protocol.roles.find(
     (one) => !one.external && [one, ...one.handlers].some(({ nameSpan }) => isHere(nameSpan)),
@@ -44,9 +45,9 @@ export function planSteps(
     const fix = withLineEndings({ title: step.title, edits: editsFor(open, role, plan, step) }, textsOf(open));
     const isProven = (edited: OpenProject): boolean => {
       const after = compileProject(edited, { ...options, emit: false });
-      if (!isApplied(after, role, step) || !addsNoError(result.findings, after.findings, fix.edits)) return false;
+      if (!isApplied(after, role, step) || !addsNoError(result.diagnostics, after.diagnostics, fix.edits)) return false;
       // Errors in other plans must not spare this step the check of its output.
-      return !withOutput(edited, { ...after, findings: [] }, options).findings.some(isError);
+      return !withOutput(edited, { ...after, diagnostics: [] }, options).diagnostics.some(isError);
     };
     return fix.edits.length > 0 && compiledWith(open, fix.edits, isProven) ? [fix] : [];
   });
@@ -60,7 +61,7 @@ function isApplied({ rewrite }: CompileResult, role: Role, step: Step): boolean 
   );
 }
 
-function isError({ severity }: Finding): boolean {
+function isError({ severity }: Diagnostic): boolean {
   return severity === "error";
 }
 

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
-import { KeptReadings } from "../../frontend/incremental/cachedReadings.ts";
+import { CachedReadings } from "../../frontend/incremental/cachedReadings.ts";
 import { openProgram } from "../../frontend/project/openForeign.ts";
 import {
   locateProtocol,
@@ -29,7 +29,7 @@ export class SharedPrograms {
   /** Where protocols are, and with which options: asking that of the disk takes longer than reading an edit. */
   readonly #located = new Map<string, LocatedProtocol>();
   /** By the folder of the protocol. */
-  readonly #kept = new Map<string, KeptReadings>();
+  readonly #kept = new Map<string, CachedReadings>();
 
   constructor(unsaved: UnsavedTexts) {
     this.#unsaved = unsaved;
@@ -38,7 +38,7 @@ export class SharedPrograms {
   /** Opens a protocol as `openProject` does, with the texts that are not saved in place of those on disk. */
   open(folder: string): OpenResult<OpenProject> {
     const located = this.#located.get(folder) ?? locateProtocol(folder);
-    if ("findings" in located) return located;
+    if ("diagnostics" in located) return located;
     this.#located.set(folder, located);
     const { root, configFile = root, options } = located;
     const workspace = this.#workspaces.get(configFile) ?? new Workspace(withTypesOfRiven(options, root), this.#unsaved);
@@ -51,7 +51,7 @@ export class SharedPrograms {
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(path) || existsSync(path)) ?? join(folder, PLAN_FILE);
     const program = workspace.programOf([...files, plan]);
     const place = { root, folder, files, plan: program.getSourceFile(plan) === undefined ? undefined : plan };
-    const kept = this.#kept.get(folder) ?? new KeptReadings();
+    const kept = this.#kept.get(folder) ?? new CachedReadings();
     this.#kept.set(folder, kept);
     const opened = openProgram(program, place, (before, texts) => workspace.changed(before, texts));
     return refuseWithoutRole({ ...opened, kept }, folder);

@@ -1,15 +1,15 @@
-/** From findings, whose files are absolute, to what the Language Server Protocol sends. */
+/** From diagnostics, whose files are absolute, to what the Language Server Protocol sends. */
 import { pathToFileURL } from "node:url";
 import {
   CodeActionKind,
   DiagnosticSeverity,
   TextDocumentEdit,
   type CodeAction,
-  type Diagnostic,
+  type Diagnostic as LspDiagnostic,
   type Range,
   type WorkspaceEdit,
 } from "vscode-languageserver";
-import type { Edit, Finding, Fix, Severity } from "../../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Fix, Severity } from "../../diagnostics/diagnostic.ts";
 import { pageOf } from "../../diagnostics/pageOf.ts";
 import type { Span } from "../../model/span.ts";
 import { messageOf } from "../messageOf.ts";
@@ -25,15 +25,15 @@ export function uriOf(file: string): string {
   return pathToFileURL(file).href;
 }
 
-export function diagnosticOf(finding: Finding): Diagnostic {
-  const { code, severity, related, span } = finding;
+export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
+  const { code, severity, related, span } = diagnostic;
   return {
     range: rangeOf(span),
     severity: severityOf(severity),
     source: "riven",
     code,
     codeDescription: { href: pageOf(code).url },
-    message: messageOf(finding),
+    message: messageOf(diagnostic),
     relatedInformation: related.map((one) => ({
       message: one.message,
       location: { uri: uriOf(one.span.file), range: rangeOf(one.span) },
@@ -76,16 +76,16 @@ export function workspaceEditOf(edits: readonly Edit[], target: EditTarget): Wor
 }
 
 export function quickFixOf(
-  finding: Finding,
+  diagnostic: Diagnostic,
   fix: Fix,
-  diagnostic: Diagnostic | undefined,
+  published: LspDiagnostic | undefined,
   target: EditTarget,
 ): CodeAction {
-  const isBest = finding.fixes.find(({ disables }) => disables !== true) === fix && fix.promises !== true;
+  const isBest = diagnostic.fixes.find(({ disables }) => disables !== true) === fix && fix.promises !== true;
   return {
     title: fix.title,
     kind: CodeActionKind.QuickFix,
-    ...(diagnostic === undefined ? {} : { diagnostics: [diagnostic] }),
+    ...(published === undefined ? {} : { diagnostics: [published] }),
     ...(isBest ? { isPreferred: true } : {}),
     edit: workspaceEditOf(fix.edits, target),
   };

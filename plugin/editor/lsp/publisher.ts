@@ -3,10 +3,10 @@
  * in the source comes at once; what would be built is checked when typing pauses.
  */
 import { statSync } from "node:fs";
-import type { Connection, Diagnostic } from "vscode-languageserver";
+import type { Connection, Diagnostic as LspDiagnostic } from "vscode-languageserver";
 import type { AnalysisThread } from "../engine/analysisThread.ts";
 import type { Checked } from "../engine/assistant.ts";
-import { diagnosticOf, uriOf } from "./convert.ts";
+import { convertDiagnostic, uriOf } from "./convert.ts";
 
 /** Nobody types slower than that, and goes on typing. */
 const PAUSE_MILLISECONDS = 400;
@@ -113,24 +113,25 @@ export class Publisher {
 
   #next(): string | undefined {
     const wanted = new Set(this.#open.values());
-    for (const folder of this.#published.keys()) if (!wanted.has(folder)) this.#publish({ folder, findings: [] });
+    for (const folder of this.#published.keys()) if (!wanted.has(folder)) this.#publish({ folder, diagnostics: [] });
     for (const folder of this.#stale) if (!wanted.has(folder)) this.#stale.delete(folder);
     return [...this.#stale][0];
   }
 
-  #publish({ folder, findings }: Checked): void {
-    const byFile = new Map<string, Diagnostic[]>();
+  #publish({ folder, diagnostics }: Checked): void {
+    const byFile = new Map<string, LspDiagnostic[]>();
     // What is said of a folder, or of a file that is not built yet, has no document of its own.
     const document = [...this.#open].find(([, protocol]) => protocol === folder)?.[0];
-    for (const finding of findings) {
+    for (const diagnostic of diagnostics) {
       // All its documents have been closed while it was looked at.
       if (document === undefined) break;
-      if (finding.code === "RVN100" && !this.#showsTypeErrors()) continue;
-      const { file } = finding.span;
+      if (diagnostic.code === "RVN100" && !this.#showsTypeErrors()) continue;
+      const { file } = diagnostic.span;
       const place =
         statSync(file, { throwIfNoEntry: false })?.isFile() === true || this.#open.has(file) ? file : document;
-      const diagnostic = place === file ? diagnosticOf(finding) : { ...diagnosticOf(finding), range: BEGINNING };
-      byFile.set(place, [...(byFile.get(place) ?? []), diagnostic]);
+      const converted =
+        place === file ? convertDiagnostic(diagnostic) : { ...convertDiagnostic(diagnostic), range: BEGINNING };
+      byFile.set(place, [...(byFile.get(place) ?? []), converted]);
     }
     const files = new Set([...byFile.keys(), ...(this.#published.get(folder) ?? []), ...this.#documentsOf(folder)]);
     for (const file of files) {

@@ -109,11 +109,11 @@ export function serve(connection: Connection, version: string): void {
     const [start, end] = [document.offsetAt(range.start), document.offsetAt(range.end)];
     const actions: CodeAction[] = [];
     if (wants(CodeActionKind.QuickFix)) {
-      for (const finding of (await thread.ask("fixesAt", file, start, end)) ?? []) {
+      for (const diagnostic of (await thread.ask("fixesAt", file, start, end)) ?? []) {
         const known = context.diagnostics.find(
-          ({ code, range: at }) => code === finding.code && at.start.line === finding.span.line - 1,
+          ({ code, range: at }) => code === diagnostic.code && at.start.line === diagnostic.span.line - 1,
         );
-        actions.push(...finding.fixes.map((fix) => quickFixOf(finding, fix, known, target)));
+        actions.push(...diagnostic.fixes.map((fix) => quickFixOf(diagnostic, fix, known, target)));
       }
     }
     if (wants(CodeActionKind.RefactorRewrite)) {

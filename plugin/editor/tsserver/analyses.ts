@@ -73,14 +73,14 @@ export class Analyses {
 
 function analyse(program: ts.Program, folder: string, unsaved: UnsavedTexts): Analysed {
   const everything = program.getSourceFiles();
-  const without = (findings: CompileResult["findings"]): Analysed => ({
+  const without = (diagnostics: CompileResult["diagnostics"]): Analysed => ({
     place: undefined,
-    result: nothing(folder, findings),
+    result: nothing(folder, diagnostics),
     hasOutput: true,
     dependsOn: everything,
   });
   const located = locateProtocol(folder);
-  if ("findings" in located) return without(located.findings);
+  if ("diagnostics" in located) return without(located.diagnostics);
   const onlyOpen = [...unsaved.keys()].filter(
     (file) => isProtocolFile(relativePath(folder, file)) && findProtocol(file, unsaved) === folder,
   );
@@ -92,7 +92,7 @@ function analyse(program: ts.Program, folder: string, unsaved: UnsavedTexts): An
     plan: plan === undefined ? undefined : slashes(plan),
   };
   const opened = refuseWithoutRole(openForeign(program, place), folder);
-  if (opened.findings !== undefined) return without(opened.findings);
+  if (opened.diagnostics !== undefined) return without(opened.diagnostics);
   const reached = filesReached(opened.project);
   return {
     place,

@@ -2,13 +2,13 @@
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
-import type { Finding, Fix } from "../../diagnostics/diagnostic.ts";
-import { mend } from "../../applyFixes.ts";
+import type { Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
+import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import { compileProject, type CompileResult } from "../../pipeline.ts";
 import { LastReadable } from "../engine/lastReadable.ts";
 import { Analyses, type Asked } from "./analyses.ts";
-import { changesOf, diagnosticOf, numberOf } from "./convert.ts";
+import { changesOf, convertDiagnostic, numberOf } from "./convert.ts";
 
 /** Names our fixes towards the server, which asks for all of them at once by it. */
 export const FIX = "riven";
@@ -23,41 +23,41 @@ const TIME_FOR_FIXES = 2000;
 export class Answers {
   readonly #analyses = new Analyses();
   readonly #lastReadable = new LastReadable();
-  readonly #fixes = new WeakMap<Finding, readonly Fix[]>();
+  readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
 
   diagnostics(asked: Asked): readonly ts.Diagnostic[] {
     const result = this.#analyses.check(asked);
     if (result === undefined) return [];
-    const { findings } = this.#lastReadable.shown(
+    const { diagnostics } = this.#lastReadable.shown(
       result,
       (file) => asked.program.getSourceFile(file)?.text ?? ts.sys.readFile(file),
     );
     // The server reports TypeScript's errors itself.
-    return diagnosticsIn(
+    return convertDiagnosticsIn(
       asked,
       result,
-      findings.filter(({ code }) => code !== "RVN100"),
+      diagnostics.filter(({ code }) => code !== "RVN100"),
     );
   }
 
   /** What is only found when the output is made and type-checked. */
   outputDiagnostics(asked: Asked): readonly ts.Diagnostic[] {
-    const before = this.#analyses.check(asked)?.findings ?? [];
+    const before = this.#analyses.check(asked)?.diagnostics ?? [];
     const after = this.#analyses.checkOutput(asked);
-    return after === undefined ? [] : diagnosticsIn(asked, after, after.findings.slice(before.length));
+    return after === undefined ? [] : convertDiagnosticsIn(asked, after, after.diagnostics.slice(before.length));
   }
 
-  /** The fixes of the findings with one of these codes that touch a piece of the file. */
+  /** The fixes of the diagnostics with one of these codes that touch a piece of the file. */
   fixesAt(asked: Asked, start: number, end: number, codes: readonly number[]): readonly ts.CodeFixAction[] {
     const result = this.#analyses.check(asked);
     if (result === undefined) return [];
-    const touched = result.findings.filter(
+    const touched = result.diagnostics.filter(
       ({ code, span }) =>
         codes.includes(numberOf(code)) && isIn(asked, result, span.file) && span.start <= end && start <= span.end,
     );
     this.#tryFixes(asked, result, touched);
     return touched
-      .flatMap((finding) => this.#fixes.get(finding) ?? finding.fixes)
+      .flatMap((diagnostic) => this.#fixes.get(diagnostic) ?? diagnostic.fixes)
       .map(({ title, edits }) => ({
         fixName: FIX,
         description: title,
@@ -71,7 +71,7 @@ export class Answers {
   fixAll(asked: Asked): readonly ts.FileTextChanges[] {
     const open = this.#analyses.open(asked);
     if (open === undefined) return [];
-    return mend(open).changed.map(({ path, before, text }) => {
+    return applyFixes(open).changed.map(({ path, before, text }) => {
       const { start, end, newText } = changeBetween(before, text);
       return {
         fileName: posix.join(open.root, path),
@@ -80,21 +80,21 @@ export class Answers {
     });
   }
 
-  #tryFixes(asked: Asked, result: CompileResult, findings: readonly Finding[]): void {
-    const untried = findings.filter((finding) => !this.#fixes.has(finding));
+  #tryFixes(asked: Asked, result: CompileResult, diagnostics: readonly Diagnostic[]): void {
+    const untried = diagnostics.filter((diagnostic) => !this.#fixes.has(diagnostic));
     const open = untried.length === 0 ? undefined : this.#analyses.open(asked);
     if (open === undefined) return;
     const deadline = performance.now() + TIME_FOR_FIXES;
     const offered = offerFixes(
       open,
-      result.findings,
+      result.diagnostics,
       result,
       // Out of time, nothing is said to have changed, and so the fix not to help.
-      (changed) => (performance.now() < deadline ? compileProject(changed).findings : result.findings),
-      (finding) => untried.includes(finding),
+      (changed) => (performance.now() < deadline ? compileProject(changed).diagnostics : result.diagnostics),
+      (diagnostic) => untried.includes(diagnostic),
     );
-    result.findings.forEach((finding, i) => {
-      if (untried.includes(finding)) this.#fixes.set(finding, offered[i]?.fixes ?? []);
+    result.diagnostics.forEach((diagnostic, i) => {
+      if (untried.includes(diagnostic)) this.#fixes.set(diagnostic, offered[i]?.fixes ?? []);
     });
   }
 }
@@ -103,10 +103,14 @@ function isIn({ fileName }: Asked, { root }: CompileResult, file: string): boole
   return posix.join(root, file) === fileName;
 }
 
-function diagnosticsIn(asked: Asked, result: CompileResult, findings: readonly Finding[]): readonly ts.Diagnostic[] {
+function convertDiagnosticsIn(
+  asked: Asked,
+  result: CompileResult,
+  diagnostics: readonly Diagnostic[],
+): readonly ts.Diagnostic[] {
   const file = asked.program.getSourceFile(asked.fileName);
   if (file === undefined) return [];
-  return findings
+  return diagnostics
     .filter(({ span }) => isIn(asked, result, span.file))
-    .map((finding) => diagnosticOf(finding, file, result.root, asked.program));
+    .map((diagnostic) => convertDiagnostic(diagnostic, file, result.root, asked.program));
 }

@@ -1,8 +1,8 @@
-/** From findings to what a TypeScript server sends to editors. */
+/** From diagnostics to what a TypeScript server sends to editors. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { Code } from "../../diagnostics/codes.ts";
-import type { Edit, Finding, Severity } from "../../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic, Severity } from "../../diagnostics/diagnostic.ts";
 import { messageOf } from "../messageOf.ts";
 
 /** Numbers only: `RVN301` is 301, which editors show as `riven(301)`. TypeScript's own begin at 1000. */
@@ -14,18 +14,23 @@ export function isOurs(code: number): boolean {
   return code < 1000;
 }
 
-/** @param root What the files of the finding are relative to. */
-export function diagnosticOf(finding: Finding, file: ts.SourceFile, root: string, program: ts.Program): ts.Diagnostic {
-  const code = numberOf(finding.code);
+/** @param root What the files of the diagnostic are relative to. */
+export function convertDiagnostic(
+  diagnostic: Diagnostic,
+  file: ts.SourceFile,
+  root: string,
+  program: ts.Program,
+): ts.Diagnostic {
+  const code = numberOf(diagnostic.code);
   return {
     file,
-    start: finding.span.start,
-    length: finding.span.end - finding.span.start,
-    category: categoryOf(finding.severity),
+    start: diagnostic.span.start,
+    length: diagnostic.span.end - diagnostic.span.start,
+    category: categoryOf(diagnostic.severity),
     code,
     source: "riven",
-    messageText: `${messageOf(finding)}\n\n\`npx riven explain ${finding.code}\` tells more.`,
-    relatedInformation: finding.related.map(({ message, span }) => ({
+    messageText: `${messageOf(diagnostic)}\n\n\`npx riven explain ${diagnostic.code}\` tells more.`,
+    relatedInformation: diagnostic.related.map(({ message, span }) => ({
       file: program.getSourceFile(posix.join(root, span.file)),
       start: span.start,
       length: span.end - span.start,

@@ -3,7 +3,7 @@
  * Whatever goes wrong here is logged, and the server answers as it would without Riven.
  */
 import { ts } from "ts-morph";
-import { diagnostics, type Code } from "../../diagnostics/codes.ts";
+import { catalog, type Code } from "../../diagnostics/codes.ts";
 import type { Asked } from "./analyses.ts";
 import { Answers, FIX } from "./answers.ts";
 import { isOurs, numberOf } from "./convert.ts";
@@ -113,7 +113,7 @@ function announceFixes(): void {
   const register: unknown =
     typeof registry === "object" && registry !== null ? Reflect.get(registry, "registerCodeFix") : undefined;
   if (typeof register !== "function") return;
-  const errorCodes = Object.keys(diagnostics).map((code) => numberOf(code as Code));
+  const errorCodes = Object.keys(catalog).map((code) => numberOf(code as Code));
   const nothing = (): undefined => undefined;
   Reflect.apply(register, registry, [
     { errorCodes, fixIds: [FIX], getCodeActions: nothing, getAllCodeActions: nothing },

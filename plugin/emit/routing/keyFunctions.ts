@@ -2,7 +2,7 @@
 import type { RoutingKey, Waiting } from "../../model/component.ts";
 import { findColumn } from "../../model/columns.ts";
 import { columnsOf, usesSender } from "../../model/keyColumns.ts";
-import { printKeyPart } from "../../model/printKeySegment.ts";
+import { printKeySegment } from "../../model/printKeySegment.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { pathInForward, type ForwardShape } from "../forwardShape.ts";
 import { printAccess, printPropertyName } from "../text/names.ts";
@@ -43,14 +43,14 @@ export function printBy(key: RoutingKey, { root, locate, declared }: KeyReader):
     const [first = "", ...rest] = root === FORWARD ? locate(path) : [root, ...locate(path)];
     return rest.reduce((object, name) => printAccess(object, name), first);
   };
-  return tuple(key.map((part) => printKeyPart(part, { column, declared })));
+  return tuple(key.map((part) => printKeySegment(part, { column, declared })));
 }
 
 /** `(m: { id: string }) => m.id` */
 export function printKeyFunction(key: RoutingKey, reader: KeyReader): string {
   const columns = key.flatMap(columnsOf);
   const column = (path: readonly string[]): string => printColumn(path, reader);
-  const parts = key.map((part) => printKeyPart(part, { column, declared: reader.declared }));
+  const parts = key.map((part) => printKeySegment(part, { column, declared: reader.declared }));
   const computed = key.flatMap((part) => (part.kind === "applied" ? columnsOf(part) : []));
   const payload =
     columns.length === 0 ? "_: unknown" : `${reader.root}: ${printPayloadType(columns, computed, reader)}`;

@@ -2,7 +2,7 @@
 import { findColumn } from "../../model/columns.ts";
 import { columnsOf } from "../../model/keyColumns.ts";
 import type { Component, Partitioning, RoutingKey } from "../../model/component.ts";
-import { printKeyPart } from "../../model/printKeySegment.ts";
+import { printKeySegment } from "../../model/printKeySegment.ts";
 import { findHandler, type Field, type Role } from "../../model/protocol.ts";
 import { printObject } from "../text/objects.ts";
 import { printPropertyName } from "../text/names.ts";
@@ -45,7 +45,7 @@ function printOwner(
     ({ kind }, part) => kind === "column" && !isMap(field.type) && isRoutedByNumbers(role, partitioning, part),
   );
   const parts = owner.map((part, i) =>
-    printKeyPart(part, {
+    printKeySegment(part, {
       column: ([position = "0"]) => (numbers[i] === true ? `Number(keys[${position}])` : `keys[${position}]`),
       declared: names.declared,
     }),

@@ -1,16 +1,16 @@
 /** Offers to disable a warning or a hint where it is: one comment above its line. Why that is right, people have to add. */
-import type { Finding, Fix } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import { tokenAfter } from "./tokenAfter.ts";
 
-export function offerDisabling(open: OpenProject, finding: Finding): Finding {
-  if (finding.severity === "error") return finding;
-  const fix = disable(open, finding);
-  return fix === undefined ? finding : { ...finding, fixes: [...finding.fixes, fix] };
+export function offerDisabling(open: OpenProject, diagnostic: Diagnostic): Diagnostic {
+  if (diagnostic.severity === "error") return diagnostic;
+  const fix = disable(open, diagnostic);
+  return fix === undefined ? diagnostic : { ...diagnostic, fixes: [...diagnostic.fixes, fix] };
 }
 
-function disable({ root, project }: OpenProject, { code, span }: Finding): Fix | undefined {
+function disable({ root, project }: OpenProject, { code, span }: Diagnostic): Fix | undefined {
   const file = project.getSourceFile(`${root}/${span.file}`);
   if (file === undefined) return undefined;
   const start = span.start - (span.column - 1);

@@ -1,18 +1,18 @@
 /** Finds the comments that are meant for Riven: `// riven-disable-next-line RVN104 -- why`. */
 import type { SourceFile } from "ts-morph";
 import type { DisablingComment, Word } from "../../diagnostics/disabling/disablingComment.ts";
-import type { Edit, Finding } from "../../diagnostics/diagnostic.ts";
+import type { Edit, Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import { tokenAfter } from "./tokenAfter.ts";
 
-/** @param findings Their files are read too, also those that belong to no protocol alone. */
+/** @param diagnostics Their files are read too, also those that belong to no protocol alone. */
 export function readDisablingComments(
   { root, project, sources, plan }: OpenProject,
-  findings: readonly Finding[],
+  diagnostics: readonly Diagnostic[],
 ): readonly DisablingComment[] {
   const own = new Set(plan === undefined ? sources : [...sources, plan]);
-  const named = new Set(findings.map(({ span }) => span.file));
+  const named = new Set(diagnostics.map(({ span }) => span.file));
   const others = [...named].flatMap((path) => project.getSourceFile(`${root}/${path}`) ?? []);
   return [...new Set([...own, ...others])].flatMap((file) => commentsIn(file, root, own.has(file)));
 }

@@ -19,7 +19,7 @@ interface Found {
   readonly errors: readonly TypeError[];
 }
 
-export class KeptErrors {
+export class CachedErrors {
   readonly #found = new Map<string, Found>();
 
   /** Somebody else's code looks different now, and there may be errors anywhere. */

@@ -10,7 +10,7 @@ import type { Span } from "../../model/span.ts";
 import type { HandlerSource, HandlerWrites } from "../lower/lowerHandler.ts";
 import type { FieldFacts } from "../lower/fieldFacts.ts";
 import type { Ask, AskNames, Search } from "../syntax/ask.ts";
-import { KeptErrors, type TypeError } from "./cachedErrors.ts";
+import { CachedErrors, type TypeError } from "./cachedErrors.ts";
 import { moveSpans } from "./moveSpans.ts";
 import { nodesAt, placesOf, type NodePlace } from "./nodePlaces.ts";
 import { PieceFacts } from "./pieceFacts.ts";
@@ -24,11 +24,11 @@ interface Kept {
   readonly sources: SeenSources;
 }
 
-export class KeptReadings {
+export class CachedReadings {
   #sources: SeenSources | undefined;
   readonly #bodies = new Map<string, Kept>();
   readonly #writes = new Map<string, { readonly key: string; readonly writes: HandlerWrites }>();
-  readonly #errors = new KeptErrors();
+  readonly #errors = new CachedErrors();
   readonly #answers = new PieceFacts<boolean>();
   readonly #names = new PieceFacts<readonly string[]>();
   readonly #places = new PieceFacts<readonly NodePlace[]>();

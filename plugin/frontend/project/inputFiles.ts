@@ -14,7 +14,7 @@ export type InputFiles = ReadonlyMap<string, string | undefined>;
 /** @param folder Absolute path of the protocol's folder. */
 export function readInputFiles(folder: string): InputFiles {
   const located = locateProtocol(folder);
-  if ("findings" in located) return new Map();
+  if ("diagnostics" in located) return new Map();
   const { root, configFile, options, files } = located;
   const plan = findModule(folder, PLAN_FILE) ?? join(folder, PLAN_FILE);
   const configs = [join(root, "tsconfig.json"), ...(configFile === undefined ? [] : [configFile])];

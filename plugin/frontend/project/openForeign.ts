@@ -13,7 +13,7 @@ import type { OpenProject } from "./project.ts";
 
 /** Where a protocol is: absolute paths with forward slashes. */
 export interface ProtocolPlace {
-  /** The folder that the files of findings are relative to. */
+  /** The folder that the files of diagnostics are relative to. */
   readonly root: string;
   readonly folder: string;
   readonly files: readonly string[];

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { Project, ts, type CompilerOptions } from "ts-morph";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Span } from "../../model/span.ts";
 import { folderWith, nearestConfig } from "../config/nearestConfig.ts";
 import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
@@ -17,7 +17,7 @@ export { openInMemory } from "./openInMemory.ts";
 export type { OpenProject } from "./project.ts";
 
 export type OpenResult<Opened extends OpenProject = EditableProject> =
-  { readonly project: Opened; readonly findings?: never } | { readonly findings: readonly Finding[] };
+  { readonly project: Opened; readonly diagnostics?: never } | { readonly diagnostics: readonly Diagnostic[] };
 
 /** A protocol on disk, before anything of it is read. */
 export interface LocatedProtocol {
@@ -35,23 +35,23 @@ export interface LocatedProtocol {
  * Opens the protocol in a folder, with the compiler options of the nearest tsconfig.json upwards.
  *
  * @param folder Absolute, or relative to the working directory.
- * @returns The project; or findings when there is no such folder, no tsconfig.json, one that does not parse, or no role.
+ * @returns The project; or diagnostics when there is no such folder, no tsconfig.json, one that does not parse, or no role.
  */
 export function openProject(folder: string): OpenResult {
   const absolute = resolve(folder);
   const located = locateProtocol(absolute, folder);
-  if ("findings" in located) return located;
+  if ("diagnostics" in located) return located;
   const { root, files, options } = located;
   const lean = load(absolute, root, files, { ...options, types: [] });
   const project = isSelfContained(lean) ? lean : load(absolute, root, files, options);
   return refuseWithoutRole(project, folder);
 }
 
-/** @param name How the folder is called in findings. */
+/** @param name How the folder is called in diagnostics. */
 export function locateProtocol(
   absolute: string,
   name = absolute,
-): LocatedProtocol | { readonly findings: readonly Finding[] } {
+): LocatedProtocol | { readonly diagnostics: readonly Diagnostic[] } {
   if (!existsSync(absolute)) return refuse("RVN400", absolute, `There is no folder ${name}.`);
   if (!statSync(absolute).isDirectory()) {
     return refuse("RVN400", absolute, `${name} is a file. Riven reads the folder of a protocol.`);
@@ -71,7 +71,7 @@ export function locateProtocol(
   }
   const configFile = nearestConfig(absolute);
   const config = readConfig(configFile, root);
-  return "findings" in config ? config : { root, configFile, ...config, files: protocolFiles(absolute) };
+  return "diagnostics" in config ? config : { root, configFile, ...config, files: protocolFiles(absolute) };
 }
 
 function rootOf(folder: string): string | undefined {
@@ -81,7 +81,7 @@ function rootOf(folder: string): string | undefined {
 /** Reads the options that apply to a folder; there are none when its configuration cannot be used. */
 export function compilerOptionsIn(folder: string): CompilerOptions {
   const config = readConfig(nearestConfig(folder), rootOf(folder) ?? folder);
-  return "findings" in config ? {} : config.options;
+  return "diagnostics" in config ? {} : config.options;
 }
 
 /** A protocol that is open, unless it has no role. */
@@ -142,7 +142,7 @@ function protocolFiles(folder: string): readonly string[] {
 function readConfig(
   configFile: string | undefined,
   root: string,
-): { readonly options: CompilerOptions } | { readonly findings: readonly Finding[] } {
+): { readonly options: CompilerOptions } | { readonly diagnostics: readonly Diagnostic[] } {
   if (configFile === undefined) return { options: optionsForAnalysis(WITHOUT_CONFIG, root) };
   const read = ts.readConfigFile(configFile, (file) => ts.sys.readFile(file));
   const parsed =
@@ -158,8 +158,8 @@ function readConfig(
   if (first !== undefined || parsed === undefined) {
     const text = first === undefined ? "it could not be read" : ts.flattenDiagnosticMessageText(first.messageText, " ");
     return {
-      findings: [
-        createFinding(
+      diagnostics: [
+        createDiagnostic(
           "RVN402",
           `${relativePath(process.cwd(), configFile)} is not usable: ${text}`,
           diagnosticSpan(first, configFile, root),
@@ -176,15 +176,15 @@ function readConfig(
 /** TypeScript's codes for a configuration without input files. */
 const NO_INPUTS = new Set([18002, 18003]);
 
-function diagnosticSpan(diagnostic: ts.Diagnostic | undefined, file: string, root: string): Span {
+function diagnosticSpan(error: ts.Diagnostic | undefined, file: string, root: string): Span {
   const place = wholeFile(file, root);
-  if (diagnostic?.file === undefined || diagnostic.start === undefined) return place;
-  const end = diagnostic.start + (diagnostic.length ?? 0);
-  const from = diagnostic.file.getLineAndCharacterOfPosition(diagnostic.start);
-  const to = diagnostic.file.getLineAndCharacterOfPosition(end);
+  if (error?.file === undefined || error.start === undefined) return place;
+  const end = error.start + (error.length ?? 0);
+  const from = error.file.getLineAndCharacterOfPosition(error.start);
+  const to = error.file.getLineAndCharacterOfPosition(end);
   return {
     ...place,
-    start: diagnostic.start,
+    start: error.start,
     end,
     line: from.line + 1,
     column: from.character + 1,
@@ -203,11 +203,11 @@ function refuse(
   path: string,
   message: string,
   root = process.cwd(),
-): { readonly findings: readonly Finding[] } {
-  return { findings: [createFinding(code, message, wholeFile(path, root))] };
+): { readonly diagnostics: readonly Diagnostic[] } {
+  return { diagnostics: [createDiagnostic(code, message, wholeFile(path, root))] };
 }
 
-/** The place of a finding about a file or folder as such. */
+/** The place of a diagnostic about a file or folder as such. */
 function wholeFile(path: string, root: string): Span {
   return {
     file: relativePath(slashes(root), slashes(path)),

@@ -1,5 +1,5 @@
 import type { Project, SourceFile, ts } from "ts-morph";
-import type { KeptReadings } from "../incremental/cachedReadings.ts";
+import type { CachedReadings } from "../incremental/cachedReadings.ts";
 
 /** The sources of one protocol. */
 export interface OpenProject {
@@ -13,7 +13,7 @@ export interface OpenProject {
   /** `riven.plan.ts`, when there is one. */
   readonly plan: SourceFile | undefined;
   /** What earlier readings of the protocol have left, where it stays open while it is edited. */
-  readonly kept?: KeptReadings;
+  readonly kept?: CachedReadings;
 }
 
 /** A protocol in a project of our own, whose texts can be changed for good. */

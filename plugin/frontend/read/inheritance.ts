@@ -6,10 +6,10 @@ import { declaredFields } from "./readFields.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 
-type Obstacles = Role["notUnderstood"];
+type Blockers = Role["notUnderstood"];
 
 /** What a class inherits becomes part of its components, as text: it has to be known, and to mean the same there. */
-export function inheritanceObstacles(owner: ClassDeclaration, span: (node: Node) => Span): Obstacles {
+export function inheritanceBlockers(owner: ClassDeclaration, span: (node: Node) => Span): Blockers {
   const { classes, foreignBase } = lineageOf(owner);
   const [, ...bases] = classes;
   return [
@@ -29,7 +29,7 @@ export function inheritanceObstacles(owner: ClassDeclaration, span: (node: Node)
       if (base.getTypeParameters().length === 0) return [];
       return [{ why: `the base class ${name}, which has type parameters: components extend nothing`, span: at }];
     }),
-    ...fieldObstacles(classes, span),
+    ...fieldBlockers(classes, span),
   ];
 }
 
@@ -37,7 +37,7 @@ export function inheritanceObstacles(owner: ClassDeclaration, span: (node: Node)
  * The fields of a base class have their values, its constructor's parameters too, before those of the class itself get
  * theirs; in one class without bases that need not be so.
  */
-function fieldObstacles(classes: readonly ClassDeclaration[], span: (node: Node) => Span): Obstacles {
+function fieldBlockers(classes: readonly ClassDeclaration[], span: (node: Node) => Span): Blockers {
   return classes.flatMap((node, i) => {
     const bases = classes.slice(i + 1);
     const inherited = bases.flatMap(declaredFields);
@@ -59,7 +59,7 @@ function fieldObstacles(classes: readonly ClassDeclaration[], span: (node: Node)
 }
 
 /** A constructor that does more than take configuration may make any state; components would each repeat it. */
-export function constructorObstacles(owner: ClassDeclaration, span: (node: Node) => Span): Obstacles {
+export function constructorBlockers(owner: ClassDeclaration, span: (node: Node) => Span): Blockers {
   return lineageOf(owner)
     .classes.flatMap((node) => node.getConstructors())
     .flatMap((constructor) => {

@@ -5,7 +5,7 @@ import {
   requestedColumn,
   type RequestedComponent,
   type RequestedKey,
-  type RequestedKeyPart,
+  type RequestedKeySegment,
 } from "../../model/requestedPlan.ts";
 import { printTerm, subterms, type Term } from "../../model/term.ts";
 import { lowerKey } from "../lower/lowerKey.ts";
@@ -91,10 +91,10 @@ function readFunction(
   }
   const flaws = parts.flatMap((part) => flawOf(part) ?? []);
   for (const flaw of flaws) report("RVN420", flaw, key.getBody());
-  return flaws.length > 0 ? undefined : parts.filter(isKeyPart);
+  return flaws.length > 0 ? undefined : parts.filter(isKeySegment);
 }
 
-function isKeyPart(part: Term): part is RequestedKeyPart {
+function isKeySegment(part: Term): part is RequestedKeySegment {
   return part.kind === "payload" || part.kind === "sender" || part.kind === "pure";
 }
 
@@ -105,7 +105,7 @@ function flawOf(part: Term): string | undefined {
   if (kept !== undefined) {
     return `Senders cannot evaluate this key: ${kept.file} keeps ${kept.name} to itself. Export it.`;
   }
-  if (!isKeyPart(part) || !isPrintable(part)) {
+  if (!isKeySegment(part) || !isPrintable(part)) {
     return `Senders cannot evaluate this key: ${printTerm(part)} is more than a function of columns, the sender and constants.`;
   }
   return usesMessage(part) ? undefined : "This key is the same for all messages: they would all go to one partition.";

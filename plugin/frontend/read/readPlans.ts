@@ -3,7 +3,7 @@
  * cannot differ between two machines. Hence everything in it is written out.
  */
 import { Node, type CallExpression, type Expression } from "ts-morph";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -17,24 +17,24 @@ import { spanOf } from "../syntax/source/spanOf.ts";
 
 export interface PlansRead {
   readonly plans: readonly RequestedPlan[];
-  readonly findings: readonly Finding[];
+  readonly diagnostics: readonly Diagnostic[];
 }
 
 /**
  * The plans of a protocol; none when it has no plan file. What does not make sense is left out and reported, so the
- * plans are complete exactly when there are no findings. Whether the handlers, fields, sends and columns that a plan
+ * plans are complete exactly when there are no diagnostics. Whether the handlers, fields, sends and columns that a plan
  * names exist is not looked at here.
  *
  * @param roles The roles of the same project.
  */
 export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]): PlansRead {
-  if (open.plan === undefined) return { plans: [], findings: [] };
-  const { report, findings } = new Reporter(open.root);
+  if (open.plan === undefined) return { plans: [], diagnostics: [] };
+  const { report, diagnostics } = new Reporter(open.root);
   const exported = open.plan.getExportAssignment((assignment) => !assignment.isExportEquals());
   if (exported === undefined) {
     const place = open.plan.getStatements()[0] ?? open.plan;
     report("RVN410", "The plan file has no default export.", place);
-    return { plans: [], findings };
+    return { plans: [], diagnostics };
   }
   const calls = planCalls(exported.getExpression(), report);
   const plans: RequestedPlan[] = [];
@@ -55,7 +55,7 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
       components: readComponents(call, role, open, report),
     });
   }
-  return { plans, findings };
+  return { plans, diagnostics };
 }
 
 /** The calls of `plan` that the default export consists of. */

@@ -18,7 +18,7 @@ import type { ForgetConditions } from "../lower/forgetting.ts";
 import { lowerHandler, lowerWrites, type HandlerSource, type HandlerWrites } from "../lower/lowerHandler.ts";
 import { typeText } from "../lower/typeText.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
-import { constructorObstacles, inheritanceObstacles } from "./inheritance.ts";
+import { constructorBlockers, inheritanceBlockers } from "./inheritance.ts";
 import { sharedInitialValues } from "./initialValues.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -99,8 +99,8 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     foreignDecorators: foreign,
     notUnderstood: [
       ...(declaration.external ? [] : foreign.map((at) => ({ why: "a decorator that is not Riven's", span: at }))),
-      ...inheritanceObstacles(owner, span),
-      ...constructorObstacles(owner, span),
+      ...inheritanceBlockers(owner, span),
+      ...constructorBlockers(owner, span),
       ...(declaration.external ? [] : sharedInitialValues(owner, facts, span, askOf(open))),
     ],
   };

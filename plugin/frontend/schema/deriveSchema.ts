@@ -12,7 +12,7 @@ import { permittedSenders } from "./senders.ts";
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
   const opened = openProject(folder);
-  return opened.findings === undefined ? deriveSchema(opened.project, readProtocol(opened.project)) : undefined;
+  return opened.diagnostics === undefined ? deriveSchema(opened.project, readProtocol(opened.project)) : undefined;
 }
 
 /** Describes every payload type, durable field type and constructor parameter of a protocol. */

@@ -1,8 +1,8 @@
 /** Determines which roles may send to each handler, and reports the sends that a handler's `from` excludes. */
 import { Node } from "ts-morph";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { foreignDecorators } from "../read/foreignDecorators.ts";
@@ -38,8 +38,8 @@ export function permittedSenders(open: OpenProject, protocol: Protocol): (handle
 }
 
 /** Reports RVN170 for each send from a role that the handler's `from` does not name. */
-export function checkSenders(open: OpenProject, protocol: Protocol): readonly Finding[] {
-  const findings = findSends(open, protocol).sends.flatMap(({ sender, role, handler, span }) => {
+export function checkSenders(open: OpenProject, protocol: Protocol): readonly Diagnostic[] {
+  const diagnostics = findSends(open, protocol).sends.flatMap(({ sender, role, handler, span }) => {
     const receiver = findRole(protocol, role);
     const from = receiver && findHandler(receiver, handler)?.from;
     // A `from` that names no role has a diagnostic of its own.
@@ -50,9 +50,9 @@ export function checkSenders(open: OpenProject, protocol: Protocol): readonly Fi
     ];
     // A helper that several handlers call is reported once.
     const key = JSON.stringify([span.file, span.line, message]);
-    return [[key, createFinding("RVN170", message, span, { related })] as const];
+    return [[key, createDiagnostic("RVN170", message, span, { related })] as const];
   });
-  return [...new Map(findings.reverse()).values()].reverse();
+  return [...new Map(diagnostics.reverse()).values()].reverse();
 }
 
 /** Finds the sends of the source, and the roles that have code which the analysis does not follow. */

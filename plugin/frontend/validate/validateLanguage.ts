@@ -1,6 +1,6 @@
 /** What the language does not allow, or what it allows and a rewrite cannot use. */
 import { Node } from "ts-morph";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import { Reporter } from "../reporter.ts";
 import { askAnew, searchAnew } from "../syntax/ask.ts";
@@ -22,7 +22,7 @@ import { validateModuleState } from "./checks/validateModuleState.ts";
 import { validateOrder } from "./checks/validateOrder.ts";
 import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
 import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
-import { validatePromises } from "./checks/validateAssumptions.ts";
+import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateReferences } from "./checks/validateReferences.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
@@ -38,7 +38,7 @@ const validators: readonly Validator[] = [
   validateHandlers,
   validateTimers,
   validateForget,
-  validatePromises,
+  validateAssumptions,
   validateAsync,
   validateOutsideWorld,
   validateModuleState,
@@ -52,12 +52,12 @@ const validators: readonly Validator[] = [
 ];
 
 /**
- * Every finding about the language in the roles of a protocol, sorted by place. An error means that the class may not
+ * Every diagnostic about the language in the roles of a protocol, sorted by place. An error means that the class may not
  * behave as the runtime promises, or that an analysis of it would be void; a warning, that it runs but cannot be
  * rewritten; a hint, that something is probably not what was meant.
  */
-export function validateLanguage(open: OpenProject): readonly Finding[] {
-  const { report, findings } = new Reporter(open.root);
+export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
+  const { report, diagnostics } = new Reporter(open.root);
   const search = open.kept?.search ?? searchAnew;
   const code = new SearchedCode(search);
   const roles = roleDeclarations(open.sources).map((role) => roleCode(role, code));
@@ -85,10 +85,10 @@ export function validateLanguage(open: OpenProject): readonly Finding[] {
     report,
   };
   for (const validate of validators) validate(check);
-  return findings.toSorted(byPlace);
+  return diagnostics.toSorted(byPlace);
 }
 
-function byPlace(a: Finding, b: Finding): number {
+function byPlace(a: Diagnostic, b: Diagnostic): number {
   if (a.span.file !== b.span.file) return a.span.file < b.span.file ? -1 : 1;
   return a.span.start - b.span.start || a.span.end - b.span.end;
 }

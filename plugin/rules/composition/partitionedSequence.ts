@@ -20,20 +20,20 @@ import { inferEffectFootprint } from "../../analysis/footprints/inferFootprints.
 import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { quote } from "../../analysis/quote.ts";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component, Forward, RoutingKey } from "../../model/component.ts";
 import type { Effect } from "../../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import { findStaying, isDurable } from "../decoupling/refusals/separatedDurability.ts";
 
-export function refuseSequenceSpread(
+export function checkPartitionedSequence(
   protocol: Protocol,
   role: Role,
   plan: RequestedPlan,
   components: readonly Component[],
-): readonly Finding[] {
+): readonly Diagnostic[] {
   return components.flatMap((receiver) => {
     const refused = receiver.forwards.find((forward) => {
       const sender = components.find(({ name }) => name === forward.from);
@@ -54,7 +54,7 @@ function refuseLogs(
   sender: Component,
   receiver: Component,
   forward: Forward,
-): readonly Finding[] {
+): readonly Diagnostic[] {
   const handler = findHandler(role, forward.handler);
   const leaves = handler?.body?.effects.find(
     (effect) => forward.effects.includes(effect.id) && isDurable(role, effect),
@@ -65,7 +65,7 @@ function refuseLogs(
   if (stays === undefined) return [];
   const [what, tells] = [quote(protocol, leaves.span, forward.handler), quote(protocol, stays.span, stays.cell.field)];
   return [
-    createFinding(
+    createDiagnostic(
       "RVN319",
       `\`${receiver.name}\` cannot be partitioned: ${what} of \`${forward.handler}\` is durable there, each partition has a log of its own, and ${tells} in \`${forward.from}\` tells which came first.`,
       plan.components.find(({ name }) => name === receiver.name)?.into?.span ?? plan.span,
@@ -78,7 +78,7 @@ function refuseLogs(
           `\`${forward.handler}\` runs twice in \`${forward.from}\`, and forwards to two partitions of \`${receiver.name}\`; the second has written before the first.`,
           "The node crashes, and comes back with the later record and without the earlier one.",
         ],
-        advice: `Leave \`${receiver.name}\` in one instance, or move all that \`${forward.handler}\` does.`,
+        help: `Leave \`${receiver.name}\` in one instance, or move all that \`${forward.handler}\` does.`,
       },
     ),
   ];
@@ -136,7 +136,7 @@ function refuse(
   components: readonly Component[],
   receiver: Component,
   forward: Forward,
-): Finding {
+): Diagnostic {
   const sender = components.find(({ name }) => name === forward.from);
   const requestOf = (name: string): RequestedPlan["components"][number] | undefined =>
     plan.components.find((component) => component.name === name);
@@ -144,7 +144,7 @@ function refuse(
   const asked = requestOf(spread)?.into?.span ?? plan.span;
   const what = quote(protocol, forward.region, forward.name);
   const both = sender?.partitioning !== undefined && receiver.partitioning !== undefined;
-  return createFinding(
+  return createDiagnostic(
     "RVN319",
     `\`${spread}\` cannot be partitioned: \`${receiver.name}\` relies on the order in which \`${forward.from}\` forwards ${what}, and ` +
       `${both ? "the two would be spread by different columns" : `with several instances of \`${spread}\` there is no such order`}.`,
@@ -163,7 +163,7 @@ function refuse(
               `\`${forward.handler}\` runs twice in \`${forward.from}\` and forwards to two partitions of \`${receiver.name}\`; the first is slow.`,
               `Whoever hears of the second writes to the first, which does not know yet.`,
             ],
-      advice: `Leave \`${spread}\` in one instance, or spread \`${forward.from}\` and \`${receiver.name}\` by the same columns.`,
+      help: `Leave \`${spread}\` in one instance, or spread \`${forward.from}\` and \`${receiver.name}\` by the same columns.`,
     },
   );
 }

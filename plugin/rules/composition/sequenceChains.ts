@@ -13,8 +13,8 @@
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads.ts";
 import { quote } from "../../analysis/quote.ts";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component, Forward } from "../../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
 
@@ -24,11 +24,11 @@ interface Edge {
   readonly forward: Forward;
 }
 
-export function refuseSequenceChains(
+export function checkSequenceChains(
   protocol: Protocol,
   role: Role,
   components: readonly Component[],
-): readonly Finding[] {
+): readonly Diagnostic[] {
   const edges = components.flatMap((to) =>
     to.forwards.flatMap((forward): readonly Edge[] =>
       isStateful(forward) ? [{ from: forward.from, to, forward }] : [],
@@ -100,9 +100,9 @@ function isAcknowledged({ forward }: Edge): boolean {
   return forward.channel === "acknowledged";
 }
 
-function refuse(protocol: Protocol, { from, to, forward }: Edge, teller: Component): Finding {
+function refuse(protocol: Protocol, { from, to, forward }: Edge, teller: Component): Diagnostic {
   const what = quote(protocol, forward.region, forward.name);
-  return createFinding(
+  return createDiagnostic(
     "RVN227",
     `\`${to.name}\` follows what \`${from}\` forwards, ${what} for one, and \`${teller.name}\` may know of that first: what \`${teller.name}\` sends can lead to a message to \`${to.name}\`.`,
     forward.region,
@@ -112,7 +112,7 @@ function refuse(protocol: Protocol, { from, to, forward }: Edge, teller: Compone
         `\`${forward.handler}\` runs in \`${from}\`; what it forwards to \`${to.name}\` is slow, and \`${teller.name}\` comes to know of it.`,
         `Whoever hears of it from \`${teller.name}\` sends to \`${to.name}\`, which does not know yet.`,
       ],
-      advice: `Let \`${to.name}\` and \`${teller.name}\` be one component, or have each wait for the next (\`hold: true\`) all the way to \`${to.name}\`.`,
+      help: `Let \`${to.name}\` and \`${teller.name}\` be one component, or have each wait for the next (\`hold: true\`) all the way to \`${to.name}\`.`,
     },
   );
 }

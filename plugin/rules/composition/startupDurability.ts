@@ -5,8 +5,8 @@
  * handled can be taken for lost; these handlers have none.
  */
 import { quote } from "../../analysis/quote.ts";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component } from "../../model/component.ts";
 import { printEffect, type Effect } from "../../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
@@ -18,11 +18,11 @@ interface Written {
   readonly effect: Effect;
 }
 
-export function refuseStartsApart(
+export function checkStartupDurability(
   protocol: Protocol,
   role: Role,
   components: readonly Component[],
-): readonly Finding[] {
+): readonly Diagnostic[] {
   const written = components.flatMap((component) => durablyWritten(role, component, components));
   const isFirst = ({ handler }: Written): boolean => {
     const kind = findHandler(role, handler)?.trigger.kind;
@@ -56,11 +56,11 @@ function durablyWritten(role: Role, component: Component, all: readonly Componen
   );
 }
 
-function refuse(protocol: Protocol, first: Written, other: Written): Finding {
+function refuse(protocol: Protocol, first: Written, other: Written): Diagnostic {
   const text = ({ effect }: Written): string => quote(protocol, effect.span, printEffect(effect));
   const isSpread = other.component === first.component;
   const there = isSpread ? "another partition" : `\`${other.component}\``;
-  return createFinding(
+  return createDiagnostic(
     "RVN213",
     `\`${first.handler}\` writes ${text(first)} in \`${first.component}\` before everything else that the node does, and \`${other.handler}\` ` +
       `writes ${text(other)} in ${there}: after a crash the later one may be there without the first.`,
@@ -71,7 +71,7 @@ function refuse(protocol: Protocol, first: Written, other: Written): Finding {
         `The node is up: \`${first.component}\` runs \`${first.handler}\`, and its disk is slow; ${there} handles \`${other.handler}\`, and has written it down.`,
         `The node crashes, and comes back: what \`${first.handler}\` did before that is not there.`,
       ],
-      advice: `Keep \`${first.handler}\` in one component with all that is durable${isSpread ? ", and do not partition that" : ""}.`,
+      help: `Keep \`${first.handler}\` in one component with all that is durable${isSpread ? ", and do not partition that" : ""}.`,
     },
   );
 }

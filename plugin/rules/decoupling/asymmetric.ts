@@ -28,12 +28,12 @@
  * in C1 is stable. A crash of either end takes the volatile state of both, as one node.
  */
 import { names } from "../../analysis/quote.ts";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler } from "../../model/protocol.ts";
 import { boundOf } from "./pushDown.ts";
-import { verdict, type Decoupling, type DecouplingRule, type HandlerCut, type Part } from "../rule.ts";
+import { verdict, type Decoupling, type DecouplingRule, type HandlerSlice, type Part } from "../rule.ts";
 import type { Split } from "../split.ts";
 import { prepareReturns } from "./splitCode.ts";
 import { refuseSeveralPieces } from "./refusals/splitRefusals.ts";
@@ -52,12 +52,12 @@ export const asymmetric: DecouplingRule = {
     if ("refusals" in prepared) return { kind: "refused", refusals: prepared.refusals };
     const { split } = prepared;
     const refusals = refuseSeveralPieces(step, split);
-    const cuts = split.cuts.map((cut): HandlerCut => {
-      const above = boundOf(step.role, split, cut);
-      const made = { handler: cut.handler, cut: cut.cut, to: to.name, channel: "acknowledged" as const };
+    const slices = split.slices.map((slice): HandlerSlice => {
+      const above = boundOf(step.role, split, slice);
+      const made = { handler: slice.handler, slice: slice.slice, to: to.name, channel: "acknowledged" as const };
       return above === undefined ? made : { ...made, above };
     });
-    return verdict(refusals, () => ({ proof: prove(step, split, to, cuts), outcome: { cuts, parks: {} } }));
+    return verdict(refusals, () => ({ proof: prove(step, split, to, slices), outcome: { slices, parks: {} } }));
   },
 };
 
@@ -76,10 +76,10 @@ function partWith({ role, others, returned }: Decoupling): Part | undefined {
   return second === undefined ? part : undefined;
 }
 
-function refuseSeveral(step: Decoupling): Finding {
+function refuseSeveral(step: Decoupling): Diagnostic {
   const [part] = step.returned;
   const handler = findHandler(step.role, part?.handler ?? "");
-  return createFinding(
+  return createDiagnostic(
     "RVN227",
     `\`${part?.handler ?? step.component}\` would have to change the state of several components, ${names(step.others.map(({ name }) => name))}: it has no single instant at which that happens.`,
     handler?.nameSpan ?? step.role.nameSpan,
@@ -89,19 +89,19 @@ function refuseSeveral(step: Decoupling): Finding {
         `\`${part?.handler ?? step.component}\` has been applied in one of them, and not yet in the other.`,
         "Somebody asks both, and hears of half of it.",
       ],
-      advice: "Keep the state that it changes in one component.",
+      help: "Keep the state that it changes in one component.",
     },
   );
 }
 
-function prove(step: Decoupling, split: Split, to: Part, cuts: readonly HandlerCut[]): Proof {
-  const handlers = names([...new Set(cuts.map(({ handler }) => handler))]);
+function prove(step: Decoupling, split: Split, to: Part, slices: readonly HandlerSlice[]): Proof {
+  const handlers = names([...new Set(slices.map(({ handler }) => handler))]);
   return {
     rule: asymmetric.name,
-    statement: `\`${step.component}\` needs nothing of \`${to.name}\`; what ${handlers} ${cuts.length === 1 ? "does" : "do"} there is acknowledged before anything leaves \`${step.component}\`.`,
+    statement: `\`${step.component}\` needs nothing of \`${to.name}\`; what ${handlers} ${slices.length === 1 ? "does" : "do"} there is acknowledged before anything leaves \`${step.component}\`.`,
     facts: [
       ...describeSplit(step, split),
-      ...cuts.flatMap(({ handler, above }) =>
+      ...slices.flatMap(({ handler, above }) =>
         above === undefined
           ? []
           : [

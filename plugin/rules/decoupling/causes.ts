@@ -2,7 +2,7 @@
 import type { Causes } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
-import { projectComponent, type PlacedCut } from "../../analysis/slicing/projectComponent.ts";
+import { projectComponent, type PlacedSlice } from "../../analysis/slicing/projectComponent.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import type { Decoupling, Part } from "../rule.ts";
 
@@ -13,14 +13,14 @@ import type { Decoupling, Part } from "../rule.ts";
  * that come after it because of a message are at the end of a path.) And all that components send that forward to this one:
  * what is told late here may come before what they have done since.
  */
-export function causesOf(step: Decoupling, component: Part, cuts: readonly PlacedCut[]): readonly Causes[] {
+export function causesOf(step: Decoupling, component: Part, slices: readonly PlacedSlice[]): readonly Causes[] {
   const { role } = step;
-  const seen = projectComponent(role, { ...component, left: [...component.left, ...cuts] });
-  const followers = new Set(followersOf(seen, new Set(cuts.map(({ handler }) => handler))));
+  const seen = projectComponent(role, { ...component, left: [...component.left, ...slices] });
+  const followers = new Set(followersOf(seen, new Set(slices.map(({ handler }) => handler))));
   const entering = component.handlers
     .filter((name) => followers.has(name))
     .map((handler): Causes => {
-      const gone = new Set(cuts.filter((cut) => cut.handler === handler).flatMap(({ cut }) => cut.effects));
+      const gone = new Set(slices.filter((slice) => slice.handler === handler).flatMap(({ slice }) => slice.effects));
       const effects = findHandler(role, handler)?.body?.effects ?? [];
       return { handler, effects: effects.map(({ id }) => id).filter((id) => !gone.has(id)) };
     });

@@ -24,17 +24,17 @@
  * what C2 sends is sent later than that. So no message of a leaves, from either component, before what a wrote or read is
  * stable. C2 has nothing to recover; a forward that an earlier incarnation of the node sent is refused, which is an omission.
  */
-import { inferCuts } from "../../analysis/slicing/inferSlices.ts";
+import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { names } from "../../analysis/quote.ts";
-import { createFinding } from "../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { printSend, type SendEffect } from "../../model/effect.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
-import { refuseCut } from "./refusals/sliceRefusals.ts";
+import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseOrderedParts } from "./refusals/separatedFifo.ts";
-import { statelessParts, type Decoupling, type DecouplingRule, type HandlerCut, type MovedPart } from "../rule.ts";
+import { statelessParts, type Decoupling, type DecouplingRule, type HandlerSlice, type MovedPart } from "../rule.ts";
 import { askedFor } from "../wording.ts";
 
 export const functional: DecouplingRule = {
@@ -47,42 +47,42 @@ export const functional: DecouplingRule = {
     const decided = statelessParts(step).map((part) => decidePart(step, part));
     const refusals = decided.flatMap((one) => one.refusals);
     if (refusals.length > 0) return { kind: "refused", refusals };
-    const cuts = decided.flatMap((one) => one.cuts);
-    return { kind: "proved", proof: prove(step, cuts), outcome: { cuts, parks: {} } };
+    const slices = decided.flatMap((one) => one.slices);
+    return { kind: "proved", proof: prove(step, slices), outcome: { slices, parks: {} } };
   },
 };
 
 interface Decided {
-  readonly refusals: readonly Finding[];
-  readonly cuts: readonly HandlerCut[];
+  readonly refusals: readonly Diagnostic[];
+  readonly slices: readonly HandlerSlice[];
 }
 
 function decidePart(step: Decoupling, part: MovedPart): Decided {
   const handler = findHandler(step.role, part.handler);
-  if (handler?.body === undefined) return { refusals: [], cuts: [] };
-  const before = [...refuseDark(step, part, handler), ...refuseOrderedParts(step, part, handler)];
-  if (before.length > 0) return { refusals: before, cuts: [] };
-  const { cuts, refused } = inferCuts(step.protocol, step.role, handler, part.effects);
+  if (handler?.body === undefined) return { refusals: [], slices: [] };
+  const before = [...refuseOpaqueEffect(step, part, handler), ...refuseOrderedParts(step, part, handler)];
+  if (before.length > 0) return { refusals: before, slices: [] };
+  const { slices, refused } = inferSlices(step.protocol, step.role, handler, part.effects);
   return {
-    refusals: refused.map((one) => refuseCut(step, part, one)),
-    cuts: cuts.map((cut) => ({ handler: handler.name, cut })),
+    refusals: refused.map((one) => refuseSlice(step, part, one)),
+    slices: slices.map((slice) => ({ handler: handler.name, slice })),
   };
 }
 
 /** What is not understood is not cut; and it may change, under its neighbours, what they take for configuration. */
-function refuseDark(step: Decoupling, part: MovedPart, handler: Handler): readonly Finding[] {
+function refuseOpaqueEffect(step: Decoupling, part: MovedPart, handler: Handler): readonly Diagnostic[] {
   const usesFields = inferFootprint(step.role, handler).uses.length > 0;
-  const [dark] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((one) =>
+  const [opaque] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((one) =>
     inferFootprint(step.role, one).everything.map((why) => ({ culprit: one.name, why })),
   );
-  if (dark === undefined) return [];
-  const { culprit, why } = dark;
+  if (opaque === undefined) return [];
+  const { culprit, why } = opaque;
   const consequence =
     culprit === handler.name
       ? "what would have to travel with the send is not known"
       : `\`${culprit}\` may change any field, also those that the send in \`${step.component}\` would take for fixed`;
   return [
-    createFinding(
+    createDiagnostic(
       "RVN212",
       `Nothing of \`${handler.name}\` can go to \`${step.component}\`: in \`${culprit}\` the analysis does not follow ${why.why}, so ${consequence}.`,
       why.span,
@@ -97,31 +97,31 @@ function refuseDark(step: Decoupling, part: MovedPart, handler: Handler): readon
           `Suppose that this expression changes a field that \`${handler.name}\` uses.`,
           `\`${step.component}\` has fields of its own and would not see the change.`,
         ],
-        advice: "Write it so that it can be followed.",
+        help: "Write it so that it can be followed.",
       },
     ),
   ];
 }
 
-function prove(step: Decoupling, cuts: readonly HandlerCut[]): Proof {
-  const described = cuts.map(({ handler, cut }) => {
+function prove(step: Decoupling, slices: readonly HandlerSlice[]): Proof {
+  const described = slices.map(({ handler, slice }) => {
     const effects = findHandler(step.role, handler)?.body?.effects ?? [];
     const sends = effects.filter(
-      (effect): effect is SendEffect => effect.kind === "send" && cut.effects.includes(effect.id),
+      (effect): effect is SendEffect => effect.kind === "send" && slice.effects.includes(effect.id),
     );
     const travelling = [
-      ...cut.live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
-      ...cut.references.map(({ name }) => name),
+      ...slice.live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
+      ...slice.references.map(({ name }) => name),
     ];
     const title = names(sends.map((send) => printSend(handler, send)));
-    const ahead = cut.hoisted.map(({ name }) => name);
+    const ahead = slice.hoisted.map(({ name }) => name);
     return (
       `${title} ${sends.length === 1 ? "observes" : "observe"} no mutable state where ${sends.length === 1 ? "it runs" : "they run"}` +
       (travelling.length === 0 ? "" : `; ${names(travelling)} ${travelling.length === 1 ? "travels" : "travel"}`) +
       `${ahead.length === 0 ? "" : `; ${names(ahead)} ${ahead.length === 1 ? "is" : "are"} computed before it leaves`}.`
     );
   });
-  const handlers = [...new Set(cuts.map(({ handler }) => handler))];
+  const handlers = [...new Set(slices.map(({ handler }) => handler))];
   return {
     rule: functional.name,
     statement: `What \`${step.component}\` takes out of ${names(handlers)} only sends, from the message and from configuration.`,

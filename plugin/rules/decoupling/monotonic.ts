@@ -65,20 +65,20 @@ export const monotonic: DecouplingRule = {
     const { split } = prepared;
     const durable = refuseDurableInAnyOrder(step, split);
     if (durable.length > 0) return { kind: "refused", refusals: durable };
-    const forwarded = split.cuts.map(({ name }) => name);
-    const { obstacles, parks, facts } = inferOrderSensitivity(split.receiver.role, { forwarded });
+    const forwarded = split.slices.map(({ name }) => name);
+    const { blockers, parks, facts } = inferOrderSensitivity(split.receiver.role, { forwarded });
     const waiting = waitingOf(split, parks);
     const parkedInOrder = refuseParkedFifo(step, waiting.parks);
-    const sensitive = [...obstacles, ...waiting.obstacles];
+    const sensitive = [...blockers, ...waiting.blockers];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, almost: true };
     return {
       kind: "proved",
       proof: prove(step, split, facts, waiting.parks),
       outcome: {
-        cuts: split.cuts.map(({ handler, cut, name }) => {
+        slices: split.slices.map(({ handler, slice, name }) => {
           const wakes = wakesOf(split, name, waiting.parks);
-          const made = { handler, cut, channel: "repeatable" as const };
+          const made = { handler, slice, channel: "repeatable" as const };
           return wakes.length === 0 ? made : { ...made, wakes };
         }),
         parks: waiting.parks,

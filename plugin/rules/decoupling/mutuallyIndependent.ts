@@ -37,11 +37,11 @@
 import { inferFootprint, stateFields, type Footprint } from "../../analysis/footprints/inferFootprints.ts";
 import { projectComponent, type ComponentCode } from "../../analysis/slicing/projectComponent.ts";
 import { list, names } from "../../analysis/quote.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
-import { refuseFifoApart } from "./refusals/separatedFifo.ts";
-import { refuseNotUnderstood } from "./refusals/opaqueCode.ts";
+import { refuseSeparatedFifo } from "./refusals/separatedFifo.ts";
+import { refuseOpaque } from "./refusals/opaqueCode.ts";
 import { movesState, verdict, type Decoupling, type DecouplingRule } from "../rule.ts";
 import { refuseSharedState } from "./refusals/sharedState.ts";
 
@@ -53,15 +53,15 @@ export const mutuallyIndependent: DecouplingRule = {
   decide: (step) => {
     const handlers = step.handlers.map(({ handler }) => handler);
     const moved = footprintsIn(step.role, { handlers, left: step.left, forwarded: [] });
-    const refusals = step.others.flatMap((other): readonly Finding[] => {
+    const refusals = step.others.flatMap((other): readonly Diagnostic[] => {
       const staying = footprintsIn(step.role, other);
       return [
-        ...refuseNotUnderstood(step, moved, staying, other.name),
+        ...refuseOpaque(step, moved, staying, other.name),
         ...refuseSharedState(step, moved, staying, other.name),
-        ...refuseFifoApart(step, other),
+        ...refuseSeparatedFifo(step, other),
       ];
     });
-    return verdict(refusals, () => ({ proof: prove(step, moved), outcome: { cuts: [], parks: {} } }));
+    return verdict(refusals, () => ({ proof: prove(step, moved), outcome: { slices: [], parks: {} } }));
   },
 };
 

@@ -1,6 +1,6 @@
 /** Messages that wait for an entry: what they wait for, and which forwards bring it. */
-import type { OrderObstacle, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
-import { isColumn, isRouteTerm, simplify, toKeyPart } from "../../analysis/keys/keyTerms.ts";
+import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
+import { isColumn, isRouteTerm, simplify, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import type { RoutingKey, Waiting } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { findHandler } from "../../model/protocol.ts";
@@ -11,7 +11,7 @@ import type { Split } from "../split.ts";
 export interface WaitingMessages {
   readonly parks: { readonly [handler: string]: Waiting };
   /** What a message cannot wait for: the runtime finds it by columns of messages, and hears of it by forwards. */
-  readonly obstacles: readonly OrderObstacle[];
+  readonly blockers: readonly OrderBlocker[];
 }
 
 export function waitingOf(split: Split, parks: { readonly [handler: string]: Parking }): WaitingMessages {
@@ -30,7 +30,7 @@ export function waitingOf(split: Split, parks: { readonly [handler: string]: Par
         columns === undefined || stray !== undefined ? [] : [[handler, { field, key: columns }] as const],
       ),
     ),
-    obstacles: found.flatMap(({ handler, field, columns, stray, place }): readonly OrderObstacle[] => {
+    blockers: found.flatMap(({ handler, field, columns, stray, place }): readonly OrderBlocker[] => {
       if (columns !== undefined && stray === undefined) return [];
       const cell = { field, keys: [], aspect: "has" } as const;
       const [first] = writesOf(split, field);
@@ -83,12 +83,12 @@ function writesOf(split: Split, field: string): readonly { readonly name: string
   );
 }
 
-function isForward({ cuts }: Split, name: string): boolean {
-  return cuts.some((cut) => cut.name === name);
+function isForward({ slices }: Split, name: string): boolean {
+  return slices.some((slice) => slice.name === name);
 }
 
 function columnsOf(key: Term | undefined): RoutingKey | undefined {
   if (key === undefined) return undefined;
   const simple = simplify(key);
-  return isColumn(simple) && isRouteTerm(simple) ? [toKeyPart(simple)] : undefined;
+  return isColumn(simple) && isRouteTerm(simple) ? [toKeySegment(simple)] : undefined;
 }

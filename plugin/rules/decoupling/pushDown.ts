@@ -10,7 +10,7 @@
  * - Its values are totally ordered, so that "not above" is transitive. Numbers and strings together are not.
  * - An acknowledged forward has been applied: the fragment cannot throw, which would roll the write back.
  */
-import { isDoubtful } from "../../analysis/monotonicity/mayBeIncomparable.ts";
+import { mayBeIncomparable } from "../../analysis/monotonicity/mayBeIncomparable.ts";
 import { isOfType } from "../../analysis/monotonicity/terms/isOfType.ts";
 import { isOutdated } from "../../analysis/monotonicity/isOutdated.ts";
 import { meaningOf, shapeAt } from "../../analysis/monotonicity/terms/locations.ts";
@@ -23,10 +23,10 @@ import type { Condition, Region, WriteEffect } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 import { sameTerm, type Cell, type Primitive, type Term } from "../../model/term.ts";
-import type { Split, SplitCut } from "../split.ts";
+import type { Split, SplitSlice } from "../split.ts";
 
 /** What has to exceed all that was applied before, as it travels; undefined when every forward may matter. */
-export function boundOf(role: Role, { receiver }: Split, { name, cut }: SplitCut): Forward["above"] {
+export function boundOf(role: Role, { receiver }: Split, { name, slice }: SplitSlice): Forward["above"] {
   const body = findHandler(receiver.role, name)?.body;
   if (body === undefined || body.throws.length > 0) return undefined;
   const { effects } = body;
@@ -36,11 +36,11 @@ export function boundOf(role: Role, { receiver }: Split, { name, cut }: SplitCut
     (one) =>
       effects.every(({ guard }) => guard.some((condition) => isSameTest(maxTestOf(condition), one))) &&
       effects.some(
-        (effect) => effect.kind === "write" && raisesTo(effect, one) && isUnconditional(effect, one, cut.region),
+        (effect) => effect.kind === "write" && raisesTo(effect, one) && isUnconditional(effect, one, slice.region),
       ) &&
       onlyGrows(role, one.cell),
   );
-  return test === undefined ? undefined : travelling(cut.live, test.value);
+  return test === undefined ? undefined : travelling(slice.live, test.value);
 }
 
 /** Whether nothing inside the fragment but the test decides on the write. What stays outside held when it was forwarded. */
@@ -102,7 +102,7 @@ function raises(role: Role, view: WriteView, type: Primitive): boolean {
         !isOutdated(handler, test.cell, effect) &&
         (resultTypeOf(test.value) === type ||
           isOfType(role, handler.handler.payload?.columns ?? [], test.value, type)) &&
-        !isDoubtful(view, test.value),
+        !mayBeIncomparable(view, test.value),
     );
 }
 
@@ -117,7 +117,7 @@ function resultTypeOf(term: Term): Primitive | undefined {
   return ARITHMETIC.has(term.name) ? "number" : term.gives;
 }
 
-function travelling(live: SplitCut["cut"]["live"], value: Term): Forward["above"] {
+function travelling(live: SplitSlice["slice"]["live"], value: Term): Forward["above"] {
   for (const { name, term, columns } of live) {
     if (term !== undefined && sameTerm(term, value)) return { name, path: [] };
     if (term?.kind !== "payload" || value.kind !== "payload") continue;

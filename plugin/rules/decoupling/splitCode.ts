@@ -1,21 +1,21 @@
 /** The two halves of a split: the code that each component would have, and what is wrong with them whatever the rule. */
 import { forwardName, freshName } from "../../analysis/slicing/freshNames.ts";
-import { inferCuts } from "../../analysis/slicing/inferSlices.ts";
+import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { findHandler } from "../../model/protocol.ts";
-import { refuseCut } from "./refusals/sliceRefusals.ts";
-import { refuseAskingBack, refuseDependentHalves } from "./refusals/dependentComponents.ts";
-import { refuseDurableApart } from "./refusals/separatedDurability.ts";
-import { refuseFifoApart, refuseOrderedParts } from "./refusals/separatedFifo.ts";
-import { refuseDarkHalves } from "./refusals/opaqueCode.ts";
+import { refuseSlice } from "./refusals/sliceRefusals.ts";
+import { refuseAskingBack, refuseDependentComponents } from "./refusals/dependentComponents.ts";
+import { refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
+import { refuseSeparatedFifo, refuseOrderedParts } from "./refusals/separatedFifo.ts";
+import { refuseOpaqueComponents } from "./refusals/opaqueCode.ts";
 import { assertOneDirection, refuseForgottenBetween, refuseTriggers } from "./refusals/splitRefusals.ts";
 import { refuseThrows } from "./refusals/separatedExceptions.ts";
 import { statefulParts, type Decoupling, type MovedPart, type Part } from "../rule.ts";
-import type { Half, Split, SplitCut } from "../split.ts";
+import type { Half, Split, SplitSlice } from "../split.ts";
 
-export type Prepared = { readonly split: Split } | { readonly refusals: readonly Finding[] };
+export type Prepared = { readonly split: Split } | { readonly refusals: readonly Diagnostic[] };
 
 /** Effects on state of the new component leave the handlers of the others. */
 export function prepareForwards(step: Decoupling): Prepared {
@@ -24,16 +24,16 @@ export function prepareForwards(step: Decoupling): Prepared {
   if (asking.length > 0) return { refusals: asking };
   const found = cutOut(step, parts, step.owned);
   if ("refusals" in found) return found;
-  const { cuts } = found;
+  const { slices } = found;
   const senders = step.others.map((other): Half => ({
     component: other.name,
-    role: projectComponent(step.role, { ...other, left: [...other.left, ...cuts] }),
+    role: projectComponent(step.role, { ...other, left: [...other.left, ...slices] }),
   }));
   const receiver = {
     component: step.component,
-    role: projectComponent(step.role, { handlers: handlersOf(step), left: step.left, forwarded: cuts }),
+    role: projectComponent(step.role, { handlers: handlersOf(step), left: step.left, forwarded: slices }),
   };
-  return judged(step, { cuts, senders, receiver });
+  return judged(step, { slices, senders, receiver });
 }
 
 /** Effects on state of another component leave the handlers of the new one. */
@@ -44,20 +44,20 @@ export function prepareReturns(step: Decoupling, to: Part): Prepared {
   );
   const found = cutOut(step, step.returned, [...staying, ...timers.filter((name) => !step.owned.includes(name))]);
   if ("refusals" in found) return found;
-  const { cuts } = found;
+  const { slices } = found;
   const sender = {
     component: step.component,
     role: projectComponent(step.role, {
       handlers: handlersOf(step),
-      left: [...step.left, ...cuts],
+      left: [...step.left, ...slices],
       forwarded: [],
     }),
   };
   const receiver = {
     component: to.name,
-    role: projectComponent(step.role, { ...to, forwarded: [...to.forwarded, ...cuts] }),
+    role: projectComponent(step.role, { ...to, forwarded: [...to.forwarded, ...slices] }),
   };
-  return judged(step, { cuts, senders: [sender], receiver });
+  return judged(step, { slices, senders: [sender], receiver });
 }
 
 function handlersOf({ handlers }: Decoupling): readonly string[] {
@@ -68,13 +68,13 @@ function judged(step: Decoupling, split: Split): Prepared {
   assertOneDirection(step);
   const refusals = [
     ...refuseTriggers(step, split),
-    ...refuseDarkHalves(step, split),
-    ...refuseDependentHalves(step, split),
+    ...refuseOpaqueComponents(step, split),
+    ...refuseDependentComponents(step, split),
     ...refuseThrows(step, split),
-    ...refuseDurableApart(step, split),
+    ...refuseSeparatedDurability(step, split),
     ...refuseForgottenBetween(step, split),
-    ...step.others.flatMap((other) => refuseFifoApart(step, other)),
-    ...split.cuts.flatMap(({ part }) => {
+    ...step.others.flatMap((other) => refuseSeparatedFifo(step, other)),
+    ...split.slices.flatMap(({ part }) => {
       const handler = findHandler(step.role, part.handler);
       return handler === undefined ? [] : refuseOrderedParts(step, part, handler);
     }),
@@ -86,19 +86,21 @@ function cutOut(
   step: Decoupling,
   parts: readonly MovedPart[],
   owned: readonly string[],
-): { readonly cuts: readonly SplitCut[] } | { readonly refusals: readonly Finding[] } {
+): { readonly slices: readonly SplitSlice[] } | { readonly refusals: readonly Diagnostic[] } {
   const { protocol, role } = step;
   const found = parts.flatMap((part) => {
     const handler = findHandler(role, part.handler);
-    return handler === undefined ? [] : [{ part, handler, ...inferCuts(protocol, role, handler, part.effects, owned) }];
+    return handler === undefined
+      ? []
+      : [{ part, handler, ...inferSlices(protocol, role, handler, part.effects, owned) }];
   });
-  const refusals = found.flatMap(({ part, refused }) => refused.map((one) => refuseCut(step, part, one)));
+  const refusals = found.flatMap(({ part, refused }) => refused.map((one) => refuseSlice(step, part, one)));
   if (refusals.length > 0) return { refusals };
   const taken = new Set([...role.handlers, ...role.members, ...role.fields].map(({ name }) => name));
-  const cuts = found.flatMap(({ part, handler, cuts: own }) =>
-    own.map((cut): SplitCut => {
+  const slices = found.flatMap(({ part, handler, slices: own }) =>
+    own.map((slice): SplitSlice => {
       const sends = (handler.body?.effects ?? []).filter(
-        (effect): effect is SendEffect => effect.kind === "send" && cut.effects.includes(effect.id),
+        (effect): effect is SendEffect => effect.kind === "send" && slice.effects.includes(effect.id),
       );
       const name = freshName(
         forwardName(
@@ -108,8 +110,8 @@ function cutOut(
         taken,
       );
       taken.add(name);
-      return { name, handler: handler.name, cut, part, whole: cut.whole };
+      return { name, handler: handler.name, slice, part, whole: slice.whole };
     }),
   );
-  return { cuts };
+  return { slices };
 }

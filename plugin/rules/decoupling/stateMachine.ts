@@ -45,7 +45,7 @@
 import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { names } from "../../analysis/quote.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler } from "../../model/protocol.ts";
 import { statefulParts, verdict, type Decoupling, type DecouplingRule, type Part } from "../rule.ts";
@@ -68,7 +68,9 @@ export const stateMachine: DecouplingRule = {
     const prepared = prepareForwards(step);
     if ("refusals" in prepared) return { kind: "refused", refusals: prepared.refusals };
     const { split } = prepared;
-    const entered = step.others.filter(({ handlers }) => split.cuts.some(({ handler }) => handlers.includes(handler)));
+    const entered = step.others.filter(({ handlers }) =>
+      split.slices.some(({ handler }) => handlers.includes(handler)),
+    );
     const [from, second] = entered;
     if (from === undefined || second !== undefined) {
       return { kind: "refused", refusals: refuseTwoSequences(step, split, entered) };
@@ -81,7 +83,7 @@ export const stateMachine: DecouplingRule = {
     const channel = step.hold === undefined ? "ordered" : "acknowledged";
     return verdict(refusals, () => ({
       proof: prove(step, split, from),
-      outcome: { cuts: split.cuts.map(({ handler, cut }) => ({ handler, cut, channel })), parks: {} },
+      outcome: { slices: split.slices.map(({ handler, slice }) => ({ handler, slice, channel })), parks: {} },
     }));
   },
 };
@@ -95,11 +97,11 @@ function directMessages({ role, handlers }: Decoupling): readonly string[] {
   return handlers.map(({ handler }) => handler).filter((name) => findHandler(role, name)?.trigger.kind === "message");
 }
 
-function refuseStale(step: Decoupling, split: Split, from: Part): readonly Finding[] {
+function refuseStale(step: Decoupling, split: Split, from: Part): readonly Diagnostic[] {
   const path = findPath(
     inferMessageFlow(step.protocol),
     step.role,
-    causesOf(step, from, split.cuts),
+    causesOf(step, from, split.slices),
     directMessages(step),
   );
   return path === undefined ? [] : [refuseStaleAfterAnswer(step, split, from, path)];

@@ -1,7 +1,7 @@
 /** Which key each message of a component is routed by: as the plan asks, or the coarsest legal one that spreads. */
 import { solveKeys, type KeyAnalysis, type KeyGroup, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
-import type { KeyObstacle } from "../../analysis/keys/keyBlockers.ts";
+import type { KeyBlocker } from "../../analysis/keys/keyBlockers.ts";
 import {
   columnFlaw,
   isRouteTerm,
@@ -12,7 +12,7 @@ import {
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
 import { printOwnership } from "../../analysis/dependencies/ownership.ts";
-import { bySpreading } from "../../analysis/keys/partitioning.ts";
+import { byPartitioning } from "../../analysis/keys/partitioning.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import type { Forward } from "../../model/component.ts";
@@ -26,11 +26,7 @@ import {
 } from "../../model/protocol.ts";
 import type { RequestedKey } from "../../model/requestedPlan.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
-import {
-  findRecoveryObstacle,
-  type KeyPositions,
-  type RecoveryObstacle,
-} from "../../analysis/keys/recoveryBlockers.ts";
+import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import { startsEmpty } from "../../analysis/footprints/startingEntries.ts";
 import type { Spreading } from "../rule.ts";
 
@@ -39,14 +35,12 @@ export interface ChosenKeys {
   readonly keys: { readonly [handlerOrForward: string]: readonly KeyTerm[] };
   /** For each column of the key, the policy of each group of handlers. */
   readonly policies: readonly (readonly KeyPolicy[])[];
-  readonly obstacles: readonly Obstacle[];
+  readonly blockers: readonly Blocker[];
 }
 
 /** Why a key cannot be had: for reasons of state, or because the piece of a handler that is routed does not see it. */
-export type Obstacle =
-  | KeyObstacle
-  | RecoveryObstacle
-  | { readonly kind: "out-of-reach"; readonly forward: Forward; readonly key: RouteTerm };
+export type Blocker =
+  KeyBlocker | RecoveryBlocker | { readonly kind: "out-of-reach"; readonly forward: Forward; readonly key: RouteTerm };
 
 export function chooseKeys(step: Spreading, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
   const solved = analysis.groups.map((group) => solveGroup(step, problem, group));
@@ -63,12 +57,12 @@ export function chooseKeys(step: Spreading, problem: KeyProblem, analysis: KeyAn
   const free = [...stateless, ...forwards];
   const hidden = step.fragments.flatMap((forward) => unreachable(step, forward, groups[forward.name] ?? []));
   const policies = Array.from({ length: width }, (_, i) => solved.flatMap(({ policies: columns }) => columns[i] ?? []));
-  const obstacles = [...solved.flatMap((one) => one.obstacles), ...hidden, ...free.flatMap((one) => one.obstacles)];
+  const blockers = [...solved.flatMap((one) => one.blockers), ...hidden, ...free.flatMap((one) => one.blockers)];
   return {
     keys: { ...groups, ...Object.fromEntries(free.map(({ name, key }) => [name, key])) },
     policies,
     // Without a key there is more to say than that what has no key anyway cannot be done by it.
-    obstacles: obstacles.length > 0 ? obstacles : recoveryObstacles(step, analysis, policies),
+    blockers: blockers.length > 0 ? blockers : recoveryBlockers(step, analysis, policies),
   };
 }
 
@@ -83,17 +77,17 @@ export function positionsOf(coordinates: readonly (readonly KeyPolicy[])[]): Key
   );
 }
 
-function recoveryObstacles(
+function recoveryBlockers(
   { protocol, role }: Spreading,
   { recovering }: KeyAnalysis,
   policies: readonly (readonly KeyPolicy[])[],
-): readonly RecoveryObstacle[] {
+): readonly RecoveryBlocker[] {
   const positions = positionsOf(policies);
   return recovering.flatMap((name) => {
     const handler = findHandler(role, name);
     if (handler === undefined) return [];
     return (
-      findRecoveryObstacle(role, handler, positions) ??
+      findRecoveryBlocker(role, handler, positions) ??
       startingEntries(protocol, role, handler) ??
       otherPartition(role, handler, policies) ??
       []
@@ -102,7 +96,7 @@ function recoveryObstacles(
 }
 
 /** Partitions go through the entries that they have, and all have those that the class starts with. */
-function startingEntries(protocol: Protocol, role: Role, handler: Handler): RecoveryObstacle | undefined {
+function startingEntries(protocol: Protocol, role: Role, handler: Handler): RecoveryBlocker | undefined {
   const accesses = inferFootprint(role, handler).accesses.filter(
     ({ cell }) => findTimer(role, cell.field) === undefined,
   );
@@ -125,7 +119,7 @@ function otherPartition(
   role: Role,
   handler: Handler,
   policies: readonly (readonly KeyPolicy[])[],
-): RecoveryObstacle | undefined {
+): RecoveryBlocker | undefined {
   // For each column of the key, one of the groups of handlers has the field.
   const ownerOf = (field: string): string =>
     policies.map((groups) => groups.flatMap(({ through }) => through[field] ?? []).map(printOwnership)).join("; ");
@@ -140,7 +134,7 @@ function otherPartition(
 interface Solved {
   /** One for each column of the key. */
   readonly policies: readonly KeyPolicy[];
-  readonly obstacles: readonly KeyObstacle[];
+  readonly blockers: readonly KeyBlocker[];
 }
 
 function solveGroup(step: Spreading, problem: KeyProblem, group: KeyGroup): Solved {
@@ -154,7 +148,7 @@ function solveGroup(step: Spreading, problem: KeyProblem, group: KeyGroup): Solv
   });
   return {
     policies: solutions.flatMap(({ policies: [first] }) => (first === undefined ? [] : [first])),
-    obstacles: solutions.flatMap((solution) => ("obstacle" in solution ? [solution.obstacle] : [])),
+    blockers: solutions.flatMap((solution) => ("blocker" in solution ? [solution.blocker] : [])),
   };
 }
 
@@ -165,8 +159,8 @@ function chooseForGroup(step: Spreading, group: KeyGroup): Solved {
   const best = legal.toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
   // No key is legal: what is wrong with the first one of each handler says why.
-  if (first === undefined) return { policies: [], obstacles: group.refused.map(({ obstacle }) => obstacle) };
-  return { policies: narrownessOf(step, first) < NARROW ? [first] : best, obstacles: [] };
+  if (first === undefined) return { policies: [], blockers: group.refused.map(({ blocker }) => blocker) };
+  return { policies: narrownessOf(step, first) < NARROW ? [first] : best, blockers: [] };
 }
 
 /** From here on a key has so few values that a second column is worth having. */
@@ -190,28 +184,28 @@ function isOrdered(handler: Handler | undefined): boolean {
 
 interface FreeKey {
   readonly key: readonly RouteTerm[];
-  readonly obstacles: readonly Obstacle[];
+  readonly blockers: readonly Blocker[];
 }
 
 function keyOfStateless(step: Spreading, handler: Handler | undefined): FreeKey {
-  if (handler === undefined) return { key: [], obstacles: [] };
+  if (handler === undefined) return { key: [], blockers: [] };
   const wanted = requestedFor(step, handler.name);
-  return wanted === undefined ? { key: anyKey(handler), obstacles: [] } : freeKey(step.original, handler, wanted);
+  return wanted === undefined ? { key: anyKey(handler), blockers: [] } : freeKey(step.original, handler, wanted);
 }
 
 function keyOfForward(step: Spreading, forward: Forward): FreeKey {
   const handler = findHandler(step.original, forward.handler);
-  if (handler === undefined) return { key: [], obstacles: [] };
+  if (handler === undefined) return { key: [], blockers: [] };
   const wanted = requestedFor(step, forward.name);
   if (wanted === undefined) {
-    return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), obstacles: [] };
+    return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
   }
   const free = freeKey(step.original, handler, wanted);
-  return { ...free, obstacles: [...free.obstacles, ...unreachable(step, forward, free.key)] };
+  return { ...free, blockers: [...free.blockers, ...unreachable(step, forward, free.key)] };
 }
 
 /** The parts of a key that the statement which was forwarded does not see. */
-function unreachable({ original }: Spreading, forward: Forward, key: readonly KeyTerm[]): readonly Obstacle[] {
+function unreachable({ original }: Spreading, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
   const handler = findHandler(original, forward.handler);
   return key.flatMap((part) =>
     handler === undefined || !isRouteTerm(part) || keyReachesForward(handler, forward, part)
@@ -223,16 +217,16 @@ function unreachable({ original }: Spreading, forward: Forward, key: readonly Ke
 /** The key that is asked for; none when the message lacks a column of it, since there is no state that would need it. */
 function freeKey(role: Role, handler: Handler, wanted: readonly RouteTerm[]): FreeKey {
   const flaws = wanted.map((key) => ({ key, flaw: columnFlaw(handler, key, role) }));
-  if (flaws.some(({ flaw }) => flaw?.kind === "missing")) return { key: [], obstacles: [] };
-  const obstacles = flaws.flatMap(({ key, flaw }) =>
+  if (flaws.some(({ flaw }) => flaw?.kind === "missing")) return { key: [], blockers: [] };
+  const blockers = flaws.flatMap(({ key, flaw }) =>
     flaw === undefined ? [] : [{ kind: "column", handler: handler.name, key, flaw, access: undefined } as const],
   );
-  return { key: wanted, obstacles };
+  return { key: wanted, blockers };
 }
 
 function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => true): readonly RouteTerm[] {
   if (isFifo(handler)) return [{ kind: "sender" }];
-  const [best] = bySpreading(handler, routableKeys(handler).filter(isUsable));
+  const [best] = byPartitioning(handler, routableKeys(handler).filter(isUsable));
   return best === undefined ? [] : [best];
 }
 

@@ -10,7 +10,7 @@
  * Whether a one-shot timer is pending is a cell too, under the key that it was armed with: so a timer without a key is
  * state without a key, and the handler of one with a key has that for its key. A recovery handler consists of loops over
  * whole collections, each turn of which touches, arms and sends only what belongs to its own entry (see
- * `analysis/recoveryObstacles.ts`), it changes nothing that survives a crash, and it cannot throw. Journals are no state,
+ * `analysis/recoveryBlockers.ts`), it changes nothing that survives a crash, and it cannot throw. Journals are no state,
  * since nobody reads them.
  *
  * τ(a) = the instant at which the only fragment of a ran.
@@ -40,7 +40,7 @@
  *
  * A partition answers under the logical id of its node, so nobody can tell partitions apart, count them, or miss one.
  */
-import { spreadByKeys } from "./partitionByKeys.ts";
+import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule } from "../rule.ts";
 
 export const coHashing: PartitioningRule = {
@@ -48,7 +48,7 @@ export const coHashing: PartitioningRule = {
   mechanism: "Senders compute the partition from the key of the message; the code of the component is unchanged.",
   concerns: () => true,
   decide: (step) => {
-    const verdict = spreadByKeys(step, coHashing.name, undefined);
+    const verdict = partitionByKeys(step, coHashing.name, undefined);
     // The rule about functions of columns asks for less and knows more about what is missing: it says what that is.
     return verdict.kind === "refused" ? { kind: "refused", refusals: [] } : verdict;
   },

@@ -26,7 +26,7 @@
  * The evaluation of t cannot fail, so a sender never fails where the receiver would have.
  */
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
-import { spreadByKeys } from "./partitionByKeys.ts";
+import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule } from "../rule.ts";
 
 export const dependencies: PartitioningRule = {
@@ -34,5 +34,5 @@ export const dependencies: PartitioningRule = {
   mechanism:
     "Senders compute the partition from the message, by the function that the state is keyed by; the code of the component is unchanged.",
   concerns: () => true,
-  decide: (step) => spreadByKeys(step, dependencies.name, keyScopeOf(step)),
+  decide: (step) => partitionByKeys(step, dependencies.name, keyScopeOf(step)),
 };

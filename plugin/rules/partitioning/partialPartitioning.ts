@@ -45,19 +45,19 @@ import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { divisionsOf, type Division } from "../../analysis/replication/divideState.ts";
-import { judgeReplicated, type ReplicatedJudgement } from "../../analysis/replication/replicatedHandler.ts";
+import { checkReplicated, type ReplicatedJudgement } from "../../analysis/replication/replicatedHandler.ts";
 import {
   findStartingEntries,
   findUnspreadable,
-  type DivisionObstacle,
+  type DivisionBlocker,
 } from "../../analysis/replication/divisionBlockers.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, ReplicatedSend } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
-import { judgeSealing, type SealObstacle } from "./sealing.ts";
-import { spreadByKeys } from "./partitionByKeys.ts";
+import { checkSealing, type SealBlocker } from "./sealing.ts";
+import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, Spreading } from "../rule.ts";
 
 export const partialPartitioning: PartitioningRule = {
@@ -66,7 +66,7 @@ export const partialPartitioning: PartitioningRule = {
     "Every partition has a copy of the state without keys; a coordinator has all of them handle what changes it, in one order, while they stand still.",
   concerns: ({ role, handlers }) => divisionsOf(role, handlers).length > 0,
   decide: (step) => {
-    let almost: readonly Finding[] | undefined;
+    let almost: readonly Diagnostic[] | undefined;
     for (const { refusals, isAlmost, proof, outcome } of attempts(step)) {
       if (refusals.length === 0) return { kind: "proved", proof, outcome };
       almost ??= isAlmost ? refusals : undefined;
@@ -88,7 +88,7 @@ export function forceReplication(step: Spreading): Partitioning | undefined {
 
 interface Attempt {
   /** Not empty: it is wrong. */
-  readonly refusals: readonly Finding[];
+  readonly refusals: readonly Diagnostic[];
   /** Whether it is worth saying: somebody has meant that all partitions do this together. */
   readonly isAlmost: boolean;
   readonly proof: Proof;
@@ -105,26 +105,26 @@ function* attempts(step: Spreading): Generator<Attempt> {
 
 /** Undefined: what is left when the copies are left out cannot be spread by keys either. */
 function tryDivision(step: Spreading, division: Division): Attempt | undefined {
-  const judged = division.replicated.map((handler) => ({ handler, ...judgeReplicated(handler, division.state) }));
-  const isKeyed = (one: ReplicatedJudgement): boolean => one.obstacles.some(({ flaw }) => flaw.kind === "keyed");
+  const judged = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
+  const isKeyed = (one: ReplicatedJudgement): boolean => one.blockers.some(({ flaw }) => flaw.kind === "keyed");
   const everywhere = judged.filter((one) => !isKeyed(one));
   const torn = judged.filter(isKeyed);
   // A handler with a key is judged as if it did not write the copies: whether that alone is the matter.
   const keyed = [...division.others, ...torn.map(({ handler }) => handler)];
   if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
-  const rest = spreadByKeys(withoutCopies(step, division, keyed), partialPartitioning.name, keyScopeOf(step));
+  const rest = partitionByKeys(withoutCopies(step, division, keyed), partialPartitioning.name, keyScopeOf(step));
   if (rest.kind === "refused") return undefined;
   const sealed = everywhere.flatMap((one) => one.sealed);
-  const seals = sealed.flatMap((send) => judgeSealing(step.protocol, send));
-  const divided: readonly DivisionObstacle[] = [
+  const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
+  const divided: readonly DivisionBlocker[] = [
     ...findUnspreadable(division, rest.outcome),
     ...findStartingEntries(step.protocol, division),
     ...runsElsewhere(step, division),
   ];
   const refusals = [
-    ...judged.flatMap((one) => one.obstacles.map((obstacle) => refuseReplication(step, division, obstacle))),
-    ...divided.map((obstacle) => refuseDivision(step, division, obstacle)),
-    ...distinctSeals(seals).map((obstacle) => refuseSealing(step, obstacle)),
+    ...judged.flatMap((one) => one.blockers.map((blocker) => refuseReplication(step, division, blocker))),
+    ...divided.map((blocker) => refuseDivision(step, division, blocker)),
+    ...distinctSeals(seals).map((blocker) => refuseSealing(step, blocker)),
   ];
   const handlers = Object.fromEntries(everywhere.map(({ handler, sends }) => [handler.name, { sends }]));
   return {
@@ -140,7 +140,7 @@ function isMeant(
   everywhere: readonly (ReplicatedJudgement & { readonly handler: Handler })[],
 ): boolean {
   // A timer without a key cannot be had in any division: it is better to say that by itself.
-  if (everywhere.some(({ obstacles }) => obstacles.some(({ flaw }) => flaw.kind === "timer"))) return false;
+  if (everywhere.some(({ blockers }) => blockers.some(({ flaw }) => flaw.kind === "timer"))) return false;
   return everywhere.some(
     ({ handler, sealed }) => sealed.length > 0 || (copies.size > 0 && handler.trigger.kind === "message"),
   );
@@ -169,8 +169,8 @@ function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boole
 }
 
 /** Pieces of other handlers, and handlers of which a piece is elsewhere; and sends that have to stay in order. */
-function runsElsewhere(step: Spreading, { replicated }: Division): readonly DivisionObstacle[] {
-  return replicated.flatMap((handler): readonly DivisionObstacle[] => {
+function runsElsewhere(step: Spreading, { replicated }: Division): readonly DivisionBlocker[] {
+  return replicated.flatMap((handler): readonly DivisionBlocker[] => {
     const { name } = handler;
     const isPiece = step.fragments.some((fragment) => fragment.name === name);
     const forwards = step.forwarding?.includes(name) === true;
@@ -184,9 +184,9 @@ function runsElsewhere(step: Spreading, { replicated }: Division): readonly Divi
   });
 }
 
-function distinctSeals(obstacles: readonly SealObstacle[]): readonly SealObstacle[] {
-  const placeOf = ({ seen, send }: SealObstacle): string => JSON.stringify(seen?.span ?? send.effect.span);
-  return obstacles.filter((one, i) => obstacles.findIndex((other) => placeOf(other) === placeOf(one)) === i);
+function distinctSeals(blockers: readonly SealBlocker[]): readonly SealBlocker[] {
+  const placeOf = ({ seen, send }: SealBlocker): string => JSON.stringify(seen?.span ?? send.effect.span);
+  return blockers.filter((one, i) => blockers.findIndex((other) => placeOf(other) === placeOf(one)) === i);
 }
 
 function prove(

@@ -7,36 +7,43 @@ import { isPrintable } from "../../analysis/dependencies/printableKey.ts";
 import { toOwner } from "../../analysis/dependencies/ownership.ts";
 import { inferKeys, type KeyAnalysis, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
-import { isRouteTerm, keyPartOf, printKey, simplify, toKeyPart, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
+import {
+  isRouteTerm,
+  keySegmentOf,
+  printKey,
+  simplify,
+  toKeySegment,
+  type KeyTerm,
+} from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import { names } from "../../analysis/quote.ts";
-import type { Finding } from "../../diagnostics/diagnostic.ts";
-import type { KeyPart, Proof, RoutingKey } from "../../model/component.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { KeySegment, Proof, RoutingKey } from "../../model/component.ts";
 import { findHandler, findStateField } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 import type { Partitioning } from "../../model/component.ts";
-import { chooseKeys, positionsOf, type ChosenKeys, type Obstacle } from "./chooseKeys.ts";
+import { chooseKeys, positionsOf, type ChosenKeys, type Blocker } from "./chooseKeys.ts";
 import { describeOwnership, describeEquations } from "./describeOwnership.ts";
-import { refuseFifoSpread } from "./refusals/partitionedFifo.ts";
-import { refuseKey, refuseDarkSpread, refuseNothingToSpreadBy } from "./refusals/keyRefusals.ts";
+import { refusePartitionedFifo } from "./refusals/partitionedFifo.ts";
+import { refuseKey, refuseOpaquePartitioning, refuseMissingKey } from "./refusals/keyRefusals.ts";
 import { verdict, type Spreading, type Verdict } from "../rule.ts";
 
 /** @param scope What keys may be, besides columns and senders; undefined: nothing. */
-export function spreadByKeys(step: Spreading, rule: string, scope: KeyScope | undefined): Verdict<Partitioning> {
+export function partitionByKeys(step: Spreading, rule: string, scope: KeyScope | undefined): Verdict<Partitioning> {
   const analysis = inferKeys(step.role, step.handlers, scope);
-  const dark = analysis.notUnderstood.filter(
+  const opaque = analysis.notUnderstood.filter(
     (one, i, all) => all.findIndex((other) => isSameTrouble(one, other)) === i,
   );
-  if (dark.length > 0) return { kind: "refused", refusals: dark.map((why) => refuseDarkSpread(step, why)) };
+  if (opaque.length > 0) return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)) };
   if (scope === undefined && asksForFunctions(step)) return { kind: "refused", refusals: [] };
   const problem = keyProblem(step.role, step.handlers, scope);
   const chosen = chooseKeys(step, problem, analysis);
   const owners = ownersOf(problem, chosen);
   const refusals = [
-    ...distinctFindings([...chosen.obstacles, ...owners.obstacles].map((obstacle) => refuseKey(step, obstacle))),
-    ...refuseFifoSpread(step, chosen.keys),
-    ...(chosen.obstacles.length === 0 && Object.values(chosen.keys).every((key) => key.length === 0)
-      ? [refuseNothingToSpreadBy(step)]
+    ...distinctDiagnostics([...chosen.blockers, ...owners.blockers].map((blocker) => refuseKey(step, blocker))),
+    ...refusePartitionedFifo(step, chosen.keys),
+    ...(chosen.blockers.length === 0 && Object.values(chosen.keys).every((key) => key.length === 0)
+      ? [refuseMissingKey(step)]
       : []),
   ];
   return verdict(refusals, () => ({
@@ -58,7 +65,7 @@ function asksForFunctions({ by }: Spreading): boolean {
 
 interface Owners {
   readonly owners: { readonly [field: string]: RoutingKey };
-  readonly obstacles: readonly Obstacle[];
+  readonly blockers: readonly Blocker[];
 }
 
 /** Of the fields whose entries are not spread by their keys as they are: what tells the partition of an entry. */
@@ -76,7 +83,7 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
   });
   return {
     owners: Object.fromEntries(found.flatMap(({ field, key }) => (key === undefined ? [] : [[field, key] as const]))),
-    obstacles: found.flatMap(({ field, key }): readonly Obstacle[] => {
+    blockers: found.flatMap(({ field, key }): readonly Blocker[] => {
       if (key !== undefined || findStateField(problem.role, field)?.durable !== true) return [];
       const access = [...problem.footprints.values()]
         .flatMap(({ accesses }) => accesses)
@@ -88,7 +95,7 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
   };
 }
 
-function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: string): KeyPart | undefined {
+function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: string): KeySegment | undefined {
   const position = positions[field] ?? 0;
   const ownership = through[field];
   if (ownership === undefined) return { kind: "column", path: [String(position)] };
@@ -98,7 +105,7 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
     if (key === undefined) continue;
     const equations = equationsOf(problem, handler);
     const part = toOwner(ownership, position, problem.handlers.get(handler), simplify(key), equations, (term) =>
-      isPrintable(term) ? keyPartOf(term) : undefined,
+      isPrintable(term) ? keySegmentOf(term) : undefined,
     );
     if (part !== undefined) return part;
   }
@@ -106,9 +113,10 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
 }
 
 /** One reason at one place is one refusal, however many accesses are made by the expression there. */
-function distinctFindings(findings: readonly Finding[]): readonly Finding[] {
-  const placeOf = ({ code, span }: Finding): string => `${code} ${span.file} ${String(span.start)} ${String(span.end)}`;
-  return findings.filter((one, i) => findings.findIndex((other) => placeOf(other) === placeOf(one)) === i);
+function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+  const placeOf = ({ code, span }: Diagnostic): string =>
+    `${code} ${span.file} ${String(span.start)} ${String(span.end)}`;
+  return diagnostics.filter((one, i) => diagnostics.findIndex((other) => placeOf(other) === placeOf(one)) === i);
 }
 
 /** What is not followed at one place is often not followed around it either, nor where the same thing is used again. */
@@ -122,7 +130,7 @@ type HandlersTrouble = KeyAnalysis["notUnderstood"][number];
 /** What senders route by. A one-shot timer is not sent: it fires where it was armed. */
 function routesOf(keys: { readonly [name: string]: readonly KeyTerm[] }): { readonly [name: string]: RoutingKey } {
   const routes = Object.entries(keys).filter(([, key]) => key.every(isRouteTerm));
-  return Object.fromEntries(routes.map(([name, key]) => [name, key.filter(isRouteTerm).map(toKeyPart)] as const));
+  return Object.fromEntries(routes.map(([name, key]) => [name, key.filter(isRouteTerm).map(toKeySegment)] as const));
 }
 
 function prove(

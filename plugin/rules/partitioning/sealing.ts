@@ -25,7 +25,7 @@ import type { SealedSend } from "../../analysis/replication/replicatedHandler.ts
 import type { Seal } from "../../analysis/replication/seals.ts";
 import { findHandler, findRole, type Protocol } from "../../model/protocol.ts";
 
-export interface SealObstacle {
+export interface SealBlocker {
   readonly send: SealedSend;
   readonly seal: Seal;
   readonly receiver: string;
@@ -33,13 +33,13 @@ export interface SealObstacle {
   readonly seen: OrderSeen | undefined;
 }
 
-export function judgeSealing(protocol: Protocol, send: SealedSend): readonly SealObstacle[] {
+export function checkSealing(protocol: Protocol, send: SealedSend): readonly SealBlocker[] {
   return send.effect.roles.flatMap((receiver) =>
-    send.seals.flatMap((seal) => judgeSeal(protocol, send, seal, receiver) ?? []),
+    send.seals.flatMap((seal) => checkSeal(protocol, send, seal, receiver) ?? []),
   );
 }
 
-function judgeSeal(protocol: Protocol, send: SealedSend, seal: Seal, receiver: string): SealObstacle | undefined {
+function checkSeal(protocol: Protocol, send: SealedSend, seal: Seal, receiver: string): SealBlocker | undefined {
   if (seal.column.order !== undefined) return undefined;
   const role = findRole(protocol, receiver);
   const handler = role === undefined ? undefined : findHandler(role, send.effect.message);

@@ -98,7 +98,7 @@ export class Body {
   }
 
   /** What an answer says: what was found out, if anything was. */
-  finding(type: Type): Term {
+  diagnostic(type: Type): Term {
     const learnt = this.#learnt.filter((term) => term.type === type);
     return learnt.length > 0 && this.dice.chance(0.8) ? this.dice.pick(learnt) : this.value(type);
   }

@@ -78,7 +78,7 @@ function payloadOf(body: Body, target: MessageDraft, current: MessageDraft | und
     const same = given.get(name);
     if (name === "op") return [name, same ?? { type, code: `""` }];
     if (name === "client") return [name, clientOf(body, current) ?? { type, code: `"client-1"` }];
-    if (target.role === undefined) return [name, body.finding(type)];
+    if (target.role === undefined) return [name, body.diagnostic(type)];
     return [name, same !== undefined && dice.chance(0.85) ? same : body.value(type)];
   });
   const kept = isPassedOn(columns, target, current, given) ? columns : keepPromise(target.promise, columns);

@@ -32,8 +32,8 @@ export function judgeComponents(components: readonly MadeUp[], seed: number, run
   let [accepted, sending] = [0, 0];
   for (const [i, component] of components.entries()) {
     const forwarded = component.forwarded.flatMap((is, h) => (is ? [handlerName(h)] : []));
-    const { obstacles, parks } = inferOrderSensitivity(roleOf(protocol, roleName(i)), { forwarded });
-    if (obstacles.length > 0) continue;
+    const { blockers, parks } = inferOrderSensitivity(roleOf(protocol, roleName(i)), { forwarded });
+    if (blockers.length > 0) continue;
     accepted += 1;
     const sendings = sendingsOf(component, parks);
     let sent = 0;

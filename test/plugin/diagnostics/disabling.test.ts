@@ -1,7 +1,7 @@
-/** Comments that disable findings, as every door gets to feel them: through the whole compiler. */
+/** Comments that disable diagnostics, as every door gets to feel them: through the whole compiler. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
-import type { Finding } from "../../../plugin/diagnostics/diagnostic.ts";
-import { mend } from "../../../plugin/applyFixes.ts";
+import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
+import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
@@ -11,10 +11,11 @@ const role = (...lines: readonly string[]): string =>
     .concat(lines, "}}", "")
     .join("\n");
 
-const check = (text: string): readonly Finding[] => compileProject(openInMemory({ "protocol.ts": text })).findings;
+const check = (text: string): readonly Diagnostic[] =>
+  compileProject(openInMemory({ "protocol.ts": text })).diagnostics;
 
-const brief = (findings: readonly Finding[]): readonly string[] =>
-  findings.map(({ code, span }) => `${code} ${String(span.line)}:${String(span.column)}`);
+const brief = (diagnostics: readonly Diagnostic[]): readonly string[] =>
+  diagnostics.map(({ code, span }) => `${code} ${String(span.line)}:${String(span.column)}`);
 
 describe("a comment disables", () => {
   test.each([
@@ -50,10 +51,10 @@ describe("a comment disables", () => {
       "// riven-disable-next-line RVN455 -- the deployment says how many",
       'export default plan(Leader, { main: { by: "id" } });',
     ];
-    const findings = (lines: readonly string[]): readonly string[] =>
-      brief(compileProject(openInMemory({ "protocol.ts": protocol, "riven.plan.ts": lines.join("\n") })).findings);
-    expect(findings(plan.filter((line) => !line.startsWith("//")))).toEqual([expect.stringContaining("RVN455 3:")]);
-    expect(findings(plan)).toEqual([]);
+    const diagnostics = (lines: readonly string[]): readonly string[] =>
+      brief(compileProject(openInMemory({ "protocol.ts": protocol, "riven.plan.ts": lines.join("\n") })).diagnostics);
+    expect(diagnostics(plan.filter((line) => !line.startsWith("//")))).toEqual([expect.stringContaining("RVN455 3:")]);
+    expect(diagnostics(plan)).toEqual([]);
   });
 });
 
@@ -103,8 +104,8 @@ describe("a warning can be disabled where it is", () => {
   });
 
   test("and never unasked", () => {
-    const { applied, result } = mend(openInMemory({ "protocol.ts": role("console.log(m.id);") }));
+    const { applied, result } = applyFixes(openInMemory({ "protocol.ts": role("console.log(m.id);") }));
     expect(applied).toEqual([]);
-    expect(brief(result.findings)).toEqual(["RVN104 4:1"]);
+    expect(brief(result.diagnostics)).toEqual(["RVN104 4:1"]);
   });
 });

@@ -1,8 +1,8 @@
-import { createFinding } from "../../../plugin/diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../plugin/diagnostics/diagnostic.ts";
-import { renderFinding, renderFindings } from "../../../plugin/diagnostics/render.ts";
+import { createDiagnostic } from "../../../plugin/diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
+import { renderDiagnostic, renderDiagnostics } from "../../../plugin/diagnostics/render.ts";
 import { renderEntry } from "../../../plugin/diagnostics/renderEntry.ts";
-import { findingToJson } from "../../../plugin/diagnostics/renderJson.ts";
+import { diagnosticToJson } from "../../../plugin/diagnostics/renderJson.ts";
 import type { Sources } from "../../../plugin/diagnostics/sources.ts";
 import type { Span } from "../../../plugin/model/span.ts";
 
@@ -33,24 +33,24 @@ function placeOf(piece: string): Span {
   return { file: "counter.ts", start, end: start + piece.length, ...from, endLine: to.line, endColumn: to.column };
 }
 
-const told: Finding = createFinding(
+const told: Diagnostic = createDiagnostic(
   "RVN403",
   "`Counter` cannot be partitioned by `m.id`: the state `next` has no key, and every message of `take` changes it.",
   placeOf("this.next += 1"),
   {
     related: [{ message: "The number that is sent depends on it:", span: placeOf("this.next }") }],
     scenario: ["Client a takes 1 from the first partition.", "Client b takes 1 from the second partition."],
-    advice: "Number per id, in a `Map<string, number>`.",
+    help: "Number per id, in a `Map<string, number>`.",
   },
 );
 
-const untold: Finding = createFinding("RVN401", "There is no tsconfig.json in x or in any folder above it.", {
+const untold: Diagnostic = createDiagnostic("RVN401", "There is no tsconfig.json in x or in any folder above it.", {
   ...placeOf("@Role()"),
   file: "x",
 });
 
-test("a finding reads from the code to the advice", () => {
-  expect(renderFinding(told, sources, false)).toBe(
+test("a diagnostic reads from the code to the help", () => {
+  expect(renderDiagnostic(told, sources, false)).toBe(
     `error RVN403 no-role
 \`Counter\` cannot be partitioned by \`m.id\`: the state \`next\` has no key, and every message of \`take\`
 changes it.
@@ -78,8 +78,8 @@ riven explain RVN403 tells more.`,
   );
 });
 
-test("a finding about something without text has a place and no frame", () => {
-  expect(renderFinding(untold, sources, false)).toBe(
+test("a diagnostic about something without text has a place and no frame", () => {
+  expect(renderDiagnostic(untold, sources, false)).toBe(
     `error RVN401 no-tsconfig
 There is no tsconfig.json in x or in any folder above it.
 
@@ -94,23 +94,23 @@ riven explain RVN401 tells more.`,
 
 test("a span of many lines is framed where it begins", () => {
   const long = { ...placeOf(text.trim()), endLine: 90 };
-  const rendered = renderFinding({ ...told, span: long, related: [], scenario: [] }, sources, false);
+  const rendered = renderDiagnostic({ ...told, span: long, related: [], scenario: [] }, sources, false);
   expect(rendered).toContain("> 1 | @Role()");
   expect(rendered).not.toContain("4 |");
 });
 
 test("errors come before hints, and are counted", () => {
-  const hint: Finding = { ...told, severity: "hint" };
-  const rendered = renderFindings([hint, untold, untold], sources, false);
+  const hint: Diagnostic = { ...told, severity: "hint" };
+  const rendered = renderDiagnostics([hint, untold, untold], sources, false);
   expect(rendered.indexOf("hint RVN403")).toBeGreaterThan(rendered.lastIndexOf("error RVN401"));
   expect(rendered.endsWith("\n\n\n2 errors, 1 hint")).toBe(true);
-  expect(renderFindings([], sources, false)).toBe("");
+  expect(renderDiagnostics([], sources, false)).toBe("");
 });
 
 test("colour changes nothing but colour", () => {
-  const coloured = renderFinding(told, sources, true);
+  const coloured = renderDiagnostic(told, sources, true);
   expect(coloured).toContain("\u001b[");
-  expect(withoutColour(coloured)).toBe(renderFinding(told, sources, false));
+  expect(withoutColour(coloured)).toBe(renderDiagnostic(told, sources, false));
 });
 
 test("the page of a code", () => {
@@ -128,7 +128,7 @@ test("the page of a code whose example was run tells what came of it, and does n
 });
 
 test("JSON has every key, and null for what is not there", () => {
-  expect(findingToJson(untold, sources.name)).toEqual({
+  expect(diagnosticToJson(untold, sources.name)).toEqual({
     code: "RVN401",
     name: "no-tsconfig",
     severity: "error",
@@ -136,7 +136,7 @@ test("JSON has every key, and null for what is not there", () => {
     span: { file: "protocols/x", start: 0, end: 7, line: 1, column: 1, endLine: 1, endColumn: 8 },
     related: [],
     scenario: [],
-    advice: null,
+    help: null,
     fixes: [],
   });
 });

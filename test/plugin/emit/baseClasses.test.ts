@@ -37,8 +37,8 @@ function compile(base: string, role: string): ReturnType<typeof compileProject> 
 }
 
 test("a cut goes through a handler of another file, and the map leads there", () => {
-  const { findings, files: emitted } = compile(BASE, ROLE);
-  expect(findings.filter(({ severity }) => severity === "error")).toEqual([]);
+  const { diagnostics, files: emitted } = compile(BASE, ROLE);
+  expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const main = emitted.find(({ path }) => path.endsWith("server.main.ts"))?.text ?? "";
   expect(main).toContain("export class ServerMain {");
   expect(main).toContain('import { LIMIT } from "../limits.ts";');
@@ -54,8 +54,8 @@ test("a cut goes through a handler of another file, and the map leads there", ()
 });
 
 test("a name that means one thing where a handler is inherited from, and another one here, is named", () => {
-  const { findings } = compile(BASE, `${ROLE}const words = 1;\nexport const twice = words * 2;\n`);
-  const errors = findings.filter(({ severity }) => severity === "error");
+  const { diagnostics } = compile(BASE, `${ROLE}const words = 1;\nexport const twice = words * 2;\n`);
+  const errors = diagnostics.filter(({ severity }) => severity === "error");
   expect(errors.map(({ code, span }) => [code, span.file])).toEqual([["RVN431", "base.ts"]]);
   expect(errors[0]?.message).toContain("words is not what it is in protocol.ts");
 });

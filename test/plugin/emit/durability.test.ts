@@ -1,8 +1,8 @@
 /** What is emitted of durable fields, journals, one-shot timers and recovery. */
-import { judgeStatically, readFixture } from "../../support/judges.ts";
+import { checkFixture, readFixture } from "../../support/fixtures.ts";
 
 const emitted = new Map(
-  judgeStatically(readFixture("outbox-by-order")).files.map(({ path, text }) => [path.split("/").at(-1) ?? "", text]),
+  checkFixture(readFixture("outbox-by-order")).files.map(({ path, text }) => [path.split("/").at(-1) ?? "", text]),
 );
 
 describe("the classes", () => {

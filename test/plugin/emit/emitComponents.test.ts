@@ -10,7 +10,7 @@ import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
-import type { KeyPart } from "../../../plugin/model/component.ts";
+import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";
 
@@ -206,10 +206,10 @@ const stateful: Plans = {
   },
 };
 
-const column = (...path: readonly string[]): KeyPart => ({ kind: "column", path });
-const constant = (value: string | number): KeyPart => ({ kind: "literal", value });
-const applied = (name: string, ...args: readonly KeyPart[]): KeyPart => ({ kind: "applied", name, args });
-const hash = (part: KeyPart): KeyPart => applied("protocol.ts#hash", part);
+const column = (...path: readonly string[]): KeySegment => ({ kind: "column", path });
+const constant = (value: string | number): KeySegment => ({ kind: "literal", value });
+const applied = (name: string, ...args: readonly KeySegment[]): KeySegment => ({ kind: "applied", name, args });
+const hash = (part: KeySegment): KeySegment => applied("protocol.ts#hash", part);
 const spread: Plans = {
   // Keys are functions; and what every partition has a copy of is put in order by a coordinator.
   ledger: {

@@ -1,8 +1,8 @@
 /** Invariants are part of the protocol, and of no component. */
-import { judgeStatically, readFixture } from "../../support/judges.ts";
+import { checkFixture, readFixture } from "../../support/fixtures.ts";
 
 test("a component has neither the invariants of its role nor what only they use", () => {
-  const { errors, files } = judgeStatically(readFixture("locks-with-an-invariant"));
+  const { errors, files } = checkFixture(readFixture("locks-with-an-invariant"));
   expect(errors).toEqual([]);
   const keeper = files.find(({ path }) => path.endsWith("lock-server.keeper.ts"))?.text ?? "";
   expect(keeper).toContain("acquire(");

@@ -1,17 +1,17 @@
 /** Fixes on protocols that are refused: what they make is accepted, and the verifier has nothing against it. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
-import type { Finding, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
 import { MOST_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import {
   clearWorkshop,
-  judgeDynamically,
-  judgeStatically,
+  verifyFixture,
+  checkFixture,
   printVerification,
   readFixture,
   type Fixture,
-} from "../../support/judges.ts";
+} from "../../support/fixtures.ts";
 
 const SEEDS = 40;
 /** Until voters have broken their promise. */
@@ -23,12 +23,12 @@ function sourcesOf({ files }: Pick<Fixture, "files">): Fixture["files"] {
   return Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
 }
 
-function findingsOf(fixture: Pick<Fixture, "files">): readonly Finding[] {
-  return compileProject(openInMemory(sourcesOf(fixture)), { fixes: true }).findings;
+function diagnosticsOf(fixture: Pick<Fixture, "files">): readonly Diagnostic[] {
+  return compileProject(openInMemory(sourcesOf(fixture)), { fixes: true }).diagnostics;
 }
 
 function titles(fixture: Pick<Fixture, "files">): readonly string[] {
-  return findingsOf(fixture).flatMap(({ fixes }) => fixes.map(({ title }) => title));
+  return diagnosticsOf(fixture).flatMap(({ fixes }) => fixes.map(({ title }) => title));
 }
 
 function fixed(fixture: Fixture, { edits }: Fix): Fixture {
@@ -82,15 +82,15 @@ describe("what is offered is accepted, and refines the protocol that it makes", 
     ["confirmations-by-number", "Route `confirm` by `from.id`, and the others by `owner`"],
   ])("%s: %s", async (name, title) => {
     const fixture = readFixture(name);
-    const fix = findingsOf(fixture)
+    const fix = diagnosticsOf(fixture)
       .flatMap(({ fixes }) => fixes)
       .find((one) => one.title === title);
     if (fix === undefined) throw new Error(`not offered; what is: ${titles(fixture).join("; ")}`);
     const after = { ...fixed(fixture, fix), name: `fixed-${name}` };
     expect(newLines(fixture, after)).toMatchSnapshot();
-    const judged = judgeStatically(after);
+    const judged = checkFixture(after);
     expect(judged.errors).toEqual([]);
-    expect(printVerification(await judgeDynamically(after, judged, SEEDS))).toMatch(/^refines/);
+    expect(printVerification(await verifyFixture(after, judged, SEEDS))).toMatch(/^refines/);
   });
 });
 
@@ -120,7 +120,7 @@ describe("what would still be wrong is not offered", () => {
 
   it("to compute before, what changes on the way", () => {
     const fixture = changed("fanout-reads-the-term-in-a-callback", "term: this.term +", "term: (this.term += 1) +");
-    expect(findingsOf(fixture)).not.toEqual([]);
+    expect(diagnosticsOf(fixture)).not.toEqual([]);
     expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Compute/));
   });
 
@@ -134,7 +134,7 @@ describe("what would still be wrong is not offered", () => {
       ?.replace("private term = 0;", "private term = 0;\n  private readonly terms = new Map<string, number>();")
       .replace("this.term += 1;", "this.term += 1;\n    this.terms.set(m.op, this.term);");
     const files = { ...fixture.files, "protocol.ts": text ?? "" };
-    expect(findingsOf({ files }).map(({ code }) => code)).toEqual(["RVN205"]);
+    expect(diagnosticsOf({ files }).map(({ code }) => code)).toEqual(["RVN205"]);
     expect(titles({ files })).not.toContainEqual(expect.stringMatching(/^Compute/));
   });
 
@@ -192,29 +192,29 @@ describe("a promise", () => {
   });
 
   it("is left to the author, and tested by the verifier", async () => {
-    const fix = findingsOf(fixture)
+    const fix = diagnosticsOf(fixture)
       .flatMap(({ fixes }) => fixes)
       .find(({ promises }) => promises === true);
     expect(fix?.title).toBe("Promise that all messages with one `poll` have one `name`, if their senders agree on it");
     if (fix === undefined) return;
     const after = { ...fixed(fixture, fix), name: "promised" };
     expect(newLines(fixture, after)).toMatchSnapshot();
-    const judged = judgeStatically(after);
+    const judged = checkFixture(after);
     expect(judged.errors).toEqual([]);
     // The voters of this one do not keep it.
-    expect(printVerification(await judgeDynamically(after, judged, SEEDS_UNTIL_BROKEN))).toMatch(/^counterexample/);
+    expect(printVerification(await verifyFixture(after, judged, SEEDS_UNTIL_BROKEN))).toMatch(/^counterexample/);
   });
 });
 
 test("nothing is tried unless asked for, and only so much in one run", () => {
   const open = openInMemory(sourcesOf(readFixture("balance-asked-apart")));
   const result = compileProject(open);
-  expect(result.findings.flatMap(({ fixes }) => fixes)).toEqual([]);
-  const many = Array.from({ length: 40 }, () => result.findings).flat();
+  expect(result.diagnostics.flatMap(({ fixes }) => fixes)).toEqual([]);
+  const many = Array.from({ length: 40 }, () => result.diagnostics).flat();
   let compiled = 0;
   const offered = offerFixes(open, many, result, () => {
     compiled += 1;
-    return result.findings;
+    return result.diagnostics;
   });
   expect(compiled).toBe(MOST_CHECKED);
   expect(offered.flatMap(({ fixes }) => fixes)).toEqual([]);

@@ -1,14 +1,14 @@
 /** Keys as text: what is written means what the parts say, whatever binds tighter. */
-import type { KeyPart } from "../../../plugin/model/component.ts";
-import { printKeyPart } from "../../../plugin/model/printKeySegment.ts";
+import type { KeySegment } from "../../../plugin/model/component.ts";
+import { printKeySegment } from "../../../plugin/model/printKeySegment.ts";
 import { escapeTemplate, moduleName, pureForm, shortName } from "../../../plugin/model/pureForm.ts";
 
-const a: KeyPart = { kind: "column", path: ["a"] };
-const b: KeyPart = { kind: "column", path: ["b", "c"] };
-const two: KeyPart = { kind: "literal", value: 2 };
-const applied = (name: string, ...args: readonly KeyPart[]): KeyPart => ({ kind: "applied", name, args });
+const a: KeySegment = { kind: "column", path: ["a"] };
+const b: KeySegment = { kind: "column", path: ["b", "c"] };
+const two: KeySegment = { kind: "literal", value: 2 };
+const applied = (name: string, ...args: readonly KeySegment[]): KeySegment => ({ kind: "applied", name, args });
 
-describe("printKeyPart", () => {
+describe("printKeySegment", () => {
   it.each([
     ["a * (b.c + 2)", applied("*", a, applied("+", b, two))],
     ["a + b.c * 2", applied("+", a, applied("*", b, two))],
@@ -24,7 +24,7 @@ describe("printKeyPart", () => {
     ["JSON.stringify([a, from.id])", applied("JSON.stringify", applied("array", a, { kind: "sender" }))],
     ["hash(a)", applied(moduleName("lib/hash.ts", "hash", true), a)],
   ])("%s", (text, part) => {
-    expect(printKeyPart(part)).toBe(text);
+    expect(printKeySegment(part)).toBe(text);
   });
 });
 

@@ -27,7 +27,7 @@ export interface Ballot { readonly id: string; readonly payload: Uint8Array }
 describe("applyPlans", () => {
   it("leaves roles without a plan in one piece, and external roles out", () => {
     const applied = applyPlans(readSource(voting).protocol, []);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(applied.rewrite.roles).toMatchObject([
       { role: "Leader", components: [{ name: "main", handlers: ["propose", "voted"], forwards: [], proofs: [] }] },
       { role: "Participant", components: [{ name: "main", handlers: ["vote"] }] },
@@ -43,7 +43,7 @@ describe("applyPlans", () => {
        }),
        plan(Participant, { participant: { by: "id", into: 3 } })`,
     );
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     const id = [{ kind: "column", path: ["id"] }];
     expect(componentOf(applied, "Leader", "main")).toMatchObject({ handlers: ["propose"], partitioning: undefined });
     expect(componentOf(applied, "Leader", "collector").partitioning).toEqual({
@@ -62,7 +62,7 @@ describe("applyPlans", () => {
 
   it("partitions the whole leader", () => {
     const applied = applySource(voting, `plan(Leader, { leader: { by: "id", into: 2 } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Leader", "leader").handlers).toEqual(["propose", "voted"]);
   });
 
@@ -78,7 +78,7 @@ describe("applyPlans", () => {
       voting,
       `plan(Leader, { collector: { moves: ["voted"] }, decider: { moves: ["voted -> Client.decided"] } })`,
     );
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Leader", "decider").forwards).toMatchObject([{ handler: "voted", from: "collector" }]);
   });
 
@@ -146,7 +146,7 @@ describe("applyPlans", () => {
     ],
   ])("reports %s: %s", (code, message, at, plan) => {
     const applied = applySource(voting, plan);
-    const found = applied.findings.find((finding) => finding.code === code);
+    const found = applied.diagnostics.find((diagnostic) => diagnostic.code === code);
     expect(found?.message).toContain(message);
     const text = `import { plan } from "riven";\nimport { Client, Leader, Participant } from "./protocol.ts";\nexport default [${plan}];\n`;
     expect(text.slice(found?.span.start, found?.span.end)).toBe(at);
@@ -170,7 +170,7 @@ describe("applyPlans", () => {
 
   it("only warns about a key that says nothing", () => {
     const applied = applySource(voting, `plan(Leader, { c: { moves: ["voted"], by: "id" } })`);
-    expect(applied.findings.map(({ severity }) => severity)).toEqual(["warning"]);
+    expect(applied.diagnostics.map(({ severity }) => severity)).toEqual(["warning"]);
     expect(componentOf(applied, "Leader", "c").handlers).toEqual(["voted"]);
   });
 });

@@ -1,7 +1,7 @@
 /** A role with a decorator from outside Riven is never rewritten, and no emitted code loses such a decorator. */
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
-import { describeFinding } from "../../support/surprises.ts";
+import { describeDiagnostic } from "../../support/surprises.ts";
 
 const PARTITIONED = '{ main: { by: "id", into: 2 } }';
 
@@ -32,8 +32,8 @@ ${onClass} @Role() export class Store ${heritage} {
   return compileProject(openInMemory(files), options);
 }
 
-function diagnosticsOf({ protocol, findings }: CompileResult): readonly string[] {
-  return findings.map((finding) => describeFinding(protocol, finding));
+function publishedDiagnosticsOf({ protocol, diagnostics }: CompileResult): readonly string[] {
+  return diagnostics.map((diagnostic) => describeDiagnostic(protocol, diagnostic));
 }
 
 function emittedText({ files }: CompileResult): string {
@@ -63,20 +63,20 @@ const DECORATED: readonly (readonly [string, Sketch])[] = [
 it.each(DECORATED)("refuses a rewrite for a decorator on %s, and accepts the role without a plan", (_, sketch) => {
   const decorator = sketch.onHandler ?? "@Mark";
   const refused = compile(sketch, PARTITIONED);
-  expect([diagnosticsOf(refused), refused.files]).toEqual([[`RVN160 at "${decorator}"`], []]);
-  expect(diagnosticsOf(compile(sketch, undefined))).toEqual([]);
+  expect([publishedDiagnosticsOf(refused), refused.files]).toEqual([[`RVN160 at "${decorator}"`], []]);
+  expect(publishedDiagnosticsOf(compile(sketch, undefined))).toEqual([]);
 });
 
 it.each([
   ["a constructor", "constructor(@Mark private readonly limit: number) {}"],
   ["a method", "private help(@Mark _n: number): void {}"],
 ])("refuses a rewrite for a decorator on a parameter of %s", (_, members) => {
-  expect(diagnosticsOf(compile({ members }, PARTITIONED))).toContain('RVN160 at "@Mark"');
+  expect(publishedDiagnosticsOf(compile({ members }, PARTITIONED))).toContain('RVN160 at "@Mark"');
 });
 
 it("refuses a decoupling too", () => {
   const steps = '{ sender: { moves: ["add -> Client.told"] } }';
-  expect(diagnosticsOf(compile({ onClass: "@Mark" }, steps))).toEqual(['RVN160 at "@Mark"']);
+  expect(publishedDiagnosticsOf(compile({ onClass: "@Mark" }, steps))).toEqual(['RVN160 at "@Mark"']);
 });
 
 it("offers no rewrite of the role", () => {
@@ -87,7 +87,7 @@ it("offers no rewrite of the role", () => {
 
 it("recognises Riven's decorators under any name", () => {
   const built = compile({ onHandler: '@riven.Determines("id", "from.id")' }, PARTITIONED);
-  expect(diagnosticsOf(built)).toEqual([]);
+  expect(publishedDiagnosticsOf(built)).toEqual([]);
   expect(emittedText(built)).toMatch(/^ {2}add\(/m);
 });
 
@@ -100,6 +100,6 @@ it("keeps the decorators of a helper class that a component copies", () => {
   const before = "@Mark class Limits { @Mark static readonly longest = 8; }";
   const members = "private readonly longest = Limits.longest;";
   const built = compile({ before, members, reply: "m.id.slice(0, this.longest)" }, PARTITIONED);
-  expect(diagnosticsOf(built)).toEqual([]);
+  expect(publishedDiagnosticsOf(built)).toEqual([]);
   expect(emittedText(built)).toContain(before);
 });

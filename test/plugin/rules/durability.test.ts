@@ -3,7 +3,7 @@ import {
   applySource,
   codesOf,
   componentOf,
-  printFinding,
+  printDiagnostic,
   textAt,
   type Applied,
 } from "../../support/protocolInMemory.ts";
@@ -43,12 +43,12 @@ function decoupled(body: string, moves: readonly string[]): Applied {
 }
 
 function refused(applied: Applied): readonly string[] {
-  for (const finding of applied.findings) {
-    expect(printFinding(applied.protocol, finding)).not.toMatch(/undefined|\[object/);
-    expect(finding.scenario.length).toBeGreaterThan(0);
-    expect(finding.advice).toBeDefined();
+  for (const diagnostic of applied.diagnostics) {
+    expect(printDiagnostic(applied.protocol, diagnostic)).not.toMatch(/undefined|\[object/);
+    expect(diagnostic.scenario.length).toBeGreaterThan(0);
+    expect(diagnostic.help).toBeDefined();
   }
-  return applied.findings.map(({ code, span }) => `${code} ${textAt(applied.protocol, span).split("\n")[0] ?? ""}`);
+  return applied.diagnostics.map(({ code, span }) => `${code} ${textAt(applied.protocol, span).split("\n")[0] ?? ""}`);
 }
 
 describe("one-shot timers", () => {
@@ -220,7 +220,7 @@ describe("recovery", () => {
     ],
   ])("may run on each partition when it %s", (_, body) => {
     const applied = partitioned(`@OnRecover() back(): void { ${body} }`);
-    expect(applied.findings.map((finding) => printFinding(applied.protocol, finding))).toEqual([]);
+    expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
     expect(
       componentOf(applied, "Store", "main")
         .proofs.flatMap(({ facts }) => facts)

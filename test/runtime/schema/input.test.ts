@@ -25,8 +25,8 @@ beforeAll(async () => {
   mkdirSync("test/.tmp", { recursive: true });
   folder = mkdtempSync(join(process.cwd(), "test/.tmp/names-"));
   cpSync("test/fixtures/input/names", folder, { recursive: true });
-  const { root, files, findings } = compile(folder);
-  expect(findings).toEqual([]);
+  const { root, files, diagnostics } = compile(folder);
+  expect(diagnostics).toEqual([]);
   writeEmitted(root, join(folder, "rewritten").slice(root.length + 1), files);
   names = ((await import(join(folder, "run.ts"))) as { default: SystemDefinition }).default;
   rewritten = ((await import(join(folder, "rewritten/index.ts"))) as { default: RewrittenSystem }).default;

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { FewOf } from "../../../runtime/state/smallSet.ts";
+import { SmallSet } from "../../../runtime/state/smallSet.ts";
 
 // Members that a Set tells apart in its own way are among them: NaN is itself, and -0 is 0.
 const member = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.constantFrom(Number.NaN, -0, undefined, "0", null));
@@ -7,7 +7,7 @@ const member = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.constantFrom(Number.
 it("has what a Set has, in the same order, with few members and with many", () => {
   fc.assert(
     fc.property(fc.array(member, { maxLength: 60 }), (members) => {
-      const few = new FewOf<unknown>();
+      const few = new SmallSet<unknown>();
       const set = new Set<unknown>();
       for (const one of members) {
         expect(few.has(one)).toBe(set.has(one));

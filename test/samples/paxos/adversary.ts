@@ -8,7 +8,7 @@ import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Deployment } from "../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
 import type { DeployedInstance, DeployedNode } from "../../../runtime/wire/address.ts";
-import { randomChooser, Stage, withoutHostCalls, type Order } from "../../../tools/simulator/index.ts";
+import { randomScheduler, SimulatedCluster, withoutHostCalls, type Order } from "../../../tools/simulator/index.ts";
 import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
 
 const STEPS = 150;
@@ -49,7 +49,7 @@ class Attack {
   readonly #nodes: readonly DeployedInstance[];
   readonly #client: DeployedNode;
   readonly #acceptors: number;
-  readonly #stage: Stage<true>;
+  readonly #stage: SimulatedCluster<true>;
   readonly #links = new Map<string, Link>();
   readonly #sent: Sent[] = [];
   readonly #rates: {
@@ -66,12 +66,12 @@ class Attack {
   #step = 0;
 
   constructor(deployment: Deployment, seed: number) {
-    const chooser = randomChooser(seed);
-    this.#choose = (n) => chooser.choose(n, "schedule");
+    const scheduler = randomScheduler(seed);
+    this.#choose = (n) => scheduler.choose(n, "schedule");
     this.#nodes = deployment.instances.filter(({ role }) => role !== "Client");
     this.#acceptors = this.#nodesOf("Acceptor").length;
     this.#client = this.#pick(deployment.instances.filter(({ role }) => role === "Client")).node;
-    this.#stage = new Stage(deployment, this.#nodes, { hasty: true });
+    this.#stage = new SimulatedCluster(deployment, this.#nodes, { hasty: true });
     this.#far = new Map(this.#nodesOf("Proposer").map(({ node }) => [node, this.#pick(this.#nodesOf("Acceptor"))]));
     this.#rates = {
       stalls: this.#pick(STALLS),

@@ -1,6 +1,6 @@
 /** Simulates Multi-Paxos, and holds what its clients see and what its nodes do against what must be. */
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { randomChooser, simulate } from "../../../tools/simulator/index.ts";
+import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { historyInvariants } from "../../../runtime/system/snapshot.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { countRarities, findDisagreements } from "./logInvariants.ts";
@@ -35,7 +35,7 @@ export function agree(options: Exploration): Explored {
   const deployment = deploy(system, { clients: 2, ...(rewritten !== undefined && { rewritten, partitions }) });
   const seen = { completed: 0, crashes: 0, holes: 0, installs: 0 };
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-    const run = simulate({ deployment, operations, chooser: randomChooser(seed), faults });
+    const run = simulate({ deployment, operations, scheduler: randomScheduler(seed), faults });
     const history = run.external.map(({ event }) => event);
     const broken = historyInvariants(system)
       .filter(({ holds }) => !holds(history))

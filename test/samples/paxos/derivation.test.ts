@@ -32,7 +32,7 @@ describe("samples/paxos", () => {
 });
 
 it("does not spread the acceptor of textbooks, which promises by accepting", () => {
-  const { findings } = compile(folder("paxos-textbook"));
-  expect(findings.map(({ code }) => code)).toEqual(["RVN330"]);
-  expect(findings[0]?.message).toContain("`promised`");
+  const { diagnostics } = compile(folder("paxos-textbook"));
+  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN330"]);
+  expect(diagnostics[0]?.message).toContain("`promised`");
 });

@@ -3,12 +3,12 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   clearWorkshop,
-  judgeDynamically,
-  judgeStatically,
+  verifyFixture,
+  checkFixture,
   printVerification,
   surprises,
   type Fixture,
-} from "../../support/judges.ts";
+} from "../../support/fixtures.ts";
 import { readRefusedSamples } from "./refusedSamples.ts";
 
 const SEEDS = 300;
@@ -19,11 +19,11 @@ afterAll(clearWorkshop);
 
 describe.each(refused)("samples/%s", (folder, fixture) => {
   it("is refused there", () => {
-    expect(surprises(judgeStatically(fixture), [fixture.finding])).toEqual([]);
+    expect(surprises(checkFixture(fixture), [fixture.diagnostic])).toEqual([]);
   });
 
   it("is rightly refused", async () => {
-    const verification = await judgeDynamically(fixture, judgeStatically(fixture, true), SEEDS);
+    const verification = await verifyFixture(fixture, checkFixture(fixture, true), SEEDS);
     expect(printVerification(verification)).toMatch(/^counterexample/);
   });
 
@@ -31,7 +31,7 @@ describe.each(refused)("samples/%s", (folder, fixture) => {
     const [sample = "", , variant = ""] = folder.split("/");
     const readme = readFileSync(join(process.cwd(), "samples", sample, "README.md"), "utf8");
     expect(readme).toContain(`refused/${variant}`);
-    expect(readme).toContain(fixture.finding.code);
+    expect(readme).toContain(fixture.diagnostic.code);
   });
 });
 
@@ -53,7 +53,7 @@ it("lets items be counted apart, in any order, where nothing is removed by order
   );
   expect(onlyAdds).not.toBe(files["protocol.ts"]);
   const fixture: Fixture = { ...removal, name: "only-additions", files: { ...files, "protocol.ts": onlyAdds } };
-  const judged = judgeStatically(fixture);
+  const judged = checkFixture(fixture);
   expect(surprises(judged, [])).toEqual([]);
-  expect(printVerification(await judgeDynamically(fixture, judged, SEEDS))).toMatch(/^refines/);
+  expect(printVerification(await verifyFixture(fixture, judged, SEEDS))).toMatch(/^refines/);
 });

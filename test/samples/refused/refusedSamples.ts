@@ -4,10 +4,10 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Fixture } from "../../support/judges.ts";
-import type { ExpectedFinding } from "../../support/surprises.ts";
+import type { Fixture } from "../../support/fixtures.ts";
+import type { ExpectedDiagnostic } from "../../support/surprises.ts";
 
-/** By folder: the code, and how the text at the finding's place begins; nothing where the place is in the plan. */
+/** By folder: the code, and how the text at the diagnostic's place begins; nothing where the place is in the plan. */
 const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] } = {
   "lock-server/refused/global-tokens": ["RVN301", "this.token += 1"],
   "lock-server/refused/statistics": ["RVN302", "this.holders.size"],
@@ -21,15 +21,15 @@ const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] 
 export interface RefusedSample extends Fixture {
   /** Below `samples`. */
   readonly folder: string;
-  readonly finding: ExpectedFinding;
+  readonly diagnostic: ExpectedDiagnostic;
 }
 
 export function readRefusedSamples(): readonly RefusedSample[] {
   return Object.entries(REFUSED).map(([folder, [code, at]]) => {
     const path = join(process.cwd(), "samples", folder);
     const files = Object.fromEntries(readdirSync(path).map((file) => [file, readFileSync(join(path, file), "utf8")]));
-    const finding = { code, at };
-    const expectation = { kind: "refused", findings: [finding], reason: undefined, notShown: undefined } as const;
-    return { folder, finding, name: folder.replaceAll("/", "-"), files, expectation };
+    const diagnostic = { code, at };
+    const expectation = { kind: "refused", diagnostics: [diagnostic], reason: undefined, notShown: undefined } as const;
+    return { folder, diagnostic, name: folder.replaceAll("/", "-"), files, expectation };
   });
 }

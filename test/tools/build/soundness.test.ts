@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { buildBudget, verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";
-import { clearWorkshop, judgeStatically } from "../../support/judges.ts";
+import { clearWorkshop, checkFixture } from "../../support/fixtures.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
 const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
@@ -40,11 +40,11 @@ async function errorsOf(name: string): Promise<readonly string[]> {
       noUncheckedIndexedAccess: false,
     });
     const compiled = compile(root);
-    const findings = [...compiled.findings, ...verifyOutput(compiled).findings];
+    const diagnostics = [...compiled.diagnostics, ...verifyOutput(compiled).diagnostics];
     rmSync(root, { recursive: true });
-    return findings.filter(({ severity }) => severity === "error").map(({ code }) => code);
+    return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
   }
-  const judged = judgeStatically({ files });
+  const judged = checkFixture({ files });
   if (judged.errors.length > 0) return judged.errors.map(({ code }) => code);
   const { counterexample, runs } = await verifyGenerated({ name, files }, judged, buildBudget(judged.protocol));
   if (counterexample === undefined) expect(runs).toBeGreaterThan(0);

@@ -71,11 +71,11 @@ it("caches a pass for builds and bundlers, until a file that the protocol loads 
   expect((await run("build")).out).toMatch(/^verified: \d+ runs with generated clients matched the original\.\n/);
   const { result } = JSON.parse((await run("build", "--json")).out) as { readonly result: object };
   expect(result).toMatchObject({ written: [], verification: { verdict: "verified", cached: true } });
-  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: true, findings: [] });
+  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: true, diagnostics: [] });
 
   // The output is the same as before, so only the cache's list of inputs can notice this.
   writeFileSync(join(root, "key.ts"), WRONG);
-  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: false, findings: [{ code: "RVN432" }] });
+  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: false, diagnostics: [{ code: "RVN432" }] });
 });
 
 it("does not reuse a pass for a file that was saved meanwhile, or for an import that now resolves elsewhere", () => {
@@ -177,7 +177,7 @@ describe("a role that is not rewritten", () => {
     const built = await buildBeside(
       `@Role() export class Files { @On() create(m: { size: number }, from: Ref<Visitor>): void { ${body} } }`,
     );
-    expect(parse(built)).toMatchObject({ exitCode: 0, findings: [{ code: "RVN434" }] });
+    expect(parse(built)).toMatchObject({ exitCode: 0, diagnostics: [{ code: "RVN434" }] });
     expect(built.out).toContain("handled create({ size: ");
   });
 
@@ -187,7 +187,7 @@ describe("a role that is not rewritten", () => {
        @Role() export class Audit { @On() record(m: { id: string }, _from: Ref<Visitor>): void { if (m.id === "b") log(); } }`,
       packageOf("logger", "export const log = () => void new Date();", "export declare const log: () => void;"),
     );
-    expect(parse(built)).toMatchObject({ exitCode: 0, findings: [{ code: "RVN435" }] });
+    expect(parse(built)).toMatchObject({ exitCode: 0, diagnostics: [{ code: "RVN435" }] });
     expect(built.out).toContain("Audit.record calls new Date()");
   });
 });

@@ -25,7 +25,7 @@ test.each([
   [["check", "a", "b"], "error: too many arguments for 'check'. Expected 1 argument but got 2.\n"],
   [["check", "votng"], "error: There is no folder votng.\nName the folder that holds the protocol.\n"],
   [["build", "file.ts"], "error: file.ts is a file, not a folder.\nName the folder that holds the protocol.\n"],
-  [["explain", "RVN999"], "error: There is no finding RVN999.\n"],
+  [["explain", "RVN999"], "error: There is no diagnostic RVN999.\n"],
   [
     ["verify", "--seeds", "many"],
     "'--seeds <n>' argument 'many' is invalid. It has to be a whole number, 1 or more.\n",
@@ -64,7 +64,7 @@ test("with --json, what went wrong is JSON too", async () => {
     ok: false,
     exitCode: 2,
     error: "There is no folder votng. Name the folder that holds the protocol.",
-    findings: [],
+    diagnostics: [],
     result: null,
   });
   const unknown = await inFolder("check", "--jsn", "--json");

@@ -30,7 +30,7 @@ test("check: nothing to report", async () => {
     ok: true,
     exitCode: 0,
     error: null,
-    findings: [],
+    diagnostics: [],
     result: { folder: ".", roles: ["Client", "Server"], plans: ["Server"] },
   });
 });
@@ -110,7 +110,7 @@ test("build, verify, run: one after another", async () => {
   rmSync(data, { recursive: true });
 });
 
-test("a plan that is refused: findings, exit code 1, and nothing is written", async () => {
+test("a plan that is refused: diagnostics, exit code 1, and nothing is written", async () => {
   const plan = join(folder, "riven.plan.ts");
   const [right, before] = [readFileSync(plan, "utf8"), readdirSync(folder)];
   writeFileSync(plan, right.replace('by: "id"', 'by: "from.id"').replace("into: 2", "into: 5"));

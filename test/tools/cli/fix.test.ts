@@ -1,4 +1,4 @@
-/** `riven check` names what mends a finding, and with --fix does it: on copies of protocols that are refused. */
+/** `riven check` names what mends a diagnostic, and with --fix does it: on copies of protocols that are refused. */
 import {
   chmodSync,
   cpSync,
@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mend } from "../../../plugin/applyFixes.ts";
+import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openProject } from "../../../plugin/frontend/project/openProject.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { repository, riven, type Ended } from "./riven.ts";
@@ -43,11 +43,11 @@ test("check names the fix, and writes nothing", async () => {
   const { exitCode, out } = await riven(["check"], { cwd });
   expect(exitCode).toBe(1);
   expect(out).toContain("\nfix: Hold messages back until `table` has applied what it was forwarded\n");
-  const { findings } = json(await riven(["check", "--json"], { cwd })) as {
-    readonly findings: readonly { readonly code: string; readonly fixes: readonly unknown[] }[];
+  const { diagnostics } = json(await riven(["check", "--json"], { cwd })) as {
+    readonly diagnostics: readonly { readonly code: string; readonly fixes: readonly unknown[] }[];
   };
-  expect(findings.map(({ code }) => code)).toEqual(["RVN215"]);
-  expect(findings[0]?.fixes[0]).toMatchObject({
+  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN215"]);
+  expect(diagnostics[0]?.fixes[0]).toMatchObject({
     promises: false,
     edits: [{ span: { file: "riven.plan.ts", line: 4 }, newText: " hold: true," }],
   });
@@ -71,13 +71,13 @@ test("check --fix does it, and says so", async () => {
   expect((await riven(["check", "--fix"], { cwd })).out).toBe("2 roles and 1 plan in .: nothing to report.\n");
 });
 
-test("check --fix compiles again after each change: one may mend two findings", async () => {
+test("check --fix compiles again after each change: one may mend two diagnostics", async () => {
   const cwd = copyOf("mutual-dependence");
   const ended = json(await riven(["check", "--fix", "--json"], { cwd })) as {
-    readonly findings: readonly unknown[];
+    readonly diagnostics: readonly unknown[];
     readonly result: { readonly fixed: readonly { readonly code: string }[]; readonly written: readonly string[] };
   };
-  expect(ended.findings).toEqual([]);
+  expect(ended.diagnostics).toEqual([]);
   expect(ended.result.fixed.map(({ code }) => code)).toEqual(["RVN202"]);
   expect(ended.result.written).toEqual(["riven.plan.ts"]);
 });
@@ -104,15 +104,15 @@ test("the texts that come of it are those of the opened files, and generated one
   const folder = copyOf("quorum-answers-every-time");
   cpSync(join(folder, "protocol.ts"), join(folder, "rewritten/station.main.ts"));
   chmodSync(join(folder, "rewritten/station.main.ts"), 0o444);
-  const { project, findings } = { findings: undefined, ...openProject(folder) } as {
-    readonly project: Parameters<typeof mend>[0];
-    readonly findings: unknown;
+  const { project, diagnostics } = { diagnostics: undefined, ...openProject(folder) } as {
+    readonly project: Parameters<typeof applyFixes>[0];
+    readonly diagnostics: unknown;
   };
-  expect(findings).toBeUndefined();
-  const { applied, changed, result } = mend(project);
-  expect(applied.map(({ finding }) => finding.code)).toEqual(["RVN222"]);
+  expect(diagnostics).toBeUndefined();
+  const { applied, changed, result } = applyFixes(project);
+  expect(applied.map(({ diagnostic }) => diagnostic.code)).toEqual(["RVN222"]);
   expect(changed.map(({ path }) => path)).toEqual(["riven.plan.ts"]);
-  expect(result.findings.filter(({ severity }) => severity === "error")).toEqual([]);
+  expect(result.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
 });
 
 test.each(["acks-without-key", "ballot-not-forwarded", "likes-as-a-sum", "quorum-answers-every-time"])(

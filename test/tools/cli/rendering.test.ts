@@ -78,7 +78,7 @@ its CPU per command            12.0 µs      4.0 µs`);
 
 const coverage: Coverage = {
   runs: 3,
-  runsByChooser: { random: 2, pos: 1 },
+  runsByScheduler: { random: 2, pos: 1 },
   steps: 60,
   unfinishedRuns: 0,
   idleRuns: 1,
@@ -92,7 +92,7 @@ const coverage: Coverage = {
   witnessRuns: 0,
   distinctTraces: 3,
   distinctStates: 40,
-  partsTouched: 2,
+  instancesTouched: 2,
   parts: 4,
   pathsTaken: 3,
   losses: 0,
@@ -154,7 +154,7 @@ test("a violation", () => {
   const violation = {
     kind: "cycle",
     seed: 17,
-    chooser: "pos",
+    scheduler: "pos",
     runs: 17,
     summary: "A comes before itself.",
     trace: ["A before B", "B before A"],

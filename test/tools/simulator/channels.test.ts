@@ -1,5 +1,10 @@
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { randomChooser, simulate, type SimulatedRun, type SimulationOptions } from "../../../tools/simulator/index.ts";
+import {
+  randomScheduler,
+  simulate,
+  type SimulatedRun,
+  type SimulationOptions,
+} from "../../../tools/simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { assembly, partsForgotten, partsWait } from "../../fixtures/verify/assembly.ts";
 import { ballots, heldBackAbove } from "../../fixtures/verify/ballots.ts";
@@ -13,7 +18,7 @@ function run(
   options: Partial<SimulationOptions> = {},
 ): SimulatedRun {
   const deployment = deploy(system, { rewritten, clients: 3 });
-  return simulate({ deployment, operations: 4, chooser: randomChooser(seed), ...options });
+  return simulate({ deployment, operations: 4, scheduler: randomScheduler(seed), ...options });
 }
 
 const SEEDS = Array.from({ length: 40 }, (_, index) => index + 1);

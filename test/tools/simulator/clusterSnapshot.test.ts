@@ -1,5 +1,5 @@
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { StageSnapshot } from "../../../tools/simulator/index.ts";
+import { ClusterSnapshot } from "../../../tools/simulator/index.ts";
 import { externalClientsOf } from "../../../runtime/system/system.ts";
 import { Audit, Rota, rota, shiftsByShift } from "../../fixtures/verify/rota.ts";
 import { Role } from "../../../decorators/index.ts";
@@ -13,7 +13,7 @@ test("the nodes of a role come in the order of the system, and are looked at ane
     looks.push(id);
     return { id };
   };
-  const snapshot = new StageSnapshot(original, look, []);
+  const snapshot = new ClusterSnapshot(original, look, []);
   const ids = (): readonly string[] => snapshot.all(Audit).map(({ id }) => id);
   expect([ids(), ids()]).toEqual([
     ["audit-1", "audit-2"],
@@ -31,9 +31,9 @@ test("what has no nodes of its class is refused", () => {
   class Other {
     readonly nothing = 0;
   }
-  const snapshot = new StageSnapshot(original, lookAtNothing, []);
+  const snapshot = new ClusterSnapshot(original, lookAtNothing, []);
   expect(() => snapshot.all(Other)).toThrow("The system has no role Other.");
   expect(() => externalClientsOf(rota).map(({ driver }) => snapshot.all(driver))).toThrow("Worker is external");
-  const rewritten = new StageSnapshot(deploy(rota, { rewritten: shiftsByShift, clients: 1 }), lookAtNothing, []);
+  const rewritten = new ClusterSnapshot(deploy(rota, { rewritten: shiftsByShift, clients: 1 }), lookAtNothing, []);
   expect(() => rewritten.all(Rota)).toThrow("Rota is rewritten here");
 });

@@ -1,9 +1,9 @@
 import { deploy } from "../../../runtime/system/deployment.ts";
 import {
   nameOfTimer,
-  randomChooser,
+  randomScheduler,
   recordChoices,
-  replayChooser,
+  replayScheduler,
   simulate,
   type FaultOptions,
   type Fragment,
@@ -27,7 +27,7 @@ const deployments = {
 type Name = keyof typeof deployments;
 
 function run(name: Name, seed: number, faults: FaultOptions | undefined = true): SimulatedRun {
-  return simulate({ deployment: deployments[name], operations: 4, chooser: randomChooser(seed), faults });
+  return simulate({ deployment: deployments[name], operations: 4, scheduler: randomScheduler(seed), faults });
 }
 
 /** The fragments as they ran. */
@@ -45,10 +45,10 @@ describe("a run with faults", () => {
     for (const seed of [1, 2, 3]) {
       const { hash } = run("vault", seed);
       expect(run("vault", seed).hash).toBe(hash);
-      const recording = recordChoices(randomChooser(seed));
+      const recording = recordChoices(randomScheduler(seed));
       const options = { deployment: deployments.vault, operations: 4, faults: true };
-      expect(simulate({ ...options, chooser: recording.chooser }).hash).toBe(hash);
-      expect(simulate({ ...options, chooser: replayChooser(recording.choices) }).hash).toBe(hash);
+      expect(simulate({ ...options, scheduler: recording.scheduler }).hash).toBe(hash);
+      expect(simulate({ ...options, scheduler: replayScheduler(recording.choices) }).hash).toBe(hash);
     }
   });
 
@@ -57,11 +57,11 @@ describe("a run with faults", () => {
       expect(run("voting", seed, {}).hash).toBe(run("voting", seed, false).hash);
       expect(run("vault", seed, {}).hash).toBe(run("vault", seed, false).hash);
     }
-    const { faults } = recordChoices(randomChooser(1)).choices;
+    const { faults } = recordChoices(randomScheduler(1)).choices;
     const calm = simulate({
       deployment: deployments.vault,
       operations: 4,
-      chooser: replayChooser({ faults }),
+      scheduler: replayScheduler({ faults }),
       faults: true,
     });
     expect(calm.faults).toEqual(NO_FAULTS);

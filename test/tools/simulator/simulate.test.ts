@@ -3,11 +3,11 @@ import { On, peer, Role, type Ref } from "riven";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import {
   HostCallError,
-  randomChooser,
+  randomScheduler,
   recordChoices,
-  replayChooser,
+  replayScheduler,
   simulate,
-  type Chooser,
+  type Scheduler,
   type Concern,
   type SimulatedRun,
 } from "../../../tools/simulator/index.ts";
@@ -19,28 +19,28 @@ import { rewrittenVoting, voting } from "../../fixtures/verify/voting.ts";
 
 const deployment = deploy(voting, { rewritten: rewrittenVoting, clients: 2 });
 
-function run(chooser: Chooser): SimulatedRun {
-  return simulate({ deployment, operations: 3, chooser });
+function run(scheduler: Scheduler): SimulatedRun {
+  return simulate({ deployment, operations: 3, scheduler });
 }
 
 describe("a run", () => {
   it("is a function of its seed", () => {
-    const hashes = [1, 2, 3].map((seed) => run(randomChooser(seed)).hash);
-    expect([1, 2, 3].map((seed) => run(randomChooser(seed)).hash)).toEqual(hashes);
+    const hashes = [1, 2, 3].map((seed) => run(randomScheduler(seed)).hash);
+    expect([1, 2, 3].map((seed) => run(randomScheduler(seed)).hash)).toEqual(hashes);
     expect(new Set(hashes).size).toBe(3);
   });
 
   it("is repeated by its choices, and by any list of numbers as well", () => {
-    const recording = recordChoices(randomChooser(7));
-    const { hash } = run(recording.chooser);
-    expect(run(replayChooser(recording.choices)).hash).toBe(hash);
+    const recording = recordChoices(randomScheduler(7));
+    const { hash } = run(recording.scheduler);
+    expect(run(replayScheduler(recording.choices)).hash).toBe(hash);
     const shrunk = { ...recording.choices, network: recording.choices.network.map((choice) => choice >> 1) };
-    expect(run(replayChooser(shrunk)).operations.completed).toBe(6);
-    expect(run(replayChooser({ schedule: [], network: [], workload: [] })).operations.completed).toBe(6);
+    expect(run(replayScheduler(shrunk)).operations.completed).toBe(6);
+    expect(run(replayScheduler({ schedule: [], network: [], workload: [] })).operations.completed).toBe(6);
   });
 
   it("comes to rest with every operation complete, and everything that was sent handled", () => {
-    const { operations, activations, external, forwards, problems } = run(randomChooser(1));
+    const { operations, activations, external, forwards, problems } = run(randomScheduler(1));
     expect(operations).toEqual({ issued: 6, completed: 6 });
     expect(problems).toEqual([]);
     expect(forwards).toBe(6);
@@ -55,7 +55,7 @@ describe("a run", () => {
   });
 
   it("records what the fragments of an activation did, where", () => {
-    const { activations } = run(randomChooser(1));
+    const { activations } = run(randomScheduler(1));
     const proposal = activations.find(({ handler }) => handler === "propose");
     expect(proposal?.fragments.map(({ instance, handler }) => [instance.component, handler])).toEqual([
       ["main", "propose"],
@@ -77,13 +77,13 @@ describe("a run", () => {
       const { activations } = simulate({
         deployment: deploy(replica, { clients: 3 }),
         operations: 3,
-        chooser: randomChooser(seed),
+        scheduler: randomScheduler(seed),
       });
       const messages = activations.flatMap(({ cause }) => (cause.kind === "message" ? [cause.message] : []));
       return messages.filter(({ handler }) => handler === "apply").map(({ id }) => id);
     };
     for (let seed = 1; seed <= 50; seed++) expect(orders(seed)).toEqual([...orders(seed)].sort((a, b) => a - b));
-    const arrivals = run(randomChooser(1)).activations.map(({ id }) => id);
+    const arrivals = run(randomScheduler(1)).activations.map(({ id }) => id);
     expect(arrivals).not.toEqual([...arrivals].sort((a, b) => a - b));
   });
 
@@ -92,23 +92,27 @@ describe("a run", () => {
       const { activations } = simulate({
         deployment: deploy(heartbeat, { clients: 2 }),
         operations: 3,
-        chooser: randomChooser(seed),
+        scheduler: randomScheduler(seed),
       });
       expect(activations[0]?.handler).toBe("greet");
       const beats = activations.flatMap(({ cause }) => (cause.kind === "timer" ? [cause.atRest] : []));
       expect(beats).toHaveLength(6);
       expect(beats.filter((atRest) => atRest).length).toBeGreaterThanOrEqual(3);
     }
-    const waited = simulate({ deployment: deploy(batcher, { clients: 2 }), operations: 3, chooser: randomChooser(1) });
+    const waited = simulate({
+      deployment: deploy(batcher, { clients: 2 }),
+      operations: 3,
+      scheduler: randomScheduler(1),
+    });
     expect(waited.operations.completed).toBeGreaterThan(0);
   });
 });
 
 it("draws for each concern from a stream of its own", () => {
-  const draw = (chooser: Chooser, concern: Concern): number[] =>
-    Array.from({ length: 20 }, () => chooser.choose(1000, concern));
-  const undisturbed = randomChooser(3);
-  const disturbed = randomChooser(3);
+  const draw = (scheduler: Scheduler, concern: Concern): number[] =>
+    Array.from({ length: 20 }, () => scheduler.choose(1000, concern));
+  const undisturbed = randomScheduler(3);
+  const disturbed = randomScheduler(3);
   draw(disturbed, "network");
   draw(disturbed, "workload");
   expect(draw(disturbed, "schedule")).toEqual(draw(undisturbed, "schedule"));
@@ -150,7 +154,7 @@ describe("time and chance of the host", () => {
 
   const oracle = system({ name: "oracle", roles: [instances(Oracle, 1)], clients: { driver: Asker } });
   const consult = (): SimulatedRun =>
-    simulate({ deployment: deploy(oracle), operations: 1, chooser: randomChooser(1) });
+    simulate({ deployment: deploy(oracle), operations: 1, scheduler: randomScheduler(1) });
 
   it.each<[string, () => unknown]>([
     ["Date.now()", () => Date.now()],

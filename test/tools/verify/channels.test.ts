@@ -287,7 +287,14 @@ describe("wrong ones are caught", () => {
   for (const faults of [false, true]) {
     it.each(wrong)(`$what${faults ? ", under all faults too" : ""}`, ({ system, rewritten, flaws, kind, names }) => {
       // What is named is of the first violation, so it matters who comes upon it.
-      const options = { system, rewritten, flaws, clients: 3, faults, ...(!faults && { chooser: "random" as const }) };
+      const options = {
+        system,
+        rewritten,
+        flaws,
+        clients: 3,
+        faults,
+        ...(!faults && { scheduler: "random" as const }),
+      };
       const result = verifySystem({ ...options, seeds: 300 });
       const text = print(result);
       expect(text).toContain("counterexample");

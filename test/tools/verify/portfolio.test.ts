@@ -1,6 +1,6 @@
 /** Who decides in which run, what of it is reported, and what becomes of runs that never end. */
 import { On, peer, Role, type Ref } from "riven";
-import { CHOOSERS, verifySystem } from "../../../tools/verify/index.ts";
+import { SCHEDULERS, verifySystem } from "../../../tools/verify/index.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import * as voting from "../../fixtures/verify/voting.ts";
 
@@ -9,16 +9,16 @@ const { voting: asWritten, rewrittenVoting } = voting;
 test("each strategy has a share of the seeds, and chance the largest", () => {
   const { verdict, coverage, seeds } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 40 });
   expect(verdict).toBe("refines");
-  expect(coverage.runsByChooser).toEqual({ random: 16, swarm: 8, pos: 8, pct: 8 });
+  expect(coverage.runsByScheduler).toEqual({ random: 16, swarm: 8, pos: 8, pct: 8 });
   expect(seeds).toHaveLength(40);
   expect(coverage.steps).toBeGreaterThan(40 * 10);
   expect(coverage.pathsTaken).toBeGreaterThan(1);
 });
 
-test.each(CHOOSERS)("%s may decide all runs", (chooser) => {
-  const { verdict, coverage } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 20, chooser });
+test.each(SCHEDULERS)("%s may decide all runs", (scheduler) => {
+  const { verdict, coverage } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 20, scheduler });
   expect(verdict).toBe("refines");
-  expect(coverage.runsByChooser).toEqual({ [chooser]: 20 });
+  expect(coverage.runsByScheduler).toEqual({ [scheduler]: 20 });
   expect(coverage.distinctTraces).toBeGreaterThan(10);
 });
 
@@ -26,10 +26,10 @@ test("a violation says who came upon it, and its seed alone shows it again", () 
   const wrong = { system: asWritten, rewritten: voting.votingWithBrittleBroadcaster };
   const found = verifySystem({ ...wrong, seeds: 200, stopAfter: 6 }).violations;
   expect(found.length).toBeGreaterThan(0);
-  for (const { seed, chooser, runs, summary } of found) {
+  for (const { seed, scheduler, runs, summary } of found) {
     expect(runs).toBe(seed);
     const [again] = verifySystem({ ...wrong, seeds: 1, firstSeed: seed }).violations;
-    expect(again).toMatchObject({ seed, chooser, runs: 1, summary });
+    expect(again).toMatchObject({ seed, scheduler, runs: 1, summary });
   }
 });
 

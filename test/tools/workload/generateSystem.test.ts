@@ -1,10 +1,10 @@
 import { verifySystem, type Workload } from "../../../tools/verify/index.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { findMismatch } from "../../../runtime/schema/findMismatch.ts";
-import { randomChooser, simulate } from "../../../tools/simulator/index.ts";
+import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import type { ExternalEvent, RewrittenSystem } from "../../../runtime/system/system.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
-import { clearWorkshop, judgeStatically } from "../../support/judges.ts";
+import { clearWorkshop, checkFixture } from "../../support/fixtures.ts";
 
 const PROTOCOL = `
 import { Determines, On, peer, peers, Role, type Ref } from "riven";
@@ -68,10 +68,10 @@ const histories = new Map<string, readonly (readonly ExternalEvent[])[]>();
 
 beforeAll(async () => {
   const files = { "protocol.ts": PROTOCOL, "riven.plan.ts": PLAN };
-  ({ workloads, rewritten } = await loadGenerated({ name: "generated", files }, judgeStatically({ files })));
+  ({ workloads, rewritten } = await loadGenerated({ name: "generated", files }, checkFixture({ files })));
   for (const { name, system } of workloads) {
     const deployment = deploy(system, { clients: 2 });
-    const runs = SEEDS.map((seed) => simulate({ deployment, operations: 8, chooser: randomChooser(seed) }));
+    const runs = SEEDS.map((seed) => simulate({ deployment, operations: 8, scheduler: randomScheduler(seed) }));
     expect(runs.flatMap(({ problems }) => problems)).toEqual([]);
     expect(runs.map(({ operations }) => operations.issued)).toEqual(SEEDS.map(() => 24));
     histories.set(

@@ -9,7 +9,7 @@ import { baseAndRewritten } from "../../bench/contenders.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { benchFile, loadBenchSystem, loadRewritten, rewrittenFile } from "../loadModules.ts";
-import { Mistake, theUsersErrors } from "../../usageError.ts";
+import { UsageError, theUsersErrors } from "../../usageError.ts";
 import { MOST_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
@@ -113,7 +113,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
 async function renderAgain(out: string, context: Context): Promise<Outcome> {
   const directory = existingFolder(out, context.io.cwd);
   if (!existsSync(join(directory, "result.json")))
-    throw new Mistake(
+    throw new UsageError(
       `There is no result.json in ${out}.`,
       "Name the directory that riven bench wrote its results to.",
     );
@@ -124,7 +124,7 @@ async function report(comparison: Comparison, directory: string, { io }: Context
   const files = await renderResult(directory);
   const written = files.map((file) => relative(io.cwd, file));
   return {
-    findings: [],
+    diagnostics: [],
     root: io.cwd,
     text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
     result: { ...comparison, written },

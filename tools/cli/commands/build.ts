@@ -16,7 +16,7 @@ import {
 import { count } from "../../../plugin/diagnostics/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { describeVerification } from "../verify/describeVerification.ts";
 import { buildAgain } from "../watch/buildAgain.ts";
@@ -62,8 +62,8 @@ function build(folder: string, options: BuildOptions, context: Context): Outcome
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
   const onStart = (): void => context.progress("verifying the rewritten protocol against the original ...");
   const verified = options.verify ? verifyOutput(compiled, onStart) : undefined;
-  const findings = [...compiled.findings, ...(verified?.findings ?? [])];
-  const outcome = writeOrCompare(path, { ...compiled, findings }, options.check === true, context);
+  const diagnostics = [...compiled.diagnostics, ...(verified?.diagnostics ?? [])];
+  const outcome = writeOrCompare(path, { ...compiled, diagnostics }, options.check === true, context);
   const isRewritten = compiled.plans.length > 0 && compiled.files.length > 0;
   const { text, result } = describeVerification(verified, context);
   return {
@@ -75,12 +75,12 @@ function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOpt
 
 function writeOrCompare(
   path: string,
-  { root, findings, files }: CompileResult,
+  { root, diagnostics, files }: CompileResult,
   checkOnly: boolean,
   { io }: Context,
 ): Outcome {
-  const about = { findings, root };
-  if (findings.some(({ severity }) => severity === "error")) {
+  const about = { diagnostics, root };
+  if (diagnostics.some(({ severity }) => severity === "error")) {
     return { ...about, text: "Nothing was written.", result: { written: [], removed: [], outOfDate: [] } };
   }
   const folderBelowRoot = relativePath(root, join(path, OUTPUT_FOLDER));
@@ -108,7 +108,7 @@ function writeOrExplain(
     return writeEmitted(root, folder, files);
   } catch (error) {
     if (!(error instanceof ForeignFileError)) throw error;
-    throw new Mistake(
+    throw new UsageError(
       `${place(error.path)} was not written by Riven, and the output would replace it. Nothing was written.`,
       "Move the file elsewhere, or delete it.",
     );

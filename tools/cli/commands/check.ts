@@ -3,10 +3,17 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { count } from "../../../plugin/diagnostics/index.ts";
-import { compile, type CompileResult, mend, type Mended, openProject, replaceFiles } from "../../../plugin/internal.ts";
+import {
+  compile,
+  type CompileResult,
+  applyFixes,
+  type Fixed,
+  openProject,
+  replaceFiles,
+} from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
 export function declareCheck(program: Command, run: Run): void {
@@ -17,11 +24,14 @@ export function declareCheck(program: Command, run: Run): void {
         "it is named: it has been tried, and the rewrite that comes of it is proven safe. Writes nothing without --fix.",
     )
     .argument("[folder]", "the folder of the protocol", ".")
-    .option("--fix", "apply the first fix of each finding, trying again after each, and write the files that changed")
+    .option(
+      "--fix",
+      "apply the first fix of each diagnostic, trying again after each, and write the files that changed",
+    )
     .addHelpText(
       "after",
       "\nExamples:\n  riven check samples/voting\n  riven check samples/voting --fix\n" +
-        "  riven check --json | jq '.findings[].fixes[].title'",
+        "  riven check --json | jq '.diagnostics[].fixes[].title'",
     )
     .action((folder: string, options: { readonly fix?: true }, command: Command) =>
       run(command, (context) => (options.fix === true ? checkAndFix(folder, context) : check(folder, context))),
@@ -38,14 +48,14 @@ function checkAndFix(folder: string, context: Context): Outcome {
   const { cwd } = context.io;
   const path = existingFolder(folder, cwd);
   const opened = openProject(path);
-  if (opened.findings !== undefined) return check(folder, context);
-  const mended = mend(opened.project);
+  if (opened.diagnostics !== undefined) return check(folder, context);
+  const mended = applyFixes(opened.project);
   write(mended, cwd);
   const place = (file: string): string => shown(join(mended.result.root, file), cwd);
-  const fixed = mended.applied.map(({ finding, fix }) => ({
-    code: finding.code,
-    file: place(finding.span.file),
-    line: finding.span.line,
+  const fixed = mended.applied.map(({ diagnostic, fix }) => ({
+    code: diagnostic.code,
+    file: place(diagnostic.span.file),
+    line: diagnostic.span.line,
     title: fix.title,
   }));
   const written = mended.changed.map((file) => place(file.path));
@@ -54,22 +64,25 @@ function checkAndFix(folder: string, context: Context): Outcome {
     ...written.map((file) => `wrote   ${file}`),
   ];
   const said = lines.length === 0 ? ["No fix is known to mend what was found. Nothing was written."] : lines;
-  const isQuiet = mended.result.findings.length === 0 && lines.length === 0;
+  const isQuiet = mended.result.diagnostics.length === 0 && lines.length === 0;
   return outcomeOf(mended.result, shown(path, cwd), { fixed, written }, isQuiet ? [] : said);
 }
 
 /** All files or none; and none that somebody has edited since it was read. */
-function write({ result: { root }, changed }: Mended, cwd: string): void {
+function write({ result: { root }, changed }: Fixed, cwd: string): void {
   const files = changed.map(({ path, before, text }) => {
     const file = join(root, path);
     const bytes = existsSync(file) ? readFileSync(file) : undefined;
     if (bytes !== undefined && !isUtf8(bytes)) {
-      throw new Mistake(`${shown(file, cwd)} is not UTF-8. Nothing was written.`, "Save it as UTF-8, and try again.");
+      throw new UsageError(
+        `${shown(file, cwd)} is not UTF-8. Nothing was written.`,
+        "Save it as UTF-8, and try again.",
+      );
     }
     const now = bytes?.toString();
     const mark = now?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : "";
     if (now !== mark + before) {
-      throw new Mistake(`${shown(file, cwd)} has changed while it was checked. Nothing was written.`, "Try again.");
+      throw new UsageError(`${shown(file, cwd)} has changed while it was checked. Nothing was written.`, "Try again.");
     }
     return { path, text: mark + text };
   });
@@ -80,15 +93,15 @@ function write({ result: { root }, changed }: Mended, cwd: string): void {
 const BYTE_ORDER_MARK = "\uFEFF";
 
 function outcomeOf(
-  { root, protocol, plans, findings }: CompileResult,
+  { root, protocol, plans, diagnostics }: CompileResult,
   folder: string,
   done: { readonly fixed?: readonly object[]; readonly written?: readonly string[] },
   lines: readonly string[],
 ): Outcome {
   const what = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")} in ${folder}`;
-  const quiet = findings.length === 0 ? [`${what}: nothing to report.`] : [];
+  const quiet = diagnostics.length === 0 ? [`${what}: nothing to report.`] : [];
   return {
-    findings,
+    diagnostics,
     root,
     text: [...lines, ...quiet].join("\n"),
     result: {

@@ -1,8 +1,8 @@
 import { inspect } from "node:util";
 import { Option, type Command } from "commander";
 import {
-  countFindings,
-  diagnostics,
+  countDiagnostics,
+  catalog,
   isCode,
   pageOf,
   printFiles,
@@ -18,7 +18,7 @@ import { renderPlan } from "../explain/renderPlan.ts";
 import { renderRewrites } from "../explain/renderRewrites.ts";
 import { renderRoles } from "../explain/renderRoles.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
 interface ExplainOptions {
@@ -34,7 +34,7 @@ export function declareExplain(program: Command, run: Run): void {
     .summary("show what was found in a protocol, or what a code means")
     .description(
       "For a folder: roles, state, what each handler reads, writes and sends, and which rewrites are legal; for those " +
-        "that are not, why. For the code of a finding: its page.",
+        "that are not, why. For the code of a diagnostic: its page.",
     )
     .argument("[folder or code]", "the folder of the protocol, or a code such as RVN302", ".")
     .option("--effects", "each effect of a handler with its conditions, not only what it touches")
@@ -55,17 +55,20 @@ export function declareExplain(program: Command, run: Run): void {
 
 function explainCode(code: string, { io, colours }: Context): Outcome {
   if (!isCode(code)) {
-    const [first, last] = [Object.keys(diagnostics)[0] ?? "", Object.keys(diagnostics).at(-1) ?? ""];
-    throw new Mistake(`There is no finding ${code}.`, `Codes go from ${first} to ${last}; riven check prints them.`);
+    const [first, last] = [Object.keys(catalog)[0] ?? "", Object.keys(catalog).at(-1) ?? ""];
+    throw new UsageError(
+      `There is no diagnostic ${code}.`,
+      `Codes go from ${first} to ${last}; riven check prints them.`,
+    );
   }
-  const { name, severity, group, title, explanation, remedy, example, scenario: story, notShown } = diagnostics[code];
+  const { name, severity, group, title, explanation, help, example, scenario: story, notShown } = catalog[code];
   const scenario = scenarios[code] ?? story;
   return {
-    findings: [],
+    diagnostics: [],
     root: io.cwd,
     text: renderEntry(code, colours.isColorSupported),
     result: {
-      ...{ code, name, severity, group, title, explanation, remedy },
+      ...{ code, name, severity, group, title, explanation, help },
       example: { wrong: printFiles(example.wrong), right: printFiles(example.right) },
       scenario: scenario === undefined ? [] : tellScenario(scenario),
       ...(notShown !== undefined && { notShown }),
@@ -77,22 +80,22 @@ function explainCode(code: string, { io, colours }: Context): Outcome {
 function explainPass(folder: string, after: Pass, { io, colours }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
   let found: { readonly made: unknown; readonly milliseconds: number } | undefined;
-  const { root, findings } = compile(path, {
+  const { root, diagnostics } = compile(path, {
     trace: (pass, made, milliseconds) => {
       if (pass === after) found = { made, milliseconds };
     },
   });
   if (found === undefined)
-    return { findings, root, text: `The compiler did not get as far as ${after}.`, result: null };
+    return { diagnostics, root, text: `The compiler did not get as far as ${after}.`, result: null };
   const made = printable(found.made);
   const text = inspect(made, { depth: null, colors: colours.isColorSupported, breakLength: 120, maxArrayLength: null });
-  return { findings: [], root, text, result: { pass: after, milliseconds: found.milliseconds, made } };
+  return { diagnostics: [], root, text, result: { pass: after, milliseconds: found.milliseconds, made } };
 }
 
 function explainFolder(folder: string, effects: boolean, { io, colours }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
-  const { root, protocol, exploration, rewrite, findings } = compile(path, { emit: false, explore: true });
-  if (protocol.roles.length === 0) return { findings, root, text: "", result: null };
+  const { root, protocol, exploration, rewrite, diagnostics } = compile(path, { emit: false, explore: true });
+  if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
   const { name } = sourceFiles(root, io.cwd);
   const roles = describeRoles(protocol, name);
   const rewrites = describeRewrites(exploration, name);
@@ -104,7 +107,9 @@ function explainFolder(folder: string, effects: boolean, { io, colours }: Contex
   ];
   // What is wrong belongs to `check`; here it would bury what was asked for.
   const more =
-    findings.length === 0 ? [] : [`${countFindings(findings)}; riven check ${shown(path, io.cwd)} shows them.`];
+    diagnostics.length === 0
+      ? []
+      : [`${countDiagnostics(diagnostics)}; riven check ${shown(path, io.cwd)} shows them.`];
   const text = [...sections, ...more].filter((section) => section !== "").join("\n\n");
-  return { findings: [], root, text, result: { roles, rewrites, plan } };
+  return { diagnostics: [], root, text, result: { roles, rewrites, plan } };
 }

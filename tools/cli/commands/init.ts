@@ -5,7 +5,7 @@ import { replaceFiles } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { planInit } from "../init/planInit.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
 interface InitCommandOptions {
@@ -51,14 +51,14 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
       ? ""
       : nextSteps(hasExample && example !== undefined ? place(example) : "") + editorStep(hasPlugins);
   const result = { dryRun, written: changes.map((change) => place(change.path)) };
-  return { findings: [], root: path, text: text + next, result };
+  return { diagnostics: [], root: path, text: text + next, result };
 }
 
 function write(folder: string, changes: readonly { readonly path: string; readonly text: string }[]): void {
   try {
     replaceFiles(folder, changes);
   } catch (error) {
-    throw new Mistake(`Nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`Nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 

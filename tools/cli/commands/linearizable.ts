@@ -18,7 +18,7 @@ import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { shown } from "../folder.ts";
 import { drawing } from "../linearizable/drawing.ts";
 import { renderChecked } from "../linearizable/renderChecked.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkTarget, writeFiles } from "../verify/outputs.ts";
@@ -84,7 +84,10 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
   const text = read(path, name);
   const format = options.format ?? formatOf(text);
   if (options.independent === true && format !== "edn")
-    throw new Mistake(`--independent is for EDN, and ${name} is read as ${format}.`, "JSON has a key in each event.");
+    throw new UsageError(
+      `--independent is for EDN, and ${name} is read as ${format}.`,
+      "JSON has a key in each event.",
+    );
   const operations = understood(name, () =>
     operationsOf(atLeastOne(readHistory(text, format, { independent: options.independent === true }), name), dialect),
   );
@@ -106,7 +109,7 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
       ? []
       : [picture === undefined ? "Nothing was drawn: the history is large." : `wrote ${options.svg}`];
   return {
-    findings: [],
+    diagnostics: [],
     root: io.cwd,
     text: [renderChecked(checked, model, colours), ...drawn].join("\n\n"),
     result: resultOf(checked, describer(model)),
@@ -118,7 +121,7 @@ function read(path: string, name: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
-    throw new Mistake(`${name} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`${name} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
@@ -130,14 +133,14 @@ function* atLeastOne(events: Iterable<HistoryEvent>, name: string): Generator<Hi
     yield event;
   }
   if (none)
-    throw new Mistake(`There is no operation in ${name}.`, "--format says how it is written: json, edn or log.");
+    throw new UsageError(`There is no operation in ${name}.`, "--format says how it is written: json, edn or log.");
 }
 
 function understood<T>(name: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    if (error instanceof HistoryError) throw new Mistake(`${name}: ${error.message}`);
+    if (error instanceof HistoryError) throw new UsageError(`${name}: ${error.message}`);
     throw error;
   }
 }

@@ -4,7 +4,7 @@ import type { Run } from "../context.ts";
 export function declareLsp(program: Command, run: Run): void {
   program
     .command("lsp")
-    .summary("serve editors: findings, fixes and explanations where the protocol is written")
+    .summary("serve editors: diagnostics, fixes and explanations where the protocol is written")
     .description(
       "Speaks the Language Server Protocol on standard input and output, for as long as the editor does. Editors start it; " +
         "docs/reference/editor.md says how to set them up.",
@@ -17,7 +17,7 @@ export function declareLsp(program: Command, run: Run): void {
         // No other command has to load it.
         const { serveStandardStreams } = await import("../../../plugin/editor/lsp/serveStandardStreams.ts");
         await serveStandardStreams(io.version);
-        return { findings: [], root: io.cwd, text: "", result: null };
+        return { diagnostics: [], root: io.cwd, text: "", result: null };
       }),
     );
 }

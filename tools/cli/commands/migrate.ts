@@ -7,7 +7,7 @@ import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { loadDefault, loadRewritten, loadSystem } from "../loadModules.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { maintainData } from "../repartition/maintainData.ts";
@@ -68,7 +68,7 @@ async function loadMigration(file: string, io: Io): Promise<Migration> {
   const entries = typeof exported === "object" && exported !== null ? Object.entries(exported) : [];
   const roles = entries.filter((entry): entry is [string, RoleMigration] => typeof entry[1] === "function");
   if (roles.length === 0 || roles.length < entries.length) {
-    throw new Mistake(`The default export of ${shown(file, io.cwd)} is not a migration.`, SHAPE);
+    throw new UsageError(`The default export of ${shown(file, io.cwd)} is not a migration.`, SHAPE);
   }
   return { digest: digest(readFileSync(file, "utf8").replaceAll("\r\n", "\n")), roles: new Map(roles) };
 }

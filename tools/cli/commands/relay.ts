@@ -76,7 +76,7 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
     }
   });
   const text = `${String(result.processes.length)} processes and a relay ran, and are stopped.`;
-  return { findings: [], root: io.cwd, text, result };
+  return { diagnostics: [], root: io.cwd, text, result };
 }
 
 const FOR_EVER = new Promise<never>(() => undefined);

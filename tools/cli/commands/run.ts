@@ -99,5 +99,5 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
         }),
   );
   const text = [renderRun(run, colours), ...(system.generated === undefined ? [] : [GENERATED_NOTE])].join("\n\n");
-  return { findings: [], root: io.cwd, text, result: run, failed: hasFailed(run) };
+  return { diagnostics: [], root: io.cwd, text, result: run, failed: hasFailed(run) };
 }

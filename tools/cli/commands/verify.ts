@@ -3,12 +3,12 @@ import type { RewrittenSystem } from "../../../runtime/index.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import {
-  CHOOSERS,
+  SCHEDULERS,
   mergeReach,
   shrinkViolation,
   verifySystem,
   WORKLOADS,
-  type ChooserName,
+  type SchedulerName,
   type Problem,
   type Verification,
   type VerifyOptions,
@@ -19,7 +19,7 @@ import {
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { loadRewritten, loadWorkloads, type ProtocolSource } from "../loadModules.ts";
-import { Mistake, theUsersErrors } from "../../usageError.ts";
+import { UsageError, theUsersErrors } from "../../usageError.ts";
 import { MOST_CLIENTS, MOST_OPERATIONS, MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
@@ -36,7 +36,7 @@ interface VerifyCommandOptions extends OutputOptions {
   readonly operations?: number;
   readonly partitions?: number;
   readonly faults?: boolean;
-  readonly chooser?: ChooserName;
+  readonly scheduler?: SchedulerName;
   readonly exact?: true;
   readonly crashes?: number;
   readonly seconds: number;
@@ -53,7 +53,7 @@ const NOT_WITH_REPLAY = [
   "operations",
   "partitions",
   "faults",
-  "chooser",
+  "scheduler",
   "shrink",
   "exact",
   "crashes",
@@ -61,7 +61,7 @@ const NOT_WITH_REPLAY = [
 ];
 
 /** What is of single runs. */
-const NOT_WITH_EXACT = ["seeds", "seed", "faults", "chooser", "shrink", "save", "saveTest", "svg"];
+const NOT_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
 
 export function declareVerify(program: Command, run: Run): void {
   withSharedOptions(program.command("verify"))
@@ -105,7 +105,9 @@ export function declareVerify(program: Command, run: Run): void {
     )
     .option("--no-faults", "nothing of the kind")
     .addOption(
-      new Option("--chooser <name>", "who decides in every run; unless said, each of them in turn").choices(CHOOSERS),
+      new Option("--scheduler <name>", "who decides in every run; unless said, each of them in turn").choices(
+        SCHEDULERS,
+      ),
     )
     .addOption(
       new Option("--exact", "all schedules of small configurations, instead of many of large ones").conflicts(
@@ -134,7 +136,7 @@ export function declareVerify(program: Command, run: Run): void {
 
 function checkOnlyWithExact(command: Command): void {
   for (const option of ["crashes", "seconds"])
-    if (command.getOptionValueSource(option) === "cli") throw new Mistake(`--${option} is for --exact.`);
+    if (command.getOptionValueSource(option) === "cli") throw new UsageError(`--${option} is for --exact.`);
 }
 
 const EXAMPLES = `
@@ -156,8 +158,8 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const { workloads, source } = await loadWorkloads(path, io, options.workload);
   const rewritten = await loadRewritten(path, io);
   const [first, ...others] = workloads;
-  const { seed, clients, operations, partitions, faults, chooser } = options;
-  const settings = { rewritten, clients, operations, partitions, faults, chooser };
+  const { seed, clients, operations, partitions, faults, scheduler } = options;
+  const settings = { rewritten, clients, operations, partitions, faults, scheduler };
   const verifyWith = ({ name, system }: Workload): Promise<VerifiedWorkload> =>
     theUsersErrors(() => ({
       name,
@@ -201,7 +203,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const command = commandFor(shown(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
   const further = verified.slice(1);
   return {
-    findings: [],
+    diagnostics: [],
     root: io.cwd,
     text:
       unstable === undefined
@@ -273,8 +275,8 @@ function inShort(problem: Problem): Problem {
 
 /** The command that shows a run again, less its seed. */
 function commandFor(folder: string, options: VerifyCommandOptions): string {
-  const { faults, clients, operations, partitions, chooser, workload } = options;
-  const settings = Object.entries({ workload, clients, operations, partitions, chooser });
+  const { faults, clients, operations, partitions, scheduler, workload } = options;
+  const settings = Object.entries({ workload, clients, operations, partitions, scheduler });
   return [
     `riven verify ${folder}`,
     ...(faults === undefined ? [] : [faults ? "--faults" : "--no-faults"]),

@@ -1,11 +1,11 @@
 import { basename, resolve } from "node:path";
 import { Option, type Command } from "commander";
-import { countFindings, sourceFiles } from "../../../plugin/diagnostics/index.ts";
+import { countDiagnostics, sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import { compile } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { shown } from "../folder.ts";
 import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkTarget, writeFiles } from "../verify/outputs.ts";
 import { builtPage } from "../../viz/builtPage.ts";
@@ -70,9 +70,10 @@ export function declareViz(program: Command, run: Run): void {
 /** What would be ignored is a mistake. */
 function checkRunOptions(command: Command, { run, replay, format, json }: VizOptions): void {
   for (const option of ["seed", "clients", "operations", "partitions", "faults"])
-    if (run !== true && command.getOptionValueSource(option) === "cli") throw new Mistake(`--${option} is for --run.`);
+    if (run !== true && command.getOptionValueSource(option) === "cli")
+      throw new UsageError(`--${option} is for --run.`);
   if ((run === true || replay !== undefined) && format !== "html" && json !== true)
-    throw new Mistake("Only the page has runs.", `Leave out --format ${format}.`);
+    throw new UsageError("Only the page has runs.", `Leave out --format ${format}.`);
 }
 
 const EXAMPLES = `
@@ -94,23 +95,25 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   // Pictures have no room for what a page says.
   const whole = options.format === "html" || options.json === true;
   const compiled = compile(path, { explore: whole, emit: whole });
-  const { root, protocol, findings } = compiled;
-  if (protocol.roles.length === 0) return { findings, root, text: "", result: null };
+  const { root, protocol, diagnostics } = compiled;
+  if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
   const names = { name, folder: shown(path, io.cwd), file: sourceFiles(root, path).name };
   const picture = { ...describePicture(compiled, names), run: await recordAsked(path, options, io) };
   progress("drawing ...");
   const text = await draw(picture, options);
-  if (file === undefined) return { findings: [], root, text: text.trimEnd(), result: { picture, written: null } };
+  if (file === undefined) return { diagnostics: [], root, text: text.trimEnd(), result: { picture, written: null } };
   writeFiles([{ path: resolve(io.cwd, file), text }]);
   const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));
   const said = [
     `wrote ${shown(resolve(io.cwd, file), io.cwd)}`,
     ...(opened ? [] : ["Nothing here opens files; open it in a browser."]),
     // What is wrong belongs to `check`; the page has the errors too.
-    ...(findings.length === 0 ? [] : [`${countFindings(findings)}; riven check ${shown(path, io.cwd)} shows them.`]),
+    ...(diagnostics.length === 0
+      ? []
+      : [`${countDiagnostics(diagnostics)}; riven check ${shown(path, io.cwd)} shows them.`]),
   ];
   return {
-    findings: [],
+    diagnostics: [],
     root,
     text: said.join("\n"),
     result: { picture, written: shown(resolve(io.cwd, file), io.cwd) },

@@ -10,7 +10,7 @@ import {
   type Node,
   type ParseError,
 } from "jsonc-parser";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 
 const BYTE_ORDER_MARK = /^\uFEFF/;
 
@@ -26,9 +26,11 @@ export function parseObject(text: string, name: string): { readonly [key: string
   const [error] = errors;
   if (error !== undefined) {
     const line = text.slice(0, error.offset).split("\n").length;
-    throw new Mistake(`${name}:${String(line)} is no JSON (${printParseErrorCode(error.error)}). Nothing was changed.`);
+    throw new UsageError(
+      `${name}:${String(line)} is no JSON (${printParseErrorCode(error.error)}). Nothing was changed.`,
+    );
   }
-  if (!isObject(value)) throw new Mistake(`${name} holds no object. Nothing was changed.`);
+  if (!isObject(value)) throw new UsageError(`${name} holds no object. Nothing was changed.`);
   return value;
 }
 

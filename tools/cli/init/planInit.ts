@@ -10,7 +10,7 @@ import {
   needsMtsInCommonJs,
 } from "../../../plugin/internal.ts";
 import { shown } from "../folder.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import { isObject, parseObject, withValue } from "./editJson.ts";
 import { exampleFiles } from "./example.ts";
 
@@ -41,7 +41,7 @@ export interface InitOptions {
  */
 export function planInit(folder: string, { example, version }: InitOptions): InitPlan {
   const manifest = readText(folder, "package.json");
-  if (manifest === undefined) throw new Mistake("There is no package.json here.", "Run npm init first.");
+  if (manifest === undefined) throw new UsageError("There is no package.json here.", "Run npm init first.");
   const declared = parseObject(manifest, "package.json");
   const hasPlugins = takesPlugins(folder, declared);
   const changes = [

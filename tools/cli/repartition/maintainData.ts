@@ -18,12 +18,17 @@ export async function maintainData<Result extends ExchangeResult>(
       finished === undefined
         ? ""
         : `An earlier command was interrupted, and is finished now. What was there is in ${finished}.\n`;
-    return { findings: [], root: io.cwd, text: earlier + render(result), result: { dryRun, refused: null, ...result } };
+    return {
+      diagnostics: [],
+      root: io.cwd,
+      text: earlier + render(result),
+      result: { dryRun, refused: null, ...result },
+    };
   } catch (error) {
     if (!(error instanceof RepartitionRefusal)) throw error;
     const unchanged = error.message.includes(UNCHANGED) ? "" : `\n${UNCHANGED}`;
     const text = `${colours.red("refused")} ${error.message}${unchanged}`;
-    return { findings: [], root: io.cwd, text, result: { dryRun, refused: error.message }, failed: true };
+    return { diagnostics: [], root: io.cwd, text, result: { dryRun, refused: error.message }, failed: true };
   }
 }
 

@@ -12,9 +12,9 @@ export function describeVerification(
 ): { readonly text: string; readonly result: object } {
   if (verified === undefined)
     return { text: "not verified: --no-verify skipped the test against the original.", result: { verdict: "skipped" } };
-  const { report, findings, cached } = verified;
+  const { report, diagnostics, cached } = verified;
   const { inputs: _inputs, ...details } = report ?? { inputs: [] };
-  const isRefused = findings.some(({ severity }) => severity === "error");
+  const isRefused = diagnostics.some(({ severity }) => severity === "error");
   if (isRefused || report?.reach === undefined || report.runs === 0) {
     const diagram = report?.counterexample?.diagram;
     return {

@@ -10,7 +10,7 @@ import type { Counterexample, Diagram, WorkloadName } from "../../verify/index.t
 import { shown } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { rewrittenFile, systemFile } from "../loadModules.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 
 /** As on the command line. */
 export interface OutputOptions {
@@ -29,7 +29,7 @@ export interface Written {
 export function checkOutputs({ save, saveTest, svg }: OutputOptions, cwd: string): void {
   for (const file of [save, saveTest, svg]) if (file !== undefined) checkTarget(file, cwd);
   if (saveTest !== undefined && !/\.[mc]?ts$/.test(saveTest))
-    throw new Mistake(
+    throw new UsageError(
       `${saveTest} is no name for a TypeScript file.`,
       "Name it like voting.test.ts, so that Jest finds it.",
     );
@@ -39,8 +39,8 @@ export function checkOutputs({ save, saveTest, svg }: OutputOptions, cwd: string
 export function checkTarget(file: string, cwd: string): void {
   const path = resolve(cwd, file);
   if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new Mistake(`There is no folder ${shown(dirname(path), cwd)} to write ${file} to.`);
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new Mistake(`${file} is a folder.`);
+    throw new UsageError(`There is no folder ${shown(dirname(path), cwd)} to write ${file} to.`);
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`${file} is a folder.`);
 }
 
 export interface Reported {
@@ -57,7 +57,7 @@ export function writeOutputs(options: OutputOptions, reported: Reported, { cwd }
   const { save, saveTest, svg } = options;
   const { folder, workload, counterexample, diagram, system } = reported;
   if (svg !== undefined && diagram === undefined)
-    throw new Mistake("There is no picture of a run that was cut short.", "Leave out --svg.");
+    throw new UsageError("There is no picture of a run that was cut short.", "Leave out --svg.");
   const files: { readonly what: Written["what"]; readonly file: string; readonly text: string }[] = [];
   if (save !== undefined) {
     const protocol = withSlashes(relative(dirname(resolve(cwd, save)), folder)) || ".";
@@ -88,7 +88,7 @@ export function writeFiles(files: readonly { readonly path: string; readonly tex
   try {
     replaceFiles("", files);
   } catch (error) {
-    throw new Mistake(`Nothing was written: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`Nothing was written: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
@@ -106,7 +106,7 @@ function withSlashes(path: string): string {
 export function readableFile(file: string, cwd: string): string {
   const path = resolve(cwd, file);
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new Mistake(`There is no file ${file}.`, "riven verify --save FILE writes one.");
-  if (!stats.isFile()) throw new Mistake(`${file} is not a file.`);
+  if (stats === undefined) throw new UsageError(`There is no file ${file}.`, "riven verify --save FILE writes one.");
+  if (!stats.isFile()) throw new UsageError(`${file} is not a file.`);
   return readFileSync(join(path), "utf8");
 }

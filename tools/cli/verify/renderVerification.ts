@@ -83,7 +83,7 @@ function renderCoverage(coverage: Coverage): readonly string[] {
     `${count(forwards, "message")} between components of one node`,
     ...renderChannels(coverage),
     ...renderCoordination(coverage),
-    `${coverage.partsTouched} of ${count(coverage.parts, "part")} of rewritten nodes took part`,
+    `${coverage.instancesTouched} of ${count(coverage.parts, "part")} of rewritten nodes took part`,
     `${count(distinctTraces, "run")} differed from all others${distinctStates === undefined ? "" : `; all nodes together were in ${count(distinctStates, "state")}`}`,
     ...renderFaults(coverage),
     ...(coverage.idleRuns === 0 ? [] : [`not counted: ${runs(coverage.idleRuns)} that showed nothing`]),

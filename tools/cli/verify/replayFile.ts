@@ -6,7 +6,7 @@ import { replay } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { loadRewritten, loadWorkloads } from "../loadModules.ts";
-import { Mistake, theUsersErrors } from "../../usageError.ts";
+import { UsageError, theUsersErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, readableFile, type OutputOptions } from "./outputs.ts";
 import { renderProblem } from "./renderVerification.ts";
@@ -42,7 +42,7 @@ export async function replayFile(
         `${colours.red("not judged")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
         wrap("This run of the rewritten system does not come to rest now, so nobody knows whether it is right."),
       ].join("\n\n");
-      return { findings: [], root: io.cwd, text, result: { verdict, counterexample: null }, failed: true };
+      return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null }, failed: true };
     }
     const text = [
       `${colours.green("not shown any more")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
@@ -52,10 +52,10 @@ export async function replayFile(
       wrap(problem.summary, "  "),
       `riven verify ${shown(path, io.cwd)} looks for other runs.`,
     ].join("\n\n");
-    return { findings: [], root: io.cwd, text, result: { verdict, counterexample: null } };
+    return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null } };
   }
   return {
-    findings: [],
+    diagnostics: [],
     root: io.cwd,
     text: [renderProblem(report.problem, `as kept in ${file}`, colours), report.text].join("\n\n"),
     result: { verdict: "counterexample", counterexample: report.result },
@@ -70,6 +70,6 @@ export function readCounterexample(file: string, cwd: string): CounterexampleFil
     return parseCounterexampleFile(text);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    throw new Mistake(`${file} cannot be replayed: ${error.message}`, "riven verify --save FILE writes such files.");
+    throw new UsageError(`${file} cannot be replayed: ${error.message}`, "riven verify --save FILE writes such files.");
   }
 }

@@ -39,7 +39,7 @@ export async function exactly(folder: string, options: ExactCommandOptions, cont
     }),
   );
   return {
-    findings: [],
+    diagnostics: [],
     root: io.cwd,
     text: renderExact(verification, system.name, colours),
     result: verification,

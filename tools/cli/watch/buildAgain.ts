@@ -2,7 +2,7 @@ import { Engine } from "../../../plugin/editor/index.ts";
 import type { CompileResult } from "../../../plugin/internal.ts";
 import type { Context } from "../context.ts";
 import { shown } from "../folder.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { ProtocolChanges } from "./changes.ts";
 
@@ -27,7 +27,7 @@ export async function buildAgain(
       return write(engine.check(folder));
     } catch (error) {
       engine.reset();
-      return { findings: [], root: folder, text: `error: ${describe(error)}`, result: null };
+      return { diagnostics: [], root: folder, text: `error: ${describe(error)}`, result: null };
     }
   };
   try {
@@ -42,11 +42,11 @@ export async function buildAgain(
   } finally {
     await changes.close();
   }
-  return { findings: [], root: folder, text: "", result: null };
+  return { diagnostics: [], root: folder, text: "", result: null };
 }
 
 /** A failure of the compiler has its stack, as always; what the user can put right has none. */
 function describe(error: unknown): string {
-  if (error instanceof Mistake) return [error.message, error.remedy ?? ""].join("\n").trimEnd();
+  if (error instanceof UsageError) return [error.message, error.help ?? ""].join("\n").trimEnd();
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

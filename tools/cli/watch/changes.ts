@@ -8,7 +8,7 @@ import {
   isProtocolFolder,
   readInputFiles,
 } from "../../../plugin/internal.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 
 /** A burst is over when nothing has happened for so many milliseconds. */
 const QUIET = 60;
@@ -63,7 +63,7 @@ export class ProtocolChanges {
       while (!this.#isQuietAgain) await new Promise<void>((resolve) => (this.#wake = resolve));
       this.#isQuietAgain = false;
       if (this.#failure !== undefined) {
-        throw new Mistake(`The files cannot be watched: ${this.#failure}`);
+        throw new UsageError(`The files cannot be watched: ${this.#failure}`);
       }
     }
   }

@@ -10,7 +10,7 @@ const CAUSE_MILLISECONDS = 1_000;
  * The processes of one run. They live and die together: the first failure of any is the failure of all. One that is
  * removed has not failed.
  */
-export class Crew {
+export class ProcessGroup {
   /** By the names of the processes. */
   readonly #members = new Map<string, ChildHandle>();
   readonly #failure: Promise<never>;

@@ -14,7 +14,7 @@ import {
 import { logToStandardError, RUN_DEFAULTS } from "../runInMemory.ts";
 import { summariseRun, type Load, type RunResult } from "../runResult.ts";
 import { ChildHandle, type ChildOptions } from "./childHandle.ts";
-import { Crew } from "./processGroup.ts";
+import { ProcessGroup } from "./processGroup.ts";
 import type { ProcessPlan, RunPlan } from "./ipc.ts";
 import type { LaunchOptions } from "./launch.ts";
 import { planProcesses } from "./planProcesses.ts";
@@ -24,7 +24,7 @@ import { writeProgram, type Program } from "./program.ts";
 export class RunningSystem {
   /** Where durable state is. */
   readonly data: string;
-  readonly #crew: Crew;
+  readonly #group: ProcessGroup;
   readonly #options: LaunchOptions;
   readonly #deployment: Deployment;
   readonly #load: Load;
@@ -70,7 +70,7 @@ export class RunningSystem {
       clients,
       inflight,
     };
-    this.#crew = new Crew(); // last: it listens for signals until it is stopped
+    this.#group = new ProcessGroup(); // last: it listens for signals until it is stopped
   }
 
   /**
@@ -149,22 +149,22 @@ export class RunningSystem {
 
   /** Lets the run go on for so long. @throws Error when it fails meanwhile. */
   elapse(seconds: number): Promise<void> {
-    return this.#crew.elapse(seconds);
+    return this.#group.elapse(seconds);
   }
 
   /** What `work` gives. @throws Error when the run fails meanwhile. */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
-    return this.#crew.unlessFailed(work);
+    return this.#group.unlessFailed(work);
   }
 
   /** The process ids of those that are alive, by name: also of the clients. */
   get pids(): ReadonlyMap<string, number> {
-    return new Map(this.#crew.members.flatMap(({ plan, pid }) => (pid === undefined ? [] : [[plan.name, pid]])));
+    return new Map(this.#group.members.flatMap(({ plan, pid }) => (pid === undefined ? [] : [[plan.name, pid]])));
   }
 
   /** Has all clients together do this from now on, instead of what they were started with. */
   load(load: ClientLoad): void {
-    const clients = this.#crew.members.filter(({ plan }) => plan.kind === "clients");
+    const clients = this.#group.members.filter(({ plan }) => plan.kind === "clients");
     for (const [index, client] of clients.entries()) {
       client.tell({ kind: "load", load: partOf(load, clients.length, index) });
     }
@@ -173,14 +173,14 @@ export class RunningSystem {
   /** Begins the measured window. */
   beginWindow(): void {
     this.#measuring = true;
-    this.#crew.tellAll({ kind: "begin" });
+    this.#group.tellAll({ kind: "begin" });
   }
 
   /** Ends it. Of processes that were started meanwhile their last life counts; those that are dead are left out. */
   async endWindow(): Promise<RunResult> {
     await this.#last;
     this.#measuring = false;
-    const measured = await this.#crew.exchange("measured", () => ({ kind: "end" }));
+    const measured = await this.#group.exchange("measured", () => ({ kind: "end" }));
     return summariseRun(this.#deployment, "tcp", this.#load, {
       processes: measured.map(({ process }) => process),
       loads: measured.flatMap((message) => (message.load === undefined ? [] : [message.load])),
@@ -194,14 +194,14 @@ export class RunningSystem {
    */
   async profile(name: string, seconds: number): Promise<readonly ProfileEntry[]> {
     this.#require(name);
-    const asked = this.#crew.members.filter(({ plan }) => plan.name === name);
-    const answers = await this.#crew.exchange("profiled", () => ({ kind: "profile", seconds }), asked);
+    const asked = this.#group.members.filter(({ plan }) => plan.name === name);
+    const answers = await this.#group.exchange("profiled", () => ({ kind: "profile", seconds }), asked);
     return answers.flatMap(({ entries }) => entries);
   }
 
   /** Stops every process, for certain. */
   stop(): Promise<void> {
-    return this.#crew.stop(() => {
+    return this.#group.stop(() => {
       this.#directory.release();
       this.#program?.release();
     });
@@ -214,11 +214,11 @@ export class RunningSystem {
     const options = this.#childOptions();
     const started = plans.map((plan) => new ChildHandle(plan, options));
     for (const [index, child] of started.entries()) {
-      this.#crew.add(child);
+      this.#group.add(child);
       const plan = plans[index];
       if (plan !== undefined) this.#plans.set(plan.name, plan);
     }
-    const listening = await this.#crew.exchange(
+    const listening = await this.#group.exchange(
       "listening",
       (process) => ({ kind: "become", run: this.#run, process }),
       started,
@@ -230,15 +230,15 @@ export class RunningSystem {
     }
     this.#directory.recordLogs();
     const processes = this.#addresses();
-    await this.#crew.exchange("joined", () => ({ kind: "join", processes }));
-    const begun = await this.#crew.exchange("started", () => ({ kind: "start" }), started);
+    await this.#group.exchange("joined", () => ({ kind: "join", processes }));
+    const begun = await this.#group.exchange("started", () => ({ kind: "start" }), started);
     this.#relayPort ??= begun.find(({ relayPort }) => relayPort !== undefined)?.relayPort;
-    if (this.#measuring) this.#crew.tellAll({ kind: "begin" }, started);
+    if (this.#measuring) this.#group.tellAll({ kind: "begin" }, started);
   }
 
   async #kill(names: readonly string[]): Promise<void> {
     for (const name of names) this.#ports.delete(name);
-    await this.#crew.remove(names);
+    await this.#group.remove(names);
   }
 
   #addresses(): readonly ProcessAddress[] {
@@ -265,7 +265,7 @@ export class RunningSystem {
   }
 
   #inTurn<T>(disturb: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(() => this.#crew.unlessFailed(disturb()));
+    const turn = this.#last.then(() => this.#group.unlessFailed(disturb()));
     this.#last = turn.catch(() => undefined); // whoever disturbed is told
     return turn;
   }
@@ -277,13 +277,13 @@ export class RunningSystem {
       log: this.#options.log ?? logToStandardError,
       lock: this.#directory.lock,
       onSignal: (signal) => {
-        this.#crew.interrupt(signal);
+        this.#group.interrupt(signal);
       },
       onFailure: (error) => {
-        this.#crew.fail(error);
+        this.#group.fail(error);
       },
       onComplaint: (error) => {
-        this.#crew.complain(error);
+        this.#group.complain(error);
       },
     };
   }

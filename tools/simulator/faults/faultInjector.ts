@@ -9,10 +9,10 @@ import {
 import type { Faults, Strike } from "./faults.ts";
 import { Lateness } from "./delays.ts";
 import type { Ledger } from "./ledger.ts";
-import type { Lives } from "./incarnations.ts";
+import type { Incarnations } from "./incarnations.ts";
 import type { Link, Network } from "../network.ts";
-import { Obstacles, type Obstacle } from "./networkFaults.ts";
-import type { Comeback, FaultCounts } from "../trace/run.ts";
+import { NetworkFaults, type NetworkFault } from "./networkFaults.ts";
+import type { Restart, FaultCounts } from "../trace/run.ts";
 import type { SimulatedStorage } from "../host/simulatedStorage.ts";
 import type { Flaws } from "../options.ts";
 import { SlowDisks } from "./slowDisks.ts";
@@ -24,12 +24,12 @@ interface Processes {
   restart(instance: DeployedInstance, incarnation: number): void;
 }
 
-export interface DisasterOptions {
+export interface FaultInjectorOptions {
   readonly deployment: Deployment;
   readonly faults: Faults;
   readonly stage: Processes;
   readonly network: Network;
-  readonly lives: Lives;
+  readonly incarnations: Incarnations;
   readonly ledger: Ledger;
   readonly flaws: Flaws;
   /** A node has begun its next incarnation. */
@@ -39,10 +39,10 @@ export interface DisasterOptions {
 /** How often in a row a process dies while it recovers. */
 const MOST_RELAPSES = 3;
 
-export class Disasters {
-  readonly comebacks: Comeback[] = [];
-  readonly #options: DisasterOptions;
-  readonly #obstacles: Obstacles;
+export class FaultInjector {
+  readonly comebacks: Restart[] = [];
+  readonly #options: FaultInjectorOptions;
+  readonly #networkFaults: NetworkFaults;
   readonly #slowDisks: SlowDisks;
   readonly #lateness: Lateness;
   /** Who has sent something in the last step, and from which handler. */
@@ -54,10 +54,10 @@ export class Disasters {
   #losses = 0;
   #tornWrites = 0;
 
-  constructor(options: DisasterOptions) {
+  constructor(options: FaultInjectorOptions) {
     this.#options = options;
     const { deployment, faults, network, stage } = options;
-    this.#obstacles = new Obstacles(deployment, faults, network);
+    this.#networkFaults = new NetworkFaults(deployment, faults, network);
     this.#lateness = new Lateness(faults, network);
     this.#slowDisks = new SlowDisks(faults, deployment.instances, (instance) => stage.storageOf(instance));
   }
@@ -79,7 +79,7 @@ export class Disasters {
       losses: this.#losses,
       tornWrites: this.#tornWrites,
       slowSyncs: this.#slowDisks.slowSyncs,
-      ...this.#obstacles.counts,
+      ...this.#networkFaults.counts,
     };
   }
 
@@ -90,30 +90,30 @@ export class Disasters {
 
   /** What goes wrong, or is repaired, before the next step. */
   strike(now: number): readonly string[] {
-    const { faults, lives, network } = this.#options;
+    const { faults, incarnations, network } = this.#options;
     const spoke = this.#spoke;
     this.#spoke = undefined;
     network.advance(now);
     if (!faults.areOnAt(now)) return [];
     this.#slowDisks.turn(now);
     const events: string[] = [];
-    const { mortal } = lives;
+    const { mortal } = incarnations;
     if (spoke !== undefined && mortal.includes(spoke.instance.node) && faults.killsAfter(spoke.handler)) {
       const parts = this.#struck(faults.pick(["node", "instance"]), this.#alive(spoke.instance.node));
       for (const instance of parts) events.push(this.#crash(instance, now));
     } else if (mortal.length > 0 && faults.happens("crashes")) {
       for (const instance of this.#victims(mortal)) events.push(this.#crash(instance, now));
     }
-    events.push(...this.#obstacles.strike());
-    const broken = [...lives.dead, ...this.#obstacles.standing];
+    events.push(...this.#networkFaults.strike());
+    const broken = [...incarnations.dead, ...this.#networkFaults.standing];
     if (broken.length > 0 && faults.repairs()) events.push(this.#repair(faults.pick(broken), now));
     return events;
   }
 
   /** Whether a message does not arrive: it is lost, or nobody is there, or who is there does not take it. */
   losesMessage(link: Link, refused: boolean): boolean {
-    const { faults, lives } = this.#options;
-    const cannotArrive = !lives.isUp(link.destination) || refused || this.#obstacles.loses(link);
+    const { faults, incarnations } = this.#options;
+    const cannotArrive = !incarnations.isUp(link.destination) || refused || this.#networkFaults.loses(link);
     const lost = cannotArrive || faults.happens("losses");
     if (lost) this.#losses++;
     return lost;
@@ -124,12 +124,12 @@ export class Disasters {
    * Gives false when they have.
    */
   heal(now: number): boolean {
-    const { faults, lives, network } = this.#options;
+    const { faults, incarnations, network } = this.#options;
     if (faults.areOver) return false;
     if (this.#slowDisks.release()) return true;
     if (faults.pause()) network.hurry();
-    this.#obstacles.clear();
-    for (const { node } of lives.dead) this.#bringBack(node, now);
+    this.#networkFaults.clear();
+    for (const { node } of incarnations.dead) this.#bringBack(node, now);
     return true;
   }
 
@@ -159,8 +159,8 @@ export class Disasters {
   }
 
   #alive(node: DeployedNode): readonly DeployedInstance[] {
-    const { lives } = this.#options;
-    return lives.partsOf(node).filter((instance) => lives.isUp(instance));
+    const { incarnations } = this.#options;
+    return incarnations.partsOf(node).filter((instance) => incarnations.isUp(instance));
   }
 
   #hasUnsynced(instance: DeployedInstance): boolean {
@@ -169,13 +169,13 @@ export class Disasters {
   }
 
   #crash(instance: DeployedInstance, now: number): string {
-    const { lives, ledger, flaws } = this.#options;
+    const { incarnations, ledger, flaws } = this.#options;
     const storage = this.#tear(instance);
     if (flaws.forgetful?.(instance) === true) storage.truncate(0);
     if (flaws.losesStable === true) storage.truncate(Math.max(1, storage.length - 1));
-    const leavesNothing = lives.restartsAlone(instance) || lives.keepsNothingElse(instance);
+    const leavesNothing = incarnations.restartsAlone(instance) || incarnations.keepsNothingElse(instance);
     ledger.close(instance, storage.length, now, leavesNothing);
-    lives.bury(instance);
+    incarnations.bury(instance);
     this.#lateness.detain(instance, now);
     this.#crashes++;
     return `${printInstance(instance)} dies with ${String(storage.length)} records`;
@@ -193,9 +193,9 @@ export class Disasters {
     return storage;
   }
 
-  #repair(broken: DeployedInstance | Obstacle, now: number): string {
+  #repair(broken: DeployedInstance | NetworkFault, now: number): string {
     if (!("node" in broken)) {
-      this.#obstacles.remove(broken);
+      this.#networkFaults.remove(broken);
       return "a link is clean again";
     }
     this.#bringBack(broken.node, now);
@@ -207,22 +207,22 @@ export class Disasters {
    * others die too, and it begins its next incarnation.
    */
   #bringBack(node: DeployedNode, now: number): void {
-    const { lives, onComeback } = this.#options;
-    const parts = lives.partsOf(node);
-    const dead = parts.filter((instance) => !lives.isUp(instance));
+    const { incarnations, onComeback } = this.#options;
+    const parts = incarnations.partsOf(node);
+    const dead = parts.filter((instance) => !incarnations.isUp(instance));
     if (dead.length === 0) return;
-    if (dead.every((instance) => lives.restartsAlone(instance))) {
+    if (dead.every((instance) => incarnations.restartsAlone(instance))) {
       this.#replacements += dead.length;
       for (const instance of dead) this.#replace(instance);
       return;
     }
-    for (const instance of parts) if (lives.isUp(instance)) this.#crash(instance, now);
-    this.comebacks.push({ node, ended: lives.incarnationOf(node), at: now });
-    lives.comeBack(node);
+    for (const instance of parts) if (incarnations.isUp(instance)) this.#crash(instance, now);
+    this.comebacks.push({ node, ended: incarnations.incarnationOf(node), at: now });
+    incarnations.comeBack(node);
     onComeback(node);
     if (this.#options.flaws.swapsLogs === true) this.#swapLogs(parts);
     for (const instance of parts) this.#replace(instance);
-    for (const instance of parts) lives.noteStart(instance);
+    for (const instance of parts) incarnations.noteStart(instance);
   }
 
   /** What a flawed machinery does that mistakes one partition for another. */
@@ -235,8 +235,8 @@ export class Disasters {
   }
 
   #replace(instance: DeployedInstance): void {
-    const { stage, lives, faults } = this.#options;
-    const incarnation = lives.incarnationOf(instance.node);
+    const { stage, incarnations, faults } = this.#options;
+    const incarnation = incarnations.incarnationOf(instance.node);
     try {
       for (let relapses = 0; relapses < MOST_RELAPSES && faults.relapses(); relapses++) {
         stage.beginRestart(instance, incarnation);
@@ -250,6 +250,6 @@ export class Disasters {
       stage.storageOf(instance).truncate(this.#whole.get(instance) ?? 0);
       stage.restart(instance, incarnation);
     }
-    lives.raise(instance);
+    incarnations.raise(instance);
   }
 }

@@ -1,5 +1,5 @@
 /** What goes wrong in a run. How often is drawn for each run, since uniform rates hide what takes a rare combination. */
-import type { Chooser } from "../schedulers/scheduler.ts";
+import type { Scheduler } from "../schedulers/scheduler.ts";
 import type { FaultOptions } from "../options.ts";
 import type { Behind, Tear } from "../host/tornLog.ts";
 
@@ -56,7 +56,7 @@ const STRIKES: readonly Strike[] = ["node", "instance", "some", "node", "instanc
  * first alternative is always that nothing happens.
  */
 export class Faults {
-  readonly #chooser: Chooser;
+  readonly #scheduler: Scheduler;
   readonly #rates: ReadonlyMap<FaultKind, number>;
   readonly #repairs: number;
   readonly #most: number;
@@ -76,8 +76,8 @@ export class Faults {
   readonly #happened = new Map<FaultKind, number>();
   #phase: "before" | "on" | "over" = "before";
 
-  constructor(chooser: Chooser, options: FaultOptions) {
-    this.#chooser = chooser;
+  constructor(scheduler: Scheduler, options: FaultOptions) {
+    this.#scheduler = scheduler;
     const kinds = KINDS.filter((kind) => options === true || (options !== false && options[kind] === true));
     // Every third run or so has one kind of fault alone, and much of it.
     const alone = kinds.length > 1 && this.#draw([false, false, true]) ? this.#draw(kinds) : undefined;
@@ -202,13 +202,13 @@ export class Faults {
 
   /** Some of several, at least one. */
   pickSome<T>(candidates: readonly T[]): readonly T[] {
-    const some = candidates.filter(() => this.#chooser.choose(2, "faults") === 1);
+    const some = candidates.filter(() => this.#scheduler.choose(2, "faults") === 1);
     return some.length > 0 ? some : [this.pick(candidates)];
   }
 
   /** A number up to `most`. */
   upTo(most: number): number {
-    return this.#chooser.choose(most + 1, "faults");
+    return this.#scheduler.choose(most + 1, "faults");
   }
 
   #happens(rarity: number): boolean {
@@ -216,11 +216,11 @@ export class Faults {
   }
 
   #isDrawn(rarity: number): boolean {
-    return rarity > 0 && this.#chooser.choose(rarity, "faults") === rarity - 1;
+    return rarity > 0 && this.#scheduler.choose(rarity, "faults") === rarity - 1;
   }
 
   #draw<T>(alternatives: readonly T[]): T {
-    const drawn = alternatives[this.#chooser.choose(alternatives.length, "faults")];
+    const drawn = alternatives[this.#scheduler.choose(alternatives.length, "faults")];
     if (drawn === undefined) throw new Error("There is nothing to draw from.");
     return drawn;
   }

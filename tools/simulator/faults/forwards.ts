@@ -3,8 +3,8 @@
  * which a crash has taken along.
  */
 import type { DeployedNode, Deployment, Incoming, Outgoing } from "../../../runtime/index.ts";
-import type { Chooser } from "../schedulers/scheduler.ts";
-import type { Lives } from "./incarnations.ts";
+import type { Scheduler } from "../schedulers/scheduler.ts";
+import type { Incarnations } from "./incarnations.ts";
 import type { Payload, Travelling } from "../network.ts";
 import type { ChannelCounts } from "../trace/run.ts";
 
@@ -12,8 +12,8 @@ import type { ChannelCounts } from "../trace/run.ts";
 const REPETITIONS = [0, 5, 2] as const;
 
 export class Forwards {
-  readonly #chooser: Chooser;
-  readonly #lives: Lives;
+  readonly #scheduler: Scheduler;
+  readonly #incarnations: Incarnations;
   readonly #repetition: number;
   readonly #neverResends: boolean;
   /** By what was sent, for what has arrived and comes out of a host again later. */
@@ -25,11 +25,11 @@ export class Forwards {
   readonly #counts = { once: 0, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0 };
 
   /** @param neverResends whether a flawed machinery sends nothing again */
-  constructor(deployment: Deployment, chooser: Chooser, lives: Lives, neverResends: boolean) {
+  constructor(deployment: Deployment, scheduler: Scheduler, incarnations: Incarnations, neverResends: boolean) {
     this.#neverResends = neverResends;
-    this.#chooser = chooser;
-    this.#lives = lives;
-    this.#repetition = hasChannels(deployment) ? pick(REPETITIONS, chooser) : 0;
+    this.#scheduler = scheduler;
+    this.#incarnations = incarnations;
+    this.#repetition = hasChannels(deployment) ? pick(REPETITIONS, scheduler) : 0;
   }
 
   get counts(): Omit<ChannelCounts, "held" | "parked"> {
@@ -79,7 +79,7 @@ export class Forwards {
   /** Whether what arrives now will arrive once more. */
   repeats({ carries }: Travelling): boolean {
     if (this.#repetition === 0 || !isStateful(carries)) return false;
-    return this.#chooser.choose(this.#repetition, "network") === this.#repetition - 1;
+    return this.#scheduler.choose(this.#repetition, "network") === this.#repetition - 1;
   }
 
   /** Something has not arrived. What can is sent again; everything else is an omission. */
@@ -93,7 +93,9 @@ export class Forwards {
   /** What can be sent again now: both ends have to be there. */
   get resendable(): readonly Travelling[] {
     if (this.#lost.length === 0) return this.#lost;
-    return this.#lost.filter(({ origin, destination }) => this.#lives.isUp(origin) && this.#lives.isUp(destination));
+    return this.#lost.filter(
+      ({ origin, destination }) => this.#incarnations.isUp(origin) && this.#incarnations.isUp(destination),
+    );
   }
 
   noteResent(travelling: Travelling): void {
@@ -114,7 +116,7 @@ export class Forwards {
   }
 
   #isOfThisLife({ origin, incarnation }: Travelling): boolean {
-    return incarnation === this.#lives.incarnationOf(origin.node);
+    return incarnation === this.#incarnations.incarnationOf(origin.node);
   }
 }
 
@@ -129,6 +131,6 @@ function hasChannels({ table }: Deployment): boolean {
   );
 }
 
-function pick<T>(alternatives: readonly [T, ...T[]], chooser: Chooser): T {
-  return alternatives[chooser.choose(alternatives.length, "network")] ?? alternatives[0];
+function pick<T>(alternatives: readonly [T, ...T[]], scheduler: Scheduler): T {
+  return alternatives[scheduler.choose(alternatives.length, "network")] ?? alternatives[0];
 }

@@ -9,7 +9,7 @@ export interface Processes {
   hasVolatileState(instance: DeployedInstance): boolean;
 }
 
-export class Lives {
+export class Incarnations {
   readonly #deployment: Deployment;
   readonly #processes: Processes;
   readonly #flaws: Pick<Flaws, "startsTwice" | "recoversNothing">;

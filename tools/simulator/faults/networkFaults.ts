@@ -6,16 +6,16 @@ import { type Deployment, printInstance } from "../../../runtime/index.ts";
 import type { Faults } from "./faults.ts";
 import { matches, type Clog, type Link, type Network } from "../network.ts";
 
-export interface Obstacle {
+export interface NetworkFault {
   readonly loses: boolean;
   readonly clogs: readonly Clog[];
 }
 
-export class Obstacles {
+export class NetworkFaults {
   readonly #deployment: Deployment;
   readonly #faults: Faults;
   readonly #network: Network;
-  #standing: readonly Obstacle[] = [];
+  #standing: readonly NetworkFault[] = [];
   readonly #counts = { partitions: 0, omissions: 0 };
 
   constructor(deployment: Deployment, faults: Faults, network: Network) {
@@ -25,7 +25,7 @@ export class Obstacles {
   }
 
   /** Those that have not been removed. */
-  get standing(): readonly Obstacle[] {
+  get standing(): readonly NetworkFault[] {
     return this.#standing;
   }
 
@@ -43,7 +43,7 @@ export class Obstacles {
     return events;
   }
 
-  remove(obstacle: Obstacle): void {
+  remove(obstacle: NetworkFault): void {
     this.#set(this.#standing.filter((standing) => standing !== obstacle));
   }
 
@@ -56,7 +56,7 @@ export class Obstacles {
     return this.#standing.some(({ loses, clogs }) => loses && clogs.some((clog) => matches(clog, link)));
   }
 
-  #set(standing: readonly Obstacle[]): void {
+  #set(standing: readonly NetworkFault[]): void {
     this.#standing = standing;
     this.#network.clog(standing.flatMap(({ loses, clogs }) => (loses ? [] : clogs)));
   }

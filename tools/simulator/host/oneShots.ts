@@ -5,14 +5,14 @@ import { nameOf, type PendingTimer } from "./simulatedClock.ts";
 /** How often a timer fires at arbitrary moments. */
 const FIRINGS = 3;
 /** How often in addition when nothing else can happen, so that what waits for it is not left waiting. */
-const FIRINGS_AT_REST = 4;
+const FIRINGS_AT_QUIESCENCE = 4;
 
 export class OneShots {
   readonly #fired = new Map<string, number>();
 
   mayFire(instance: DeployedInstance, timer: PendingTimer, atRest: boolean): boolean {
     const fired = this.#fired.get(identify(instance, timer)) ?? 0;
-    return fired < (atRest ? FIRINGS + FIRINGS_AT_REST : FIRINGS);
+    return fired < (atRest ? FIRINGS + FIRINGS_AT_QUIESCENCE : FIRINGS);
   }
 
   countFiring(instance: DeployedInstance, timer: PendingTimer): void {

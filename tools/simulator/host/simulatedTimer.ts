@@ -3,7 +3,7 @@ import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 /** How often a timer fires at arbitrary moments. */
 const FIRINGS = 3;
 /** How often it fires in addition when nothing else can happen, so that what waits for it is not left waiting. */
-const FIRINGS_AT_REST = 3;
+const FIRINGS_AT_QUIESCENCE = 3;
 
 /** A timer that may fire at any moment, so many times. */
 export class SimulatedTimer {
@@ -15,7 +15,7 @@ export class SimulatedTimer {
   ) {}
 
   mayFire(atRest: boolean): boolean {
-    return this.fired < (atRest ? FIRINGS + FIRINGS_AT_REST : FIRINGS);
+    return this.fired < (atRest ? FIRINGS + FIRINGS_AT_QUIESCENCE : FIRINGS);
   }
 }
 

@@ -59,7 +59,7 @@ export class BreadthFirst {
   #generated = 0;
   #depth = 0;
   #successors = 0;
-  #finding: { readonly problem: string; readonly path: Path } | undefined;
+  #violation: { readonly problem: string; readonly path: Path } | undefined;
   #reached: keyof Bound | undefined;
   #deadlocks = 0;
   #firstDeadlock: number | undefined;
@@ -73,8 +73,8 @@ export class BreadthFirst {
   }
 
   /** What was found to be wrong, and the shortest way there. */
-  get finding(): { readonly problem: string; readonly path: Path } | undefined {
-    return this.#finding;
+  get diagnostic(): { readonly problem: string; readonly path: Path } | undefined {
+    return this.#violation;
   }
 
   /** The bound that kept the search from visiting everything. */
@@ -108,7 +108,7 @@ export class BreadthFirst {
     const until = clock() + milliseconds;
     const visit = (words: Uint32Array, length: number, step: Step): void => this.#discover(words, length, step);
     for (let patrol = PATROL; ;) {
-      if (this.#finding !== undefined || this.#reached !== undefined) return true;
+      if (this.#violation !== undefined || this.#reached !== undefined) return true;
       if (this.#position === this.#level.length) {
         if (this.#queueNext === 0) return true;
         this.#endLevel();
@@ -147,12 +147,12 @@ export class BreadthFirst {
   }
 
   #discover(words: Uint32Array, length: number, step: Step): void {
-    if (this.#finding !== undefined || this.#reached !== undefined) return;
+    if (this.#violation !== undefined || this.#reached !== undefined) return;
     const ordinal = this.#successors++;
     this.#generated++;
     const wrong = this.#judgeStep(step);
     if (wrong !== undefined) {
-      this.#finding = {
+      this.#violation = {
         problem: wrong,
         path: this.#parents.length === 0 ? [] : [...this.#pathTo(this.#current), ordinal],
       };
@@ -170,7 +170,7 @@ export class BreadthFirst {
     this.#nextLevel.pushAll(words, length);
     this.#queueNext++;
     const problem = this.#judge(words.subarray(0, length), step);
-    if (problem !== undefined) this.#finding = { problem, path: this.#pathTo(number) };
+    if (problem !== undefined) this.#violation = { problem, path: this.#pathTo(number) };
   }
 
   #endLevel(): void {

@@ -124,15 +124,15 @@ export function explore(system: SystemDefinition, options: ExploreOptions = {}):
 }
 
 function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<Exploration, "seconds"> {
-  const { finding, reached, deadlocks } = search;
+  const { diagnostic, reached, deadlocks } = search;
   const { distinct, generated, depth, bytes } = search.progress;
   return {
-    verdict: finding !== undefined ? "violated" : reached !== undefined ? "bound reached" : "exhausted",
-    bound: finding === undefined ? reached : undefined,
+    verdict: diagnostic !== undefined ? "violated" : reached !== undefined ? "bound reached" : "exhausted",
+    bound: diagnostic === undefined ? reached : undefined,
     distinct,
     generated,
     depth,
-    violation: finding && { invariant: finding.problem, trace: retrace(world, finding.path) },
+    violation: diagnostic && { invariant: diagnostic.problem, trace: retrace(world, diagnostic.path) },
     deadlocks: { count: deadlocks.count, trace: deadlocks.path && retrace(world, deadlocks.path) },
     collisionProbability: exact ? 0 : (distinct * (generated - distinct)) / TWO_TO_64,
     parts: {

@@ -50,14 +50,14 @@ export class ExploredSystem implements TransitionSystem {
     return transitions;
   }
 
-  isAtRest(state: StateNumber): boolean {
+  isQuiescent(state: StateNumber): boolean {
     const words = this.#store.read(state);
     if (this.#world.isCutOff(words)) return false;
-    let isAtRest = true;
+    let isQuiescent = true;
     this.#world.visitSuccessors(words, (_words, _length, { isIncidental }) => {
-      isAtRest &&= isIncidental;
+      isQuiescent &&= isIncidental;
     });
-    return isAtRest;
+    return isQuiescent;
   }
 }
 

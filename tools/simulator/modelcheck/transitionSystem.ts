@@ -20,5 +20,5 @@ export interface TransitionSystem {
    * Whether the system has come to rest: nothing is under way and no operation is left to issue. Repeated timers may still
    * fire. A state that nothing leads out of, and that is not at rest, has been cut off by a limit.
    */
-  isAtRest(state: StateNumber): boolean;
+  isQuiescent(state: StateNumber): boolean;
 }

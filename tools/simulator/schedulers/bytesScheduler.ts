@@ -1,5 +1,5 @@
 /** Choices read from a string of bytes, for fuzzers: each string is a run, and similar strings are similar runs. */
-import type { Chooser, Concern } from "./scheduler.ts";
+import type { Scheduler, Concern } from "./scheduler.ts";
 
 /**
  * Whose each byte is, by its place in the string, over and over: concerns read bytes of their own, so that a byte more or
@@ -17,7 +17,7 @@ const READERS: readonly Concern[] = [
 ];
 
 /** Where a concern's bytes have ended its first alternative is chosen. A choice among more than 256 takes two bytes. */
-export function bytesChooser(bytes: Uint8Array): Chooser {
+export function bytesScheduler(bytes: Uint8Array): Scheduler {
   const next: Record<Concern, number> = { schedule: -1, network: -1, workload: -1, faults: -1 };
   const read = (concern: Concern): number => {
     do next[concern]++;

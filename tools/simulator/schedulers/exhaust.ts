@@ -1,5 +1,5 @@
 /** All runs that differ in their choices, one after another, by backtracking. */
-import type { Chooser, Concern } from "./scheduler.ts";
+import type { Scheduler, Concern } from "./scheduler.ts";
 
 export interface ExhaustOptions {
   /** Whose choices are tried; of others the first alternative is taken. Only those of the schedule unless said. */
@@ -34,12 +34,12 @@ interface Decision {
 class SeenBefore extends Error {}
 
 /**
- * Calls `run` with one chooser after another until each sequence of choices has been made. The run has to be a function
+ * Calls `run` with one scheduler after another until each sequence of choices has been made. The run has to be a function
  * of its choices.
  *
  * @throws Error when it is not.
  */
-export function exhaust(run: (chooser: Chooser) => void, options: ExhaustOptions = {}): Exhausted {
+export function exhaust(run: (scheduler: Scheduler) => void, options: ExhaustOptions = {}): Exhausted {
   const { concerns = ["schedule"], runs: most = 1_000_000, choices = Infinity, wasSeen } = options;
   const path: Decision[] = [];
   let runs = 0;
@@ -65,9 +65,9 @@ export function exhaust(run: (chooser: Chooser) => void, options: ExhaustOptions
   return { runs, pruned, isComplete: false };
 }
 
-function completes(run: (chooser: Chooser) => void, chooser: Chooser): boolean {
+function completes(run: (scheduler: Scheduler) => void, scheduler: Scheduler): boolean {
   try {
-    run(chooser);
+    run(scheduler);
     return true;
   } catch (error) {
     if (error instanceof SeenBefore) return false;

@@ -1,17 +1,17 @@
-import type { Chooser } from "./scheduler.ts";
-import { randomChooser } from "./randomScheduler.ts";
+import type { Scheduler } from "./scheduler.ts";
+import { randomScheduler } from "./randomScheduler.ts";
 import { pick, streamsOf } from "./streams.ts";
 
 /** A lagging forward is considered in one of this many steps. Each run draws its own value. */
 const LAGS = [4, 16, 64] as const;
 
 /**
- * Chooses like {@link randomChooser}, but delays the forwards between the components of a node for as long as other
+ * Chooses like {@link randomScheduler}, but delays the forwards between the components of a node for as long as other
  * messages can be sent or delivered. A stale read needs a whole round trip through a client to overtake one forward, which
  * an unbiased scheduler rarely arranges.
  */
-export function laggingChooser(seed: number): Chooser {
-  const inner = randomChooser(seed);
+export function laggingScheduler(seed: number): Scheduler {
+  const inner = randomScheduler(seed);
   const { strategy } = streamsOf(seed);
   const lag = pick(strategy, LAGS);
   return {

@@ -1,7 +1,7 @@
 /**
  * Probabilistic concurrency testing for message passing: B. K. Ozkan, R. Majumdar, F. Niksic, M. T. Befrouei, G. Weissenbacher,
  * "Randomized testing of distributed systems with probabilistic guarantees", OOPSLA 2018 (PCTCP), after S. Burckhardt,
- * P. Kothari, M. Musuvathi, S. Nagarakatte, "A randomized scheduler with probabilistic guarantees of finding bugs",
+ * P. Kothari, M. Musuvathi, S. Nagarakatte, "A randomized scheduler with probabilistic guarantees of diagnostic bugs",
  * ASPLOS 2010 (PCT).
  *
  * Events are put on chains as they come up, each after one that caused it. Chains have random priorities, and what is
@@ -9,7 +9,7 @@
  * that shows when `depth` events come in a certain order is found with a probability of at least
  * 1 / (chains × events ^ (depth - 1)), however improbable that order is for who chooses each event by itself.
  */
-import type { Alternative, Chooser } from "./scheduler.ts";
+import type { Alternative, Scheduler } from "./scheduler.ts";
 import { streamsOf, type Draw } from "./streams.ts";
 
 export interface PctOptions {
@@ -33,7 +33,7 @@ const PRIORITIES = 2 ** 30;
  */
 const PATIENCE = 4;
 
-export function pctChooser(seed: number, options: PctOptions): Chooser {
+export function pctScheduler(seed: number, options: PctOptions): Scheduler {
   const streams = streamsOf(seed);
   const events = new ChainedEvents(streams.strategy, options);
   return {

@@ -5,12 +5,12 @@
  * the same place, get new ones then: so that of events that do not commute each order is about as likely as any other,
  * however many steps that have nothing to do with them lie between.
  */
-import type { Alternative, Chooser } from "./scheduler.ts";
+import type { Alternative, Scheduler } from "./scheduler.ts";
 import { streamsOf, type Draw } from "./streams.ts";
 
 const PRIORITIES = 2 ** 30;
 
-export function posChooser(seed: number): Chooser {
+export function posScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const priorities = new Map<number, number>();
   return {

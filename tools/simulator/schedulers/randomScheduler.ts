@@ -1,4 +1,4 @@
-import type { Alternative, Chooser } from "./scheduler.ts";
+import type { Alternative, Scheduler } from "./scheduler.ts";
 import { pick, streamsOf, type Draw, type Streams } from "./streams.ts";
 
 /** Arrivals are more frequent than the rest, so that a run is more than its beginning. */
@@ -14,7 +14,7 @@ const RELUCTANCE = 8;
  * Chooses uniformly; which event is next, by what keeps a run going: it is rather a message that arrives than anything
  * else, messages may be slow, and timers fire now and then.
  */
-export function randomChooser(seed: number): Chooser {
+export function randomScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new RandomEvents(streams);
   return {

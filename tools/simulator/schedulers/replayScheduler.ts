@@ -1,13 +1,13 @@
-import type { Chooser, Choices, Concern } from "./scheduler.ts";
+import type { Scheduler, Choices, Concern } from "./scheduler.ts";
 
-/** Remembers what another chooser chose. */
-export function recordChoices(chooser: Chooser): { readonly chooser: Chooser; readonly choices: Choices } {
+/** Remembers what another scheduler chose. */
+export function recordChoices(scheduler: Scheduler): { readonly scheduler: Scheduler; readonly choices: Choices } {
   const choices: Record<Concern, number[]> = { schedule: [], network: [], workload: [], faults: [] };
   return {
     choices,
-    chooser: {
+    scheduler: {
       choose(n, concern, among) {
-        const choice = chooser.choose(n, concern, among);
+        const choice = scheduler.choose(n, concern, among);
         choices[concern].push(choice);
         return choice;
       },
@@ -20,7 +20,7 @@ export function recordChoices(chooser: Chooser): { readonly chooser: Chooser; re
  * modulo `n`, and where the recording has ended, or a concern is missing, the first alternative is chosen, so that every
  * list of numbers is a run.
  */
-export function replayChooser(choices: Partial<Choices>): Chooser {
+export function replayScheduler(choices: Partial<Choices>): Scheduler {
   const next: Record<Concern, number> = { schedule: 0, network: 0, workload: 0, faults: 0 };
   return {
     choose(n, concern) {

@@ -18,7 +18,7 @@ export type Concern = (typeof CONCERNS)[number];
  */
 export type EventKind = "arrival" | "resend" | "operation" | "start" | "sync" | "heal" | "timer" | "oneShot";
 
-/** An event that can happen next: what choosers that follow a strategy choose by. */
+/** An event that can happen next: what schedulers that follow a strategy choose by. */
 export interface Alternative {
   /** The same in each choice in which this event could happen, and of no other event. Not in any order. */
   readonly id: number;
@@ -33,11 +33,11 @@ export interface Alternative {
   readonly handler?: string | undefined;
 }
 
-export interface Chooser {
+export interface Scheduler {
   /**
    * A number from 0 to `n - 1`. `n` is at least 1.
    *
-   * @param among What there is to choose from, `n` of them, when it is the next event of the run. Choosers that have no
+   * @param among What there is to choose from, `n` of them, when it is the next event of the run. Schedulers that have no
    *   opinion about events need not look. The first one is what happens if nothing is out of the ordinary.
    */
   choose(n: number, concern: Concern, among?: readonly Alternative[]): number;

@@ -32,7 +32,7 @@ function streamOf(seed: number, index: number): JumpableRandomGenerator {
 
 /**
  * What the generator draws first is linear in what it is given, and seeds are mostly small: given these as they are it would
- * begin with a few of all beginnings, and always with the same for every fourth or eighth seed, which is what the choosers and
+ * begin with a few of all beginnings, and always with the same for every fourth or eighth seed, which is what the schedulers and
  * the ways of spreading keys go by. So the bits are mixed before, as MurmurHash3 does at its end (Appleby, public domain),
  * and no two seeds become one.
  */

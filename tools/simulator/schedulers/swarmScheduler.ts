@@ -4,7 +4,7 @@
  * and clients issue, whether old or new events go first. What takes a rare mix is common in some of the runs; an even
  * mix in all of them would never show it. (Kinds of faults are drawn for each run whoever chooses: see faults.ts.)
  */
-import type { Alternative, Chooser, EventKind } from "./scheduler.ts";
+import type { Alternative, Scheduler, EventKind } from "./scheduler.ts";
 import { pick, streamsOf, type Draw } from "./streams.ts";
 
 /** How much more, or less, likely an event is for one of its traits. */
@@ -24,7 +24,7 @@ const TRAITS: readonly Trait[] = [
   ({ origin, place }) => (origin === undefined ? undefined : `${String(origin)}>${String(place)}`),
 ];
 
-export function swarmChooser(seed: number): Chooser {
+export function swarmScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new SwarmedEvents(streams.strategy, streams.schedule);
   return {

@@ -111,7 +111,7 @@ export interface ExternalStep {
 }
 
 /** A logical node lost its volatile state, and came back with what was stable. */
-export interface Comeback {
+export interface Restart {
   readonly node: DeployedNode;
   /** The incarnation that ended. */
   readonly ended: number;
@@ -195,7 +195,7 @@ export interface CoordinationCounts {
 export interface SimulatedRun {
   readonly deployment: Deployment;
   /** Whether nothing can happen any more. If not it was cut off, and what is missing means nothing. */
-  readonly isAtRest: boolean;
+  readonly isQuiescent: boolean;
   readonly steps: number;
   /** In the order in which their first fragments ran. */
   readonly activations: readonly Activation[];
@@ -206,7 +206,7 @@ export interface SimulatedRun {
   /** In real-time order. */
   readonly external: readonly ExternalStep[];
   /** In real-time order. */
-  readonly comebacks: readonly Comeback[];
+  readonly comebacks: readonly Restart[];
   readonly operations: OperationCounts;
   readonly faults: FaultCounts;
   /** Messages between components of one node. */

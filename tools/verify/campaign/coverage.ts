@@ -2,7 +2,7 @@
 import { type DeployedInstance, type Deployment, printInstance } from "../../../runtime/index.ts";
 import type { Activation, ChannelCounts, CoordinationCounts, SimulatedRun } from "../../simulator/index.ts";
 import { DistinctStates } from "../refinement/distinctStates.ts";
-import type { ChooserName } from "../portfolio.ts";
+import type { SchedulerName } from "../portfolio.ts";
 import type { Coverage } from "../verdict.ts";
 
 /** What judging a run has told about it. */
@@ -35,7 +35,7 @@ export class CoverageCounter {
   #runs = 0;
   #steps = 0;
   #unfinished = 0;
-  readonly #byChooser: Partial<Record<ChooserName, number>> = {};
+  readonly #byScheduler: Partial<Record<SchedulerName, number>> = {};
   #idleRuns = 0;
   #activations = 0;
   #conflicting = 0;
@@ -70,17 +70,22 @@ export class CoverageCounter {
   }
 
   /** Of a run that was cut off nothing counts but that it was. */
-  addUnfinished({ steps }: SimulatedRun, chooser: ChooserName): void {
+  addUnfinished({ steps }: SimulatedRun, scheduler: SchedulerName): void {
     this.#runs++;
     this.#unfinished++;
     this.#steps += steps;
-    this.#byChooser[chooser] = (this.#byChooser[chooser] ?? 0) + 1;
+    this.#byScheduler[scheduler] = (this.#byScheduler[scheduler] ?? 0) + 1;
   }
 
-  add(run: SimulatedRun, chooser: ChooserName, { conflictingActivations, neededWitness }: Judged, idle: boolean): void {
+  add(
+    run: SimulatedRun,
+    scheduler: SchedulerName,
+    { conflictingActivations, neededWitness }: Judged,
+    idle: boolean,
+  ): void {
     this.#runs++;
     this.#steps += run.steps;
-    this.#byChooser[chooser] = (this.#byChooser[chooser] ?? 0) + 1;
+    this.#byScheduler[scheduler] = (this.#byScheduler[scheduler] ?? 0) + 1;
     if (idle) this.#idleRuns++;
     this.#activations += run.activations.length;
     this.#conflicting += conflictingActivations;
@@ -126,7 +131,7 @@ export class CoverageCounter {
   get coverage(): Coverage {
     return {
       runs: this.#runs,
-      runsByChooser: { ...this.#byChooser },
+      runsByScheduler: { ...this.#byScheduler },
       steps: this.#steps,
       unfinishedRuns: this.#unfinished,
       idleRuns: this.#idleRuns,
@@ -148,7 +153,7 @@ export class CoverageCounter {
       omissions: this.#omissions,
       distinctTraces: this.#traces.size,
       distinctStates: this.states?.count,
-      partsTouched: this.#touched.size,
+      instancesTouched: this.#touched.size,
       parts: this.#parts.size,
       pathsTaken: this.#paths.size,
     };

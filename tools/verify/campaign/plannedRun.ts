@@ -1,14 +1,14 @@
 /** The simulated run that a seed stands for: what is deployed, and who decides. */
 import { deploy, type Deployment } from "../../../runtime/index.ts";
 import type { SimulationOptions } from "../../simulator/index.ts";
-import { chooserOf, createChooser, type ChooserName } from "../portfolio.ts";
+import { schedulerOf, createScheduler, type SchedulerName } from "../portfolio.ts";
 import { saltRouting } from "./saltRouting.ts";
 import type { VerifyOptions } from "./verifySystem.ts";
 
 export interface PlannedRun {
-  /** The run of the rewritten system. Its chooser is fresh, and chooses once. */
+  /** The run of the rewritten system. Its scheduler is fresh, and chooses once. */
   readonly simulation: SimulationOptions;
-  readonly chooser: ChooserName;
+  readonly scheduler: SchedulerName;
 }
 
 export interface PlannedRuns {
@@ -16,7 +16,7 @@ export interface PlannedRuns {
   readonly original: Deployment;
   /** The rewritten system, deployed as in some run. */
   readonly deployment: Deployment;
-  chooserOf(seed: number): ChooserName;
+  schedulerOf(seed: number): SchedulerName;
   planRun(seed: number): PlannedRun;
 }
 
@@ -34,17 +34,17 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
   );
   const original = deploy(system, { clients, schema: deployments[0]?.schema });
   const common = { operations, faults, flaws, maxSteps };
-  const asked = options.chooser ?? "portfolio";
-  const chooserFor = (seed: number): ChooserName =>
-    asked === "portfolio" ? chooserOf(seed, system.generated !== undefined) : asked;
+  const asked = options.scheduler ?? "portfolio";
+  const schedulerFor = (seed: number): SchedulerName =>
+    asked === "portfolio" ? schedulerOf(seed, system.generated !== undefined) : asked;
   return {
     original,
-    chooserOf: chooserFor,
+    schedulerOf: schedulerFor,
     deployment: deployments[0] ?? original,
     planRun(seed) {
       const deployment = deployments[seed % deployments.length] ?? original;
-      const chooser = chooserFor(seed);
-      return { simulation: { ...common, deployment, chooser: createChooser(chooser, seed) }, chooser };
+      const scheduler = schedulerFor(seed);
+      return { simulation: { ...common, deployment, scheduler: createScheduler(scheduler, seed) }, scheduler };
     },
   };
 }

@@ -13,7 +13,7 @@ import {
 import { isRewritten } from "./coverage.ts";
 import { describeActivation } from "../describe.ts";
 import type { DistinctStates } from "../refinement/distinctStates.ts";
-import type { JudgeObserver } from "../refinement/verifierObserver.ts";
+import type { VerifierObserver } from "../refinement/verifierObserver.ts";
 import type { Caveat, Problem } from "../verdict.ts";
 import { verifyRun, type RunVerdict } from "../refinement/verifyRun.ts";
 
@@ -28,14 +28,14 @@ export interface RunOutcome {
   readonly ranAway: boolean;
 }
 
-export interface JudgeRunOptions {
+export interface SimulateAndVerifyOptions {
   readonly original: Deployment;
-  readonly observer?: JudgeObserver | undefined;
+  readonly observer?: VerifierObserver | undefined;
   readonly states?: DistinctStates | undefined;
 }
 
 /** @param plan Creates the run's options with a fresh scheduler. It is called again if the watchdog repeats the run. */
-export function judgeRun(plan: () => SimulationOptions, options: JudgeRunOptions): RunOutcome {
+export function simulateAndVerify(plan: () => SimulationOptions, options: SimulateAndVerifyOptions): RunOutcome {
   try {
     return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), options)));
   } catch (error) {
@@ -52,12 +52,12 @@ export function judgeRun(plan: () => SimulationOptions, options: JudgeRunOptions
   }
 }
 
-function compare(run: SimulatedRun, { original, observer, states }: JudgeRunOptions): RunOutcome {
+function compare(run: SimulatedRun, { original, observer, states }: SimulateAndVerifyOptions): RunOutcome {
   const inRewritten = run.activations.find(({ fragments }) => fragments.some(ranAwayIn));
   const ranAway = inRewritten !== undefined;
-  if (!run.isAtRest) return { run, problem: undefined, ranAway };
+  if (!run.isQuiescent) return { run, problem: undefined, ranAway };
   const inOriginal: Activation[] = [];
-  const watching: JudgeObserver = {
+  const watching: VerifierObserver = {
     ...forwardTo(observer),
     onStep(activation, step) {
       if (ranAwayIn(step)) inOriginal.push(activation);
@@ -85,7 +85,7 @@ function ranAwayIn({ failure }: { readonly failure: { readonly error: unknown } 
   return isRunaway(failure?.error);
 }
 
-function forwardTo(observer: JudgeObserver | undefined): JudgeObserver {
+function forwardTo(observer: VerifierObserver | undefined): VerifierObserver {
   return {
     onCycle: (...args) => observer?.onCycle(...args),
     onReplay: (acts) => observer?.onReplay(acts),

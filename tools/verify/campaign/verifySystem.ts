@@ -5,9 +5,9 @@
 import { withHostTraps, type FaultOptions, type Flaws } from "../../simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import { CoverageCounter, isIdle } from "./coverage.ts";
-import { judgeRun } from "./simulateAndVerify.ts";
+import { simulateAndVerify } from "./simulateAndVerify.ts";
 import { planRuns } from "./plannedRun.ts";
-import type { ChooserName } from "../portfolio.ts";
+import type { SchedulerName } from "../portfolio.ts";
 import { ReachCounter } from "../reach.ts";
 import type { Caveat, Coverage, SeedVerdict, Verification, Verdict, Violation } from "../verdict.ts";
 
@@ -29,7 +29,7 @@ export interface VerifyOptions {
    */
   readonly faults?: FaultOptions | undefined;
   /** Who decides in each run; unless said, a portfolio: the seed says who. */
-  readonly chooser?: ChooserName | "portfolio" | undefined;
+  readonly scheduler?: SchedulerName | "portfolio" | undefined;
   /** After so many steps a run is cut off when it has not come to rest; 100,000 unless said. */
   readonly maxSteps?: number | undefined;
   /** What the machinery does wrong. Tests have it caught. */
@@ -80,24 +80,24 @@ export function verifySystem(options: VerifyOptions): Verification {
   let [runaways, steps] = [0, 0];
 
   const verifySeed = (seed: number): SeedVerdict => {
-    const chooser = plan.chooserOf(seed);
-    const outcome = judgeRun(() => plan.planRun(seed).simulation, { original, states: counter.states });
+    const scheduler = plan.schedulerOf(seed);
+    const outcome = simulateAndVerify(() => plan.planRun(seed).simulation, { original, states: counter.states });
     const { run, verdict, problem, caveat } = outcome;
     if (outcome.ranAway) runaways++;
     steps += SETUP_STEPS + (run?.steps ?? 0);
-    if (problem !== undefined) violations.push({ ...problem, seed, chooser, runs: seeds.length + 1 });
+    if (problem !== undefined) violations.push({ ...problem, seed, scheduler, runs: seeds.length + 1 });
     if (
       caveat !== undefined &&
       !caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler)
     )
       caveats.push({ ...caveat, seed });
     if (run === undefined) return problem === undefined ? "idle" : "violated";
-    if (!run.isAtRest) {
-      counter.addUnfinished(run, chooser);
+    if (!run.isQuiescent) {
+      counter.addUnfinished(run, scheduler);
       return "unfinished";
     }
     const idle = verdict === undefined || isIdle(run);
-    counter.add(run, chooser, verdict ?? { conflictingActivations: 0, neededWitness: false }, idle);
+    counter.add(run, scheduler, verdict ?? { conflictingActivations: 0, neededWitness: false }, idle);
     if (verdict !== undefined) reached.add(run);
     return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };

@@ -1,7 +1,7 @@
 /** The sets of clients that a rewrite is verified with. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import { deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
-import { Stage, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
+import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
 import { generateSystem } from "../../workload/generateSystem.ts";
 
 /** `declared` has the clients of `run.ts`. The others have generated clients; see `ClientStyle`. */
@@ -53,7 +53,9 @@ export function generateWorkload(
 export function findStartFailure(system: SystemDefinition, rewritten: RewrittenSystem | undefined): string | undefined {
   try {
     const deployment = deploy(system, { rewritten, clients: system.simulation?.clients ?? 2 });
-    withHostTraps(() => withWatchdog(() => withoutHostCalls(() => new Stage(deployment, deployment.instances))));
+    withHostTraps(() =>
+      withWatchdog(() => withoutHostCalls(() => new SimulatedCluster(deployment, deployment.instances))),
+    );
     return undefined;
   } catch (error) {
     return messageOf(error);

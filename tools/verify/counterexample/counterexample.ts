@@ -96,7 +96,7 @@ export type ReplayVerdict =
  */
 export function replay({ system, rewritten, choices, ...setup }: ReplayOptions): ReplayVerdict {
   const { problem, run } = new Reruns({ system, rewritten }).judge(setup, choices);
-  if (problem === undefined) return { verdict: run?.isAtRest === false ? "bound reached" : "refines" };
+  if (problem === undefined) return { verdict: run?.isQuiescent === false ? "bound reached" : "refines" };
   const { kind, summary, trace } = problem;
   return { verdict: "counterexample", kind, summary, trace };
 }

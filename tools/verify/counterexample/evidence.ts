@@ -2,7 +2,7 @@
 import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "../refinement/compareActivation.ts";
 import type { CycleEdge } from "../refinement/explainCycle.ts";
-import type { JudgeObserver } from "../refinement/verifierObserver.ts";
+import type { VerifierObserver } from "../refinement/verifierObserver.ts";
 import type { Act } from "../refinement/replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -26,7 +26,7 @@ export interface CycleEvidence {
 export type Evidence = ReplayEvidence | CycleEvidence;
 
 /** Keeps everything that the judge tries, since only in the end is it known what counted. */
-export class EvidenceCollector implements JudgeObserver {
+export class EvidenceCollector implements VerifierObserver {
   readonly #found: { readonly problem: Problem | undefined; readonly evidence: Evidence }[] = [];
   #acts: readonly Act[] = [];
   #steps = new Map<Activation, Step>();

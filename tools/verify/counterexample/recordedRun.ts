@@ -2,7 +2,7 @@
 import type { Deployment } from "../../../runtime/index.ts";
 import {
   recordChoices,
-  replayChooser,
+  replayScheduler,
   type Choices,
   type FaultOptions,
   type SimulatedRun,
@@ -10,8 +10,8 @@ import {
   type Watch,
 } from "../../simulator/index.ts";
 import { isIdle } from "../campaign/coverage.ts";
-import type { JudgeObserver } from "../refinement/verifierObserver.ts";
-import { judgeRun } from "../campaign/simulateAndVerify.ts";
+import type { VerifierObserver } from "../refinement/verifierObserver.ts";
+import { simulateAndVerify } from "../campaign/simulateAndVerify.ts";
 import { planRuns, type PlannedRuns } from "../campaign/plannedRun.ts";
 import type { Problem } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifySystem.ts";
@@ -33,7 +33,7 @@ export interface RecordedRun {
   readonly choices: Choices;
 }
 
-export interface JudgedRun extends RecordedRun {
+export interface VerifiedRun extends RecordedRun {
   /** Undefined: the run could have been one of the original. */
   readonly problem: Problem | undefined;
   /** Whether it showed nothing: no operation completed, no rewritten path was taken, or it did not come to rest. */
@@ -45,10 +45,10 @@ export interface JudgedRun extends RecordedRun {
 }
 
 /** The system under verification: what of the options does not change from run to run. */
-export type Verified = Pick<VerifyOptions, "system" | "rewritten" | "flaws" | "chooser">;
+export type Verified = Pick<VerifyOptions, "system" | "rewritten" | "flaws" | "scheduler">;
 
-export interface JudgeOptions {
-  readonly observer?: JudgeObserver | undefined;
+export interface VerifyRunOptions {
+  readonly observer?: VerifierObserver | undefined;
   /** A run that has not come to rest by then is not judged. */
   readonly maxSteps?: number | undefined;
   readonly watch?: Watch | undefined;
@@ -90,17 +90,17 @@ export class Reruns {
    * @param choices Those that the seed stands for unless said.
    * @throws Error when the setup does not fit the system.
    */
-  judge(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: JudgeOptions = {}): JudgedRun {
+  judge(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#planFor(setup);
     const { operations, faults } = setup;
     let made: Choices = { schedule: [], network: [], workload: [], faults: [] };
     const planned = (): SimulationOptions => {
       const { simulation } = plan.planRun(setup.seed);
-      const recorded = recordChoices(choices === undefined ? simulation.chooser : replayChooser(choices));
+      const recorded = recordChoices(choices === undefined ? simulation.scheduler : replayScheduler(choices));
       made = recorded.choices;
-      return { ...simulation, operations, faults, chooser: recorded.chooser, maxSteps, watch };
+      return { ...simulation, operations, faults, scheduler: recorded.scheduler, maxSteps, watch };
     };
-    const { run, problem, verdict, ranAway } = judgeRun(planned, { original: plan.original, observer });
+    const { run, problem, verdict, ranAway } = simulateAndVerify(planned, { original: plan.original, observer });
     const idle = run !== undefined && (verdict === undefined || isIdle(run));
     return { setup, choices: made, problem, idle, run, ranAway };
   }

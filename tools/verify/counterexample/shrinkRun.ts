@@ -1,7 +1,7 @@
 /** From a run that violates refinement to one that a person can follow. */
 import type { Choices, SimulatedRun } from "../../simulator/index.ts";
 import type { ViolationKind } from "../verdict.ts";
-import type { JudgedRun, Reruns, RunSetup } from "./recordedRun.ts";
+import type { VerifiedRun, Reruns, RunSetup } from "./recordedRun.ts";
 import { shrinkChoices, type Trial } from "./shrinkChoices.ts";
 
 export interface ShrinkOptions {
@@ -18,7 +18,7 @@ export interface ShrinkProgress {
 }
 
 export interface Shrunk {
-  readonly smallest: JudgedRun;
+  readonly smallest: VerifiedRun;
   readonly tried: number;
 }
 
@@ -37,7 +37,7 @@ const MOST_RUNAWAYS = 2;
  *
  * @param failing A run that is violated.
  */
-export function shrinkRun(reruns: Reruns, failing: JudgedRun, { budget, onProgress }: ShrinkOptions): Shrunk {
+export function shrinkRun(reruns: Reruns, failing: VerifiedRun, { budget, onProgress }: ShrinkOptions): Shrunk {
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
   let [tried, runaways] = [0, 0];
@@ -45,7 +45,7 @@ export function shrinkRun(reruns: Reruns, failing: JudgedRun, { budget, onProgre
   const maxSteps = LONGER * (failing.run?.steps ?? LEAST_STEPS) + LEAST_STEPS;
   const family = failing.problem && familyOf(failing.problem.kind);
 
-  const tryOut = (setup: RunSetup, choices?: Choices): JudgedRun | undefined => {
+  const tryOut = (setup: RunSetup, choices?: Choices): VerifiedRun | undefined => {
     if (runaways >= MOST_RUNAWAYS) return undefined;
     tried++;
     const judged = reruns.judge(setup, choices, { maxSteps });
@@ -55,7 +55,7 @@ export function shrinkRun(reruns: Reruns, failing: JudgedRun, { budget, onProgre
     return fails ? judged : undefined;
   };
 
-  const findIn = (setup: RunSetup): JudgedRun | undefined => {
+  const findIn = (setup: RunSetup): VerifiedRun | undefined => {
     if (tried >= budget) return undefined;
     const repeated = tryOut(setup, smallest.choices);
     if (repeated !== undefined) return repeated;
@@ -104,7 +104,7 @@ function familyOf(kind: ViolationKind): string {
 }
 
 /** Faults, then what happened. */
-function withSize(judged: JudgedRun): JudgedRun & Trial {
+function withSize(judged: VerifiedRun): VerifiedRun & Trial {
   const { faults } = judged.run ?? {};
   return { ...judged, size: [faults === undefined ? 0 : faults.crashes + faults.losses, stepsOf(judged.run)] };
 }

@@ -17,7 +17,7 @@ export interface StoredByOriginal {
   readonly initially: DurableFields;
 }
 
-export function compareDurableAtRest(
+export function compareDurableAtQuiescence(
   run: SimulatedRun,
   original: Deployment,
   storedBy: (node: DeployedNode) => StoredByOriginal,

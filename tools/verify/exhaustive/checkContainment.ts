@@ -151,7 +151,7 @@ class Search {
 
   /** Whether the rewritten system may have stopped where the original cannot. */
   #isLeftWaiting({ state, set }: Pair, possible: PossibleStates): boolean {
-    return this.#comparesEnds && this.#rewritten.isAtRest(state) && !possible.mayEnd(set);
+    return this.#comparesEnds && this.#rewritten.isQuiescent(state) && !possible.mayEnd(set);
   }
 
   /** All pairs have been looked at: is one of them in a trap that the original has not? */

@@ -56,25 +56,25 @@ export class KnownGraph {
     return transition;
   }
 
-  isAtRest(state: StateNumber): boolean {
+  isQuiescent(state: StateNumber): boolean {
     const known = this.#rest.peek(state);
     if (known !== UNKNOWN) return known === RESTING;
-    const isAtRest = this.#system.isAtRest(state);
-    this.#rest.set(state, isAtRest ? RESTING : RESTLESS);
-    return isAtRest;
+    const isQuiescent = this.#system.isQuiescent(state);
+    this.#rest.set(state, isQuiescent ? RESTING : RESTLESS);
+    return isQuiescent;
   }
 
   /** Whether nothing follows only because what can happen has been limited: where the system would end nobody knows. */
   isCutOff(state: StateNumber): boolean {
-    return this.degree(state) === 0 && !this.isAtRest(state);
+    return this.degree(state) === 0 && !this.isQuiescent(state);
   }
 
   #locate(state: StateNumber): number {
     const begin = this.#begins.peek(state);
-    return begin === 0 ? this.#lookAt(state) : begin - 1;
+    return begin === 0 ? this.#inspectState(state) : begin - 1;
   }
 
-  #lookAt(state: StateNumber): number {
+  #inspectState(state: StateNumber): number {
     const successors = this.#system.successors(state);
     const begin = this.#transitions.length;
     this.#begins.set(state, begin + 1);

@@ -14,7 +14,7 @@ export function trappedStates(graph: KnownGraph, states: Iterable<StateNumber>):
   const free: StateNumber[] = [];
   for (const state of trapped) {
     const degree = graph.degree(state);
-    let isFree = graph.isAtRest(state) || graph.isCutOff(state);
+    let isFree = graph.isQuiescent(state) || graph.isCutOff(state);
     for (let index = 0; index < degree; index++) {
       if (graph.event(state, index) !== SILENT) {
         isFree = true;

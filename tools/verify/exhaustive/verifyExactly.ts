@@ -5,7 +5,7 @@
 import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
 import {
   exploredSystem,
-  randomChooser,
+  randomScheduler,
   simulate,
   withoutHostCalls,
   type StateSpaceOptions,
@@ -171,5 +171,5 @@ function timersForOne({ roles }: Deployment): number {
 /** Simulates some of the runs that were checked. */
 function sampleRuns({ rewritten, stateSpace: { operations = 1 } }: Systems): readonly SimulatedRun[] {
   const seeds = Array.from({ length: SAMPLE_RUNS }, (_, seed) => seed);
-  return seeds.map((seed) => simulate({ deployment: rewritten, operations, chooser: randomChooser(seed) }));
+  return seeds.map((seed) => simulate({ deployment: rewritten, operations, scheduler: randomScheduler(seed) }));
 }

@@ -11,12 +11,12 @@ import type { Problem } from "../verdict.ts";
  * column that it determines; undefined when all promises were kept. What was routed by a promise that was not kept may
  * have gone anywhere, so nothing else that is wrong with the run says more.
  */
-export function findFalsifiedPromise(run: SimulatedRun): Problem | undefined {
+export function findViolatedAssumption(run: SimulatedRun): Problem | undefined {
   const first = new Map<string, LogicalMessage>();
   for (const { cause } of run.activations) {
     if (cause.kind !== "message") continue;
     const { message } = cause;
-    for (const dependency of promisesAbout(run, message)) {
+    for (const dependency of assumptionsAbout(run, message)) {
       const { from, to } = dependency;
       const name = [
         message.to.role,
@@ -35,7 +35,7 @@ export function findFalsifiedPromise(run: SimulatedRun): Problem | undefined {
   return undefined;
 }
 
-function promisesAbout({ deployment }: SimulatedRun, { to, handler }: LogicalMessage): readonly Dependency[] {
+function assumptionsAbout({ deployment }: SimulatedRun, { to, handler }: LogicalMessage): readonly Dependency[] {
   const role = deployment.roles.get(to.role);
   return role === undefined ? [] : describeDependencies(role.roleClass, handler);
 }

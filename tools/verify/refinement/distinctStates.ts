@@ -35,8 +35,8 @@ export class DistinctStates {
       digests.set(changed, digest);
     };
     return {
-      begin: (lookAt) => {
-        look = lookAt;
+      begin: (inspectState) => {
+        look = inspectState;
         nodes.forEach(note);
         this.#add(state);
       },

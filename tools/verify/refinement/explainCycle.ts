@@ -3,14 +3,14 @@ import type { Access, LogicalMessage, SimulatedRun } from "../../simulator/index
 import type { ActivationGraph, Reason, Touch, Vertex } from "./order/activationGraph.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { findShortestCycle } from "./order/findCycle.ts";
-import type { JudgeObserver } from "./verifierObserver.ts";
+import type { VerifierObserver } from "./verifierObserver.ts";
 import type { Problem } from "../verdict.ts";
 
 /** Why there is no order that the graph allows; undefined when there is one. */
 export function explainShortestCycle(
   run: SimulatedRun,
   graph: ActivationGraph,
-  observer?: JudgeObserver,
+  observer?: VerifierObserver,
 ): Problem | undefined {
   const isTime = (from: number, to: number): boolean => graph.successors[from]?.get(to)?.kind === "time";
   const cycle = findShortestCycle(graph.successors, (from, to) => !isTime(from, to));

@@ -34,11 +34,11 @@ import { explainShortestCycle } from "./explainCycle.ts";
 import { actsInOrder, impliedOrder, type Moment } from "./order/impliedOrder.ts";
 import { InFlight, printMessage, type Message } from "./inFlight.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
-import { lenientParts } from "./order/lenientInstances.ts";
-import { watched, type JudgeObserver } from "./verifierObserver.ts";
+import { lenientInstances } from "./order/lenientInstances.ts";
+import { watched, type VerifierObserver } from "./verifierObserver.ts";
 import { isFifo } from "./order/messageOrder.ts";
 import { replayOriginal, type Act, type ReplayObserver } from "./replayOriginal.ts";
-import { compareAtRest, findForgotten } from "./quiescence.ts";
+import { compareAtQuiescence, findForgotten } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 import { isSilenced } from "./visibleRun.ts";
@@ -59,9 +59,9 @@ export function findWitness(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly SnapshotInvariant[],
-  observer?: JudgeObserver,
+  observer?: VerifierObserver,
 ): Search {
-  const lenient = lenientParts(run.deployment);
+  const lenient = lenientInstances(run.deployment);
   if (lenient.size === 0) return { kind: "not tried" };
   const { graph } = impliedOrder(run, lenient);
   const cycle = explainShortestCycle(run, graph, observer);
@@ -107,7 +107,7 @@ class Witness {
     this.#silenced = run.activations.filter(isSilenced);
   }
 
-  replay(acts: readonly Act[], observer: JudgeObserver | undefined): Search {
+  replay(acts: readonly Act[], observer: VerifierObserver | undefined): Search {
     observer?.onReplay(acts);
     const replay: ReplayObserver = {
       watch: this.#watch,
@@ -134,7 +134,7 @@ class Witness {
       },
       onEnd: (rest) => {
         this.#inAnyOrder ??=
-          this.#compareSent() ?? compareAtRest(this.#run, this.#original, rest) ?? this.#compareJournals();
+          this.#compareSent() ?? compareAtQuiescence(this.#run, this.#original, rest) ?? this.#compareJournals();
       },
     };
     replayOriginal(this.#original, acts, watched(replay, observer));

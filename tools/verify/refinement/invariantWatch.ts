@@ -22,7 +22,7 @@
  * an external node and the system: each input is sent when it is consumed, and each output received when it is sent.
  */
 import type { DeployedInstance, Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
-import { StageSnapshot, type SimulatedRun } from "../../simulator/index.ts";
+import { ClusterSnapshot, type SimulatedRun } from "../../simulator/index.ts";
 import { reasonAgainst } from "./brokenInvariant.ts";
 import { describeActivation } from "../describe.ts";
 import { printPayload } from "../printPayload.ts";
@@ -41,7 +41,7 @@ export class InvariantWatch implements NodeWatch {
   readonly #invariants: readonly SnapshotInvariant[];
   readonly #history: readonly ExternalEvent[];
   readonly #steps: Act[] = [];
-  #snapshot: StageSnapshot | undefined;
+  #snapshot: ClusterSnapshot | undefined;
   #look: ((instance: DeployedInstance) => object) | undefined;
   #seen = 0;
 
@@ -61,7 +61,7 @@ export class InvariantWatch implements NodeWatch {
   begin(look: (instance: DeployedInstance) => object): void {
     if (this.#invariants.length === 0) return;
     this.#look = look;
-    this.#snapshot = new StageSnapshot(this.#original, look, this.#history);
+    this.#snapshot = new ClusterSnapshot(this.#original, look, this.#history);
     this.#check(this.#snapshot);
   }
 
@@ -75,7 +75,7 @@ export class InvariantWatch implements NodeWatch {
     this.#check(this.#snapshot);
   }
 
-  #check(snapshot: StageSnapshot): void {
+  #check(snapshot: ClusterSnapshot): void {
     for (const { name, always } of this.#invariants) {
       const reason = reasonAgainst(() => always(snapshot));
       if (reason === undefined) continue;

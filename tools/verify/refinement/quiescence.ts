@@ -2,22 +2,26 @@
 import type { Deployment } from "../../../runtime/index.ts";
 import type { Activation, SimulatedRun, Step } from "../../simulator/index.ts";
 import { describeActivation } from "../describe.ts";
-import { compareDurableAtRest } from "../durability/durableAtQuiescence.ts";
+import { compareDurableAtQuiescence } from "../durability/durableAtQuiescence.ts";
 import { compareTimers } from "../durability/durableHistory.ts";
 import { printMessage } from "./inFlight.ts";
-import type { OriginalAtRest } from "./replayOriginal.ts";
+import type { QuiescentOriginal } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
 /** What has run at starts, one-shot timers, and what is stored, when both systems have come to rest. */
-export function compareAtRest(run: SimulatedRun, original: Deployment, rest: OriginalAtRest): Problem | undefined {
+export function compareAtQuiescence(
+  run: SimulatedRun,
+  original: Deployment,
+  rest: QuiescentOriginal,
+): Problem | undefined {
   return (
     compareStarts(rest) ??
-    compareTimersAtRest(run, original, rest) ??
-    compareDurableAtRest(run, original, rest.storedBy)
+    compareTimersAtQuiescence(run, original, rest) ??
+    compareDurableAtQuiescence(run, original, rest.storedBy)
   );
 }
 
-function compareStarts({ starts: { missing, uncalledFor } }: OriginalAtRest): Problem | undefined {
+function compareStarts({ starts: { missing, uncalledFor } }: QuiescentOriginal): Problem | undefined {
   if (missing !== undefined) {
     const summary = `${missing.instance.id} has never run ${missing.handler}, which comes before all else, since it started or came back.`;
     return { kind: "lost wake-up", summary, trace: [] };
@@ -29,10 +33,10 @@ function compareStarts({ starts: { missing, uncalledFor } }: OriginalAtRest): Pr
   return undefined;
 }
 
-function compareTimersAtRest(
+function compareTimersAtQuiescence(
   run: SimulatedRun,
   original: Deployment,
-  { timersOf }: OriginalAtRest,
+  { timersOf }: QuiescentOriginal,
 ): Problem | undefined {
   const inside = original.nodes.filter(({ role }) => original.roles.get(role)?.external !== true);
   for (const node of inside) {

@@ -51,10 +51,10 @@ import {
 } from "../../../runtime/index.ts";
 import {
   changesOf,
-  Stage,
+  SimulatedCluster,
   withoutHostCalls,
   type Activation,
-  type Comeback,
+  type Restart,
   type ExternalStep,
   type LogicalMessage,
   type Order,
@@ -70,7 +70,7 @@ import { Starts } from "./starts.ts";
 export type Act =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
-  | { readonly kind: "comeback"; readonly comeback: Comeback }
+  | { readonly kind: "comeback"; readonly comeback: Restart }
   /** What waits in the rewritten system to the end arrives in the original, in the end. */
   | { readonly kind: "parked"; readonly activation: Activation };
 
@@ -96,13 +96,13 @@ export interface ReplayObserver {
    * A node crashes. Who wrote the records of its log, in order (nobody in particular: those that a new process begins
    * with). Gives how many are left, or undefined to stop.
    */
-  onCrash(comeback: Comeback, writers: readonly (Activation | undefined)[]): number | undefined;
+  onCrash(comeback: Restart, writers: readonly (Activation | undefined)[]): number | undefined;
   /** Everything has happened. */
-  onEnd(rest: OriginalAtRest): void;
+  onEnd(rest: QuiescentOriginal): void;
 }
 
 /** What the nodes of the original hold in the end. */
-export interface OriginalAtRest {
+export interface QuiescentOriginal {
   readonly timersOf: (node: DeployedNode) => readonly PendingTimer[];
   readonly storedBy: (node: DeployedNode) => StoredByOriginal;
   readonly starts: Starts;
@@ -113,7 +113,7 @@ export function replayOriginal(original: Deployment, acts: readonly Act[], obser
   withoutHostCalls(() => {
     const inside = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
     // What the original sends is compared at once; what it would have had to wait for is judged elsewhere.
-    const stage = new Stage<Activation>(original, inside, { hasty: true });
+    const stage = new SimulatedCluster<Activation>(original, inside, { hasty: true });
     const initially = new Map(inside.map((instance) => [instance, stage.durableFields(instance)]));
     const starts = new Starts();
     for (const instance of inside) starts.begin(instance, stage.startHandlers(instance));
@@ -132,7 +132,7 @@ export function replayOriginal(original: Deployment, acts: readonly Act[], obser
 
 function perform(
   act: Act,
-  stage: Stage<Activation>,
+  stage: SimulatedCluster<Activation>,
   starts: Starts,
   original: Deployment,
   observer: ReplayObserver,

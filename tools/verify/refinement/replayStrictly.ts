@@ -8,11 +8,11 @@ import { compareActivation, type Difference } from "./compareActivation.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import type { DistinctStates } from "./distinctStates.ts";
 import { DurableHistory } from "../durability/durableHistory.ts";
-import { watched, type JudgeObserver } from "./verifierObserver.ts";
+import { watched, type VerifierObserver } from "./verifierObserver.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
 import { LooseOrders } from "./looseOrders.ts";
 import { ReplayedHistory, replayOriginal, type Act, type NodeWatch, type ReplayObserver } from "./replayOriginal.ts";
-import { compareAtRest, findForgotten } from "./quiescence.ts";
+import { compareAtQuiescence, findForgotten } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -29,7 +29,7 @@ export function replayStrictly(
   original: Deployment,
   acts: readonly Act[],
   invariants: readonly SnapshotInvariant[],
-  observer?: JudgeObserver,
+  observer?: VerifierObserver,
   states?: DistinctStates,
 ): StrictReplay {
   const sealed = new SealedMessages(run.deployment);
@@ -64,7 +64,7 @@ export function replayStrictly(
       return undefined;
     },
     onEnd(rest) {
-      problem = compareAtRest(run, original, rest);
+      problem = compareAtQuiescence(run, original, rest);
     },
   };
   replayOriginal(original, acts, watched(replay, observer));

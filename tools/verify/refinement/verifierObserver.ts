@@ -5,7 +5,7 @@ import type { CycleEdge } from "./explainCycle.ts";
 import type { Act, ReplayObserver } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
-export interface JudgeObserver {
+export interface VerifierObserver {
   /** No order exists: each of these would have to come before the next, and the last before the first. */
   onCycle(problem: Problem, edges: readonly CycleEdge[]): void;
   /** The original is about to do this, in this order. */
@@ -21,7 +21,7 @@ export interface JudgeObserver {
 }
 
 /** The same replay, looked at. */
-export function watched(replay: ReplayObserver, observer: JudgeObserver | undefined): ReplayObserver {
+export function watched(replay: ReplayObserver, observer: VerifierObserver | undefined): ReplayObserver {
   if (observer === undefined) return replay;
   return {
     ...replay,

@@ -15,8 +15,8 @@ import type { DistinctStates } from "./distinctStates.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
 import { findWitness } from "./findWitness.ts";
 import { actsInOrder, impliedOrder } from "./order/impliedOrder.ts";
-import type { JudgeObserver } from "./verifierObserver.ts";
-import { findFalsifiedPromise } from "./assumptions.ts";
+import type { VerifierObserver } from "./verifierObserver.ts";
+import { findViolatedAssumption } from "./assumptions.ts";
 import { replayStrictly, type StrictReplay } from "./replayStrictly.ts";
 import type { Problem } from "../verdict.ts";
 import { findSeenThoughLost, visibleRun } from "./visibleRun.ts";
@@ -38,7 +38,7 @@ export function verifyRun(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly (Invariant | SnapshotInvariant)[],
-  observer?: JudgeObserver,
+  observer?: VerifierObserver,
   states?: DistinctStates,
 ): RunVerdict {
   const broken = findBroken(
@@ -56,16 +56,16 @@ function judge(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly (Invariant | SnapshotInvariant)[],
-  observer: JudgeObserver | undefined,
+  observer: VerifierObserver | undefined,
   states: DistinctStates | undefined,
 ): RunVerdict {
   const ofNodes = invariants.filter((one) => "always" in one);
   const early =
-    problemOutside(run) ?? findConsumedTwice(run) ?? findFalsifiedPromise(run) ?? explainSeenThoughLost(run);
+    problemOutside(run) ?? findConsumedTwice(run) ?? findViolatedAssumption(run) ?? explainSeenThoughLost(run);
   if (early !== undefined) return { problem: early, conflictingActivations: 0, neededWitness: false };
   const visible = visibleRun(run);
   const { graph, conflictingActivations } = impliedOrder(visible);
-  const strict = judgeStrictly(visible, graph, original, ofNodes, observer, states);
+  const strict = verifyStrictly(visible, graph, original, ofNodes, observer, states);
   if (strict.problem === undefined) {
     const ofHistory = invariants.filter((one) => "holds" in one);
     const problem = blameProtocol(findBroken(ofHistory, strict.events) ?? strict.broken);
@@ -78,12 +78,12 @@ function judge(
   return { problem, conflictingActivations, neededWitness: false };
 }
 
-function judgeStrictly(
+function verifyStrictly(
   run: SimulatedRun,
   graph: ActivationGraph,
   original: Deployment,
   invariants: readonly SnapshotInvariant[],
-  observer: JudgeObserver | undefined,
+  observer: VerifierObserver | undefined,
   states: DistinctStates | undefined,
 ): StrictReplay {
   const problem = explainShortestCycle(run, graph, observer);

@@ -12,15 +12,15 @@ export function ThemeSwitch(): JSX.Element {
     document.documentElement.dataset["theme"] = chosen;
     remember(chosen);
   }, [chosen]);
-  const isDark = (chosen ?? preferred()) === "dark";
+  const isOpaqueTerm = (chosen ?? preferred()) === "dark";
   return (
     <button
       type="button"
       class="theme"
-      aria-pressed={isDark}
-      title={isDark ? "Light" : "Dark"}
+      aria-pressed={isOpaqueTerm}
+      title={isOpaqueTerm ? "Light" : "Dark"}
       aria-label="Dark colours"
-      onClick={() => choose(isDark ? "light" : "dark")}
+      onClick={() => choose(isOpaqueTerm ? "light" : "dark")}
     >
       <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
         <circle cx="9" cy="9" r="6.5" />

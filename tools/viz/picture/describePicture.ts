@@ -17,7 +17,7 @@ import { cardId, placementOf } from "./placement.ts";
 
 /** @param names What the protocol and its folder are called in front of people, and its files. */
 export function describePicture(
-  { protocol, rewrite, exploration, findings, files }: CompileResult,
+  { protocol, rewrite, exploration, diagnostics, files }: CompileResult,
   { name, folder, file }: { readonly name: string; readonly folder: string; readonly file: NameOfFile },
 ): Picture {
   const cards = describeCards(protocol, rewrite, files, file);
@@ -28,7 +28,7 @@ export function describePicture(
     messages: describeMessages(protocol, rewrite),
     steps: describeSteps(exploration, rewrite, cards, file),
     problems: refusalsOf(
-      findings.filter(({ severity }) => severity === "error"),
+      diagnostics.filter(({ severity }) => severity === "error"),
       file,
     ),
     run: null,

@@ -1,5 +1,5 @@
 /** The rewrites that were done, those that could be done as well, and those that were refused. */
-import type { Finding } from "../../../plugin/diagnostics/index.ts";
+import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import type { Proof, Rewrite } from "../../../plugin/model/index.ts";
 import { refusalsOf, type RoleRewrites } from "../../../plugin/internal.ts";
 import type { NameOfFile } from "./excerpts.ts";
@@ -43,7 +43,7 @@ function done({ id, role, component, partitions, decoupledBy, partitionedBy, pro
 /** Something that the compiler was asked, and its answer. */
 interface Asked extends Pick<Step, "role" | "kind" | "title" | "about"> {
   readonly proof?: Proof | undefined;
-  readonly refusals?: readonly Finding[] | undefined;
+  readonly refusals?: readonly Diagnostic[] | undefined;
 }
 
 /** What could go to a component of its own, or cannot. What has left `main` already is no question any more. */

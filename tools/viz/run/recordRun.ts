@@ -7,7 +7,7 @@ import { rewrittenPanel } from "../../verify/counterexample/diagram/rewrittenPan
 import { NOTHING_UNMATCHED } from "../../verify/counterexample/diagram/unmatched.ts";
 import { EvidenceCollector } from "../../verify/counterexample/evidence.ts";
 import { Reruns, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
-import { Mistake } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Recording } from "./recording.ts";
 import { StateRecorder } from "./stateRecorder.ts";
 
@@ -26,13 +26,13 @@ export function recordRun({ system, rewritten, setup, choices }: RecordRunOption
   const reruns = new Reruns({ system, rewritten });
   const [observer, states] = [new EvidenceCollector(), new StateRecorder()];
   const { run, problem } = reruns.judge(setup, choices, { observer, maxSteps: MOST_STEPS, watch: states.watch });
-  if (run === undefined) throw new Mistake(`There is no run to look at: ${problem?.summary ?? "it was cut short"}`);
+  if (run === undefined) throw new UsageError(`There is no run to look at: ${problem?.summary ?? "it was cut short"}`);
   const title = [
     `seed ${String(setup.seed)}`,
     count(setup.clients, "client"),
     `${count(setup.operations, "operation")} each`,
     ...(setup.faults === false ? [] : ["with faults"]),
-    ...(run.isAtRest ? [] : [`cut off after ${count(MOST_STEPS, "step")}`]),
+    ...(run.isQuiescent ? [] : [`cut off after ${count(MOST_STEPS, "step")}`]),
   ].join(", ");
   const roles = Object.fromEntries(run.deployment.nodes.map(({ id, role }) => [id, role]));
   const { changes } = states;

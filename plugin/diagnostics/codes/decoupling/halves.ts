@@ -12,9 +12,8 @@ export const halfCodes = {
     explanation:
       "One component forwards a change to another one and also tells somebody. Whoever is told may send a message because of it, and that message " +
       "may reach the other component before the change does: a subscriber whose subscription was confirmed misses what is published next. " +
-      "The finding names the way that leads from the message that leaves to the one that comes too early.",
-    remedy:
-      "Hold the messages back until the other component has applied the change (`hold: true` in the plan), or keep the two handlers in one component.",
+      "The diagnostic names the way that leads from the message that leaves to the one that comes too early.",
+    help: "Hold the messages back until the other component has applied the change (`hold: true` in the plan), or keep the two handlers in one component.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -51,8 +50,7 @@ export const halfCodes = {
     explanation:
       "A split sends information one way. If what stays looks at a field that goes, or what goes looks at one that stays, each would look at a field " +
       "of its own, which nobody there writes. A check in one component and the act that it protects in another one is of this kind.",
-    remedy:
-      "Move all that uses the field, or none of it. What is only passed on may be read into a variable before: it travels.",
+    help: "Move all that uses the field, or none of it. What is only passed on may be read into a variable before: it travels.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -95,7 +93,7 @@ export const halfCodes = {
     explanation:
       "The plan moves a handler, and with it the state that it uses. Another handler does nothing but change that state: moved away, it would only " +
       "pass its messages on. That the other handler goes too is probably what is meant, and then the plan should say so.",
-    remedy: "Name that handler in `moves` too, or name the field.",
+    help: "Name that handler in `moves` too, or name the field.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -141,7 +139,7 @@ export const halfCodes = {
     explanation:
       "What one component forwards arrives in the order in which it was forwarded. From two components there is no common order: of two changes to " +
       "one entry either may come last. And where two components are waited for, one of them may know already what the other has yet to hear.",
-    remedy: "Let everything that the component is told come from one component.",
+    help: "Let everything that the component is told come from one component.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })

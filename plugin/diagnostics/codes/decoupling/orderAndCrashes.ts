@@ -12,7 +12,7 @@ export const orderAndCrashCodes = {
     explanation:
       "A `@Fifo` handler relies on the order in which one node sends to it. That order exists on one channel. Messages that leave from " +
       "several components, or that are forwarded to one before they leave, overtake each other.",
-    remedy:
+    help:
       "Keep everything that sends to the `@Fifo` handlers of a role in one component, and do not forward such sends; or let the receiver put the " +
       "messages in order itself.",
     example: exampleOf({
@@ -90,7 +90,7 @@ export const orderAndCrashCodes = {
     explanation:
       "The messages of one sender to the `@Fifo` handlers of a class are ordered among each other. When two of these handlers run in " +
       "two processes, nothing orders their messages.",
-    remedy: "Move all `@Fifo` handlers of the class together, or drop `@Fifo` where the order does not matter.",
+    help: "Move all `@Fifo` handlers of the class together, or drop `@Fifo` where the order does not matter.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -145,8 +145,7 @@ export const orderAndCrashCodes = {
       "Within a component the runtime sees to that. If the record is made in one component and the answer leaves from another one, a crash " +
       "between the two leaves somebody with a promise that the node does not remember: a participant that has voted yes comes back " +
       "without the record and aborts, while the coordinator commits.",
-    remedy:
-      "Keep the record and the answer in one component. Or hold messages back until the other component has written (`hold: true`).",
+    help: "Keep the record and the answer in one component. Or hold messages back until the other component has written (`hold: true`).",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -177,7 +176,7 @@ export const orderAndCrashCodes = {
     explanation:
       "An `@OnRecover` handler goes through the state that has survived the crash. In a component of its own, or in one with only a part of that state, " +
       "it finds nothing where the other component has something: nothing is sent again, and no timer is armed again.",
-    remedy: "Keep it together with the handlers of the state that it uses, or write a recovery handler for each part.",
+    help: "Keep it together with the handlers of the state that it uses, or write a recovery handler for each part.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -219,7 +218,7 @@ export const orderAndCrashCodes = {
     explanation:
       "`@OnStart` and `@OnRecover` run before anything else in their node. What they forward arrives at another component at some time, perhaps after " +
       "messages that should have found it.",
-    remedy: "Write one such handler for each component, and move each as a whole.",
+    help: "Write one such handler for each component, and move each as a whole.",
     example: exampleOf({
       plan: `plan(House, { rooms: { moves: ["rooms", "enter"] } })`,
       wrong: {
@@ -295,7 +294,7 @@ export const orderAndCrashCodes = {
       "A component that receives its state in any order parks a message until the entry that its handler needs has arrived. A parked " +
       "message looks like a slow one. A message to a `@Fifo` handler cannot be slower than the later ordered messages of its sender, " +
       "so parking it would reorder them.",
-    remedy:
+    help:
       "Remove `@Fifo` from the handler if its order does not matter. Or add `hold: true` to the component: its state then arrives " +
       "before any reply leaves, and no message is parked.",
     example: exampleOf({

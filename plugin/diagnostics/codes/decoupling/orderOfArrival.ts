@@ -13,7 +13,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "An `if` is tested when its handler runs, and not again. In one node the two halves of a condition arrive in some order, and the last one finds " +
       "it true. If one half is forwarded and comes late, the handler that tests has been and gone, and nobody acts.",
-    remedy: "Test the condition in every handler that can make it true.",
+    help: "Test the condition in every handler that can make it true.",
     example: exampleOf({
       plan: `plan(Hotel, { reception: { moves: ["booked", "came", "welcomed", "arrive"] } })`,
       wrong: { protocol: hotel({}) },
@@ -29,7 +29,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "What is forwarded is sent again until it is acknowledged, so it may come twice. A set does not mind. A counter counts twice, and a threshold is " +
       "reached with too few.",
-    remedy: "Keep who was counted, in a set, and ask for its size.",
+    help: "Keep who was counted, in a set, and ask for its size.",
     example: exampleOf({
       plan: pollPlan("votes", "closed"),
       wrong: {
@@ -57,8 +57,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "The component hears of things in any order. A value that the last writer sets, or that the first one keeps, would be another one. Adding to a " +
       "set, a maximum, creating an empty entry: these come to the same in any order.",
-    remedy:
-      "Write what only grows, such as a set or a maximum; or hold messages back until the component has heard of the change (`hold: true`).",
+    help: "Write what only grows, such as a set or a maximum; or hold messages back until the component has heard of the change (`hold: true`).",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -103,8 +102,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "`!this.blocked.has(caller)` is true as long as the component has not heard of it: a call is put through after its caller was told to be blocked. " +
       "Conditions that stay true once they are true can only be late. Conditions that become false can be wrong.",
-    remedy:
-      "Hold messages back until the component has heard of the change (`hold: true`), or ask for what has arrived instead of what has not.",
+    help: "Hold messages back until the component has heard of the change (`hold: true`), or ask for what has arrived instead of what has not.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -147,7 +145,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "What a component has heard of by then is not what one node would have known. So it may decide that something is sent, once enough is there, but " +
       "it may not show in what is sent, nor in where it goes to.",
-    remedy: "Send what was received, or what follows from the key; or leave the state where the message is handled.",
+    help: "Send what was received, or what follows from the key; or leave the state where the message is handled.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -196,7 +194,7 @@ export const orderOfArrivalCodes = {
     title: "Something that is to happen once would happen again.",
     explanation:
       "A threshold stays reached. What comes after it, or comes twice, finds it reached again, and the result is announced again.",
-    remedy: "Guard it by a set of what is done, and add to the set in the same handler.",
+    help: "Guard it by a set of what is done, and add to the set in the same handler.",
     example: exampleOf({
       wrong: {
         plan: pollPlan("votes"),
@@ -221,7 +219,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "When everything arrives at one node, an entry may be deleted as soon as it has served. When a part arrives by another way, it may come later: it " +
       "starts a new entry, is lost, or sets off again what had been done.",
-    remedy: "Keep a small mark of what is done, such as the key in a set, and ask for it before the entry is used.",
+    help: "Keep a small mark of what is done, such as the key in a set, and ask for it before the entry is used.",
     example: exampleOf({
       wrong: {
         plan: pollPlan("votes"),
@@ -249,7 +247,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "The last message that was needed sets it off, and which one that is depends on the order of arrival. So what is sent, and to whom, must be the " +
       "same for all of them.",
-    remedy: "Make what differs a part of the key, or leave it out.",
+    help: "Make what differs a part of the key, or leave it out.",
     example: exampleOf({
       plan: pollPlan("votes", "closed"),
       wrong: { protocol: poll({ result: "{ poll: m.poll, last: m.name }", columns: "poll: string; last: string" }) },
@@ -265,7 +263,7 @@ export const orderOfArrivalCodes = {
     explanation:
       "Collections are gone through in the order in which they were filled. In a component that hears of things in any order this is another order: " +
       "the first entry is not the first.",
-    remedy: "Sort by something in the entries, or treat them all alike.",
+    help: "Sort by something in the entries, or treat them all alike.",
     example: exampleOf({
       plan: pollPlan("votes", "closed"),
       wrong: {

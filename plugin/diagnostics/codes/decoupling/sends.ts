@@ -13,7 +13,7 @@ export const sendCodes = {
       "The component that sends has no state, so the values that the send needs travel to it. Each is computed where the state is, before the " +
       "statement leaves. That is not possible for a value that depends on a variable of the statement itself, such as that of its loop, or that is " +
       "needed in a function which the statement calls. The component would read a field of its own, which nobody writes.",
-    remedy: "Read the value into a variable before the statement.",
+    help: "Read the value into a variable before the statement.",
     example: exampleOf({
       plan: `plan(Board, { mailer: { moves: ["remind -> Member.unread"] } })`,
       wrong: {
@@ -78,7 +78,7 @@ export const sendCodes = {
     explanation:
       "A handler that throws undoes everything that it did. If the part that throws runs in another component, the rest has " +
       "happened already and cannot be undone: state has changed, other messages have left.",
-    remedy: "Compute what may throw into a variable before the statement that leaves.",
+    help: "Compute what may throw into a variable before the statement that leaves.",
     example: exampleOf({
       plan: `plan(Till, { printer: { moves: ["pay -> Printer.print"] } })`,
       wrong: {
@@ -144,7 +144,7 @@ export const sendCodes = {
       "Between components values travel as messages, so they are plain data: no functions, no iterators. " +
       "A node travels by its id where the role has `peers` of that role to find it again. What arrives is a copy, so a statement " +
       "that asks whether two objects are the same one cannot leave either: in a copy they are two.",
-    remedy: "Let the statement use data: the id of a node, a list, a price instead of the offer that has it.",
+    help: "Let the statement use data: the id of a node, a list, a price instead of the offer that has it.",
     example: exampleOf({
       plan: `plan(Market, { crier: { moves: ["compare -> Buyer.offer"] } })`,
       wrong: {
@@ -198,7 +198,7 @@ export const sendCodes = {
     explanation:
       "What a send needs of the state is read before it leaves, and travels. In a helper that several handlers call there is no place for that: " +
       "its text is the same for all of them, also for those whose sends stay.",
-    remedy: "Read the value in the handler and pass it to the helper.",
+    help: "Read the value in the handler and pass it to the helper.",
     example: exampleOf({
       plan: `plan(Leader, { crier: { moves: ["propose -> Participant.vote"] } })`,
       wrong: {
@@ -294,7 +294,7 @@ export const sendCodes = {
     explanation:
       "Whole statements leave a handler. One that also changes state, sets a variable that is used later, changes an object that " +
       "a local name stands for, or returns, cannot leave without taking that along.",
-    remedy: "Put the send into a statement of its own.",
+    help: "Put the send into a statement of its own.",
     example: exampleOf({
       plan: `plan(Office, { printer: { moves: ["open -> Visitor.ticket"] } })`,
       wrong: {

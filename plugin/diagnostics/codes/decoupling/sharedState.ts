@@ -12,8 +12,7 @@ export const sharedStateCodes = {
     explanation:
       "Components of a node are processes without common memory. A field that two of them write would exist twice. Each component would build on " +
       "its own copy, and what the other one has written would be lost.",
-    remedy:
-      "Keep all handlers that write the field in one component. If one process is too small for them, spread the field by its key instead.",
+    help: "Keep all handlers that write the field in one component. If one process is too small for them, spread the field by its key instead.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -55,8 +54,7 @@ export const sharedStateCodes = {
     explanation:
       "That a handler only reads does not make it safe to move. In a component of its own it would read a copy that nobody writes: it answers that " +
       "there are three pens left after the last one was sold.",
-    remedy:
-      "Keep the handlers that read a field and those that write it in one component, or spread the field by its key.",
+    help: "Keep the handlers that read a field and those that write it in one component, or spread the field by its key.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -98,8 +96,7 @@ export const sharedStateCodes = {
       "A timer that expires, retries or gives up decides by state. Apart from the handlers that keep this state up to date it decides " +
       "by an old one: a lease that has just been renewed is given to somebody else. That a one-shot timer is armed is state as well: " +
       "what arms it, what disarms it, and its `@After` handler belong together.",
-    remedy:
-      "Leave the timer in the component of the handlers that use the same state, and move or spread all of them together.",
+    help: "Leave the timer in the component of the handlers that use the same state, and move or spread all of them together.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -139,7 +136,7 @@ export const sharedStateCodes = {
     explanation:
       "An expression that the analysis does not follow may read or write any field. So the handler around it has to stay in one component with every " +
       "handler that uses a field, also where people see at a glance that the two have nothing to do with each other.",
-    remedy: "Write the expression in a way that can be followed; `riven explain` on the folder lists what is not.",
+    help: "Write the expression in a way that can be followed; `riven explain` on the folder lists what is not.",
     example: exampleOf({
       wrong: {
         protocol: house({ alias: "\nprivate readonly everybody = this.guests;", guests: "everybody" }),

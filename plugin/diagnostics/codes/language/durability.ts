@@ -12,7 +12,7 @@ export const durabilityCodes = {
     explanation:
       "`timers<...>()` names the one-shot timers of a role, and each name has exactly one method marked with `@After`. A handler of a timer that " +
       "does not exist never runs; a timer without a handler fires for nothing.",
-    remedy: "Give the timer and the argument of `@After` one name, and each timer one handler.",
+    help: "Give the timer and the argument of `@After` one name, and each timer one handler.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -45,7 +45,7 @@ export const durabilityCodes = {
     title: "The handler of a one-shot timer does not take the key of the timer.",
     explanation:
       "A timer that fires hands over the key that it was armed with, a string, and nothing else. When it is armed without a key, there is none.",
-    remedy: "Take one `string`, arm the timer with it everywhere, and look up everything else under it.",
+    help: "Take one `string`, arm the timer with it everywhere, and look up everything else under it.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -80,7 +80,7 @@ export const durabilityCodes = {
       "The analysis sees what is appended, armed and disarmed by the calls on the field itself. Under another name, or behind a computed one, " +
       "it may not see which timer is meant, and then the class is not rewritten. A journal cannot be read: keep what handlers need in a " +
       "`@Durable()` field.",
-    remedy: "Call the methods on the field: `this.log.append(record)`, `this.timers.timeout.set(500, key)`.",
+    help: "Call the methods on the field: `this.log.append(record)`, `this.timers.timeout.set(500, key)`.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -111,7 +111,7 @@ export const durabilityCodes = {
     explanation:
       "`@Durable()` lets the value of a field survive a crash. Memberships come from the topology, a journal is durable by itself, and pending " +
       "timers do not survive: a node that comes back arms them again.",
-    remedy: "Take the decorator away; arm timers again in a method marked with `@OnRecover()`.",
+    help: "Take the decorator away; arm timers again in a method marked with `@OnRecover()`.",
     example: exampleOf({
       wrong: { members: "@Durable() private readonly clients = peers(() => Client);" },
       right: {
@@ -133,7 +133,7 @@ export const durabilityCodes = {
     explanation:
       "A restart keeps durable state and loses pending timers. An entry that a timer was to remove, or a lease that it was to end, " +
       "then stays forever.",
-    remedy: "Set the timer again in a method marked with `@OnRecover()`, for each stored entry that needs it.",
+    help: "Set the timer again in a method marked with `@OnRecover()`, for each stored entry that needs it.",
     example: exampleOf({
       wrong: {
         members: ts`

@@ -12,7 +12,7 @@ export const handlerCodes = {
     explanation:
       "A message carries one payload, and the runtime adds who sent it. More parameters, optional ones and type " +
       "parameters have nothing to be filled from.",
-    remedy:
+    help:
       "Put all of it into one payload object; make properties of the payload optional where something may be " +
       "missing.",
     example: exampleOf({
@@ -40,7 +40,7 @@ export const handlerCodes = {
     explanation:
       "Messages are routed by named columns of their payload, and grow columns when a rewrite needs to forward " +
       "a value. Both need an object with named properties. The sender is always the second parameter.",
-    remedy:
+    help:
       "Wrap the value: `{ id: string }` instead of `string`. A handler that needs the sender only takes `_m: " +
       "object` first.",
     example: exampleOf({
@@ -70,7 +70,7 @@ export const handlerCodes = {
     group: "language",
     title: "The second parameter of a handler is not a Ref of a role.",
     explanation: "The runtime hands over the sender as a `Ref` of its role: something with an id that can be sent to.",
-    remedy: "Declare it as `from: Ref<Sender>`, or `from: Ref<A | B>` when several roles send the message.",
+    help: "Declare it as `from: Ref<Sender>`, or `from: Ref<A | B>` when several roles send the message.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -100,7 +100,7 @@ export const handlerCodes = {
     explanation:
       "A send is one way and has no result: when the handler runs, the activation that sent the message is " +
       "over. What is returned would be lost.",
-    remedy: "Send the answer: `from.answer({ ... })`.",
+    help: "Send the answer: `from.answer({ ... })`.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -124,7 +124,7 @@ export const handlerCodes = {
     group: "language",
     title: "A handler has overloads.",
     explanation: "A message of one name has one payload type: routing, and the type of `Ref`, know only one.",
-    remedy: "Use a union, told apart by a property, or two messages.",
+    help: "Use a union, told apart by a property, or two messages.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -157,7 +157,7 @@ export const handlerCodes = {
       "Handlers are the public methods of an instance: others could not send to a private one, a static one " +
       "belongs to no node, and TypeScript allows no decorator on an abstract one. The abstract methods of an " +
       "external role need none.",
-    remedy: "Remove the modifier, or the decorator.",
+    help: "Remove the modifier, or the decorator.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -183,7 +183,7 @@ export const handlerCodes = {
     explanation:
       "Nothing is sent when a timer fires or a node starts, so there is neither a payload nor a sender. Only `@After` hands " +
       "something over: the key that its timer was armed with.",
-    remedy: "Remove the parameters. The node itself is `private readonly self = self();`.",
+    help: "Remove the parameters. The node itself is `private readonly self = self();`.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -214,7 +214,7 @@ export const handlerCodes = {
       "A `Ref` has an `id` and one function per handler, and is an object. A handler called `id` would " +
       "contradict that; `then` would make a promise of it. Names that are not identifiers cannot be written in " +
       "plans and generated code.",
-    remedy: "Choose another name.",
+    help: "Choose another name.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -241,7 +241,7 @@ export const handlerCodes = {
       "A handler accepts messages only from the roles that the type of its `from` parameter names, so the runtime would " +
       "reject this message. The compiler relies on that type to know where replies go. TypeScript does not check it, " +
       "because a send statement does not mention the sender.",
-    remedy: "Name the sending role in the type of `from`, as in `Ref<Client | Leader>`, or send to another handler.",
+    help: "Name the sending role in the type of `from`, as in `Ref<Client | Leader>`, or send to another handler.",
     example: exampleOf({
       wrong: {
         members: ts`

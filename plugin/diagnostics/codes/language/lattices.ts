@@ -13,7 +13,7 @@ export const latticeCodes = {
       "A `GrowSet`, `MaxReg`, `GrowMap`, `Counter`, `Tally` or `Once` is state that only grows. That can be relied on while it is clear which " +
       "piece of state it is: it is made by the initialiser of a readonly field (or by a `GrowMap`, for a key), and is never assigned, put " +
       "into another container, or sent.",
-    remedy:
+    help:
       "Keep it in a `private readonly` field with `new` behind it; for one per key use a `GrowMap`. Send what the receiver needs of it: " +
       "`[...set]`, `register.value`, `counter.value`, `tally.count(key)`, `once.has(key)`.",
     example: exampleOf({
@@ -45,7 +45,7 @@ export const latticeCodes = {
     explanation:
       "`@Forget(...)` deletes the entries that an activation wrote and that are of no use any more. That needs a field with entries: a `Map`, a " +
       "record with any names, a `GrowMap` or a `Tally`. When a handler assigns the field as a whole, it is not clear which entries it wrote.",
-    remedy: "Keep what is to be forgotten in a Map, and change its entries one by one.",
+    help: "Keep what is to be forgotten in a Map, and change its entries one by one.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -78,7 +78,7 @@ export const latticeCodes = {
       "The condition is read as if it stood at the end of each handler that writes the field, also in components that have nothing but that " +
       "field. So it is an arrow function over the value of one entry, written out in the decorator, that changes nothing and asks nothing but the " +
       "entry, constants and pure functions.",
-    remedy: "Keep in the entry what the condition needs to know.",
+    help: "Keep in the entry what the condition needs to know.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -111,7 +111,7 @@ export const latticeCodes = {
       '`@Determines("slot", "command")` on a message handler promises that messages with the same `slot` have the same `command`. Columns are ' +
       "named as in plans: properties of the payload, nested ones with dots, and `from.id` for the sender. The compiler routes by such promises, " +
       "and every simulated run holds them against the messages.",
-    remedy: "Name two different columns of the payload.",
+    help: "Name two different columns of the payload.",
     example: exampleOf({
       wrong: {
         members: ts`

@@ -13,7 +13,7 @@ export const outsideCodes = {
       "Riven takes from the types what is a message, what is state and what a key may be. Where TypeScript " +
       "finds a contradiction, an analysis would be void. While the code does not parse, or uses a name that does not " +
       "resolve, Riven reports nothing else.",
-    remedy: "Mend what TypeScript says; `npx tsc --noEmit` shows all of it.",
+    help: "Mend what TypeScript says; `npx tsc --noEmit` shows all of it.",
     example: exampleOf({
       wrong: { members: 'private round: number = "first";' },
       right: { members: "private round: number = 1;" },
@@ -29,7 +29,7 @@ export const outsideCodes = {
       "left it. At an `await` (or in a promise, or in a generator that is resumed) other messages would get in " +
       "between, and what it sends after that would belong to no activation. Time and chance are inputs: what " +
       "has to happen later is started by a timer or by another message.",
-    remedy: "Answer with a message when the result is there, or continue in a method marked with `@Every`.",
+    help: "Answer with a message when the result is there, or continue in a method marked with `@Every`.",
     scenario: {
       participants: ["client-1", "leader", "client-2"],
       steps: [
@@ -73,7 +73,7 @@ export const outsideCodes = {
       "A handler is a function of its state, its payload, the id of the sender and the configuration. Only then " +
       "can a run be replayed, and a rewritten system be checked against the original by replaying it. Two " +
       "components of one node also run on machines whose clocks differ.",
-    remedy:
+    help:
       "Let the value come in a message (a client can choose an id, or say what time it is), or use `@Every` for " +
       "what is to happen from time to time. A value that is the same for the whole run may be a parameter of " +
       "the constructor.",
@@ -114,7 +114,7 @@ export const outsideCodes = {
       "What a handler does takes effect when it has returned, and is undone when it throws; a replay runs it " +
       "again. Neither holds for a file, a socket or a request. A node may also be spread over processes that do " +
       "not share a disk.",
-    remedy: "Make what is outside an external role, and talk to it with messages.",
+    help: "Make what is outside an external role, and talk to it with messages.",
     scenario: {
       participants: ["client-1", "leader", "audit"],
       steps: [
@@ -152,7 +152,7 @@ export const outsideCodes = {
     explanation:
       "It runs, but replays and simulations of the protocol repeat it thousands of times, an activation that is " +
       "rolled back has written all the same, and a rewrite may evaluate the statement in another process.",
-    remedy: "Remove it before a rewrite; what is to be observed can be sent to an external role.",
+    help: "Remove it before a rewrite; what is to be observed can be sent to an external role.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -178,7 +178,7 @@ export const outsideCodes = {
     explanation:
       "Nodes, and the components of one node, run on machines that may be set up differently. A comparison or a " +
       "formatted number that differs between them makes replicas diverge.",
-    remedy:
+    help:
       "Use what does not depend on it: `<` on strings, `toUpperCase`, `toISOString`, UTC methods, " +
       "`localeCompare` with a locale.",
     scenario: {
@@ -221,7 +221,7 @@ export const outsideCodes = {
       "All nodes that run in one process would share the variable, and nodes in different processes would not: " +
       "the same protocol behaves differently in a simulation and in production. No transport carries it, and no " +
       "rewrite can move it.",
-    remedy: "Make it a private field of the role. What several roles need is sent in messages.",
+    help: "Make it a private field of the role. What several roles need is sent in messages.",
     scenario: {
       participants: ["client-1", "counter-1", "counter-2"],
       steps: [
@@ -270,7 +270,7 @@ export const outsideCodes = {
     explanation:
       "`eval`, `Function`, `with`, `require` and `import()` run code that the compiler cannot see, so nothing " +
       "would be known about the handler, and what is found would not be true.",
-    remedy: "Write the code into the source.",
+    help: "Write the code into the source.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -297,7 +297,7 @@ export const outsideCodes = {
       "The analysis tells the fields of a role apart to find what may run elsewhere. A member that is chosen by " +
       "a value could be any of them, so the handler counts as using everything. The class runs, but is not " +
       "rewritten.",
-    remedy: "Name the member, or keep the values in a `Map`, whose keys the analysis follows.",
+    help: "Name the member, or keep the values in a `Map`, whose keys the analysis follows.",
     example: exampleOf({
       wrong: {
         members: ts`

@@ -12,7 +12,7 @@ export const roleCodes = {
     explanation:
       "A static field exists once per process: all nodes in one process share it, and nodes in different " +
       "processes do not. The same protocol would behave differently in a simulation and in production.",
-    remedy: "Make it a private field, or a constant at the top of the module when it never changes.",
+    help: "Make it a private field, or a constant at the top of the module when it never changes.",
     scenario: {
       participants: ["client-1", "leader-1", "leader-2"],
       steps: [
@@ -55,7 +55,7 @@ export const roleCodes = {
     explanation:
       "It runs, but each component of a rewritten role is a class of its own, and a static member belongs to " +
       "one class. So the role is not rewritten.",
-    remedy: "Move it to the top of the module: constants and pure functions there are fine.",
+    help: "Move it to the top of the module: constants and pure functions there are fine.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -86,7 +86,7 @@ export const roleCodes = {
       "The recorder, on which the checks of a rewrite rely, stands between a handler and the fields of its " +
       "node. JavaScript lets nothing stand between a class and its `#` members: the recorder would not see " +
       "them, and the verdict of a check would be void.",
-    remedy: "Declare it `private` instead.",
+    help: "Declare it `private` instead.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -116,7 +116,7 @@ export const roleCodes = {
     explanation:
       "The public methods of a role are what other roles can send to it. A helper that is public can be called " +
       "on a `Ref`, type-checks, and is a message that nobody handles.",
-    remedy: "Make it private, or mark it with `@On()` if it is meant to be a message.",
+    help: "Make it private, or mark it with `@On()` if it is meant to be a message.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -142,7 +142,7 @@ export const roleCodes = {
     explanation:
       "State belongs to one node, and only its handlers change it. A public field invites others to change it " +
       "without a message, which neither a transport nor a rewrite would carry out.",
-    remedy: "Make it private.",
+    help: "Make it private.",
     example: exampleOf({
       wrong: { members: "round = 0;" },
       right: { members: "private round = 0;" },
@@ -156,7 +156,7 @@ export const roleCodes = {
     explanation:
       "The compiler reads decorators from the source and does not run them. A value that has to be evaluated is " +
       "not known to it, and the rewritten protocol would not be the one that runs.",
-    remedy: "Write the value out.",
+    help: "Write the value out.",
     example: exampleOf({
       wrong: { members: "@Every(10 * 60) tick(): void {}" },
       right: { members: "@Every(600) tick(): void {}" },
@@ -170,7 +170,7 @@ export const roleCodes = {
     explanation:
       "A method is started by messages, by a timer, or by the start or the recovery of its node: by one of them. `@Fifo` orders " +
       "messages, so it belongs to a handler, and a timer needs a period greater than zero.",
-    remedy: "Keep the decorator that is meant; share code between two triggers in a private method.",
+    help: "Keep the decorator that is meant; share code between two triggers in a private method.",
     example: exampleOf({
       wrong: { members: "@On() @Every(100) tick(): void {}" },
       right: { members: "@Every(100) tick(): void {}" },
@@ -184,7 +184,7 @@ export const roleCodes = {
     explanation:
       "The generated components, and the routing table, refer to the classes of the protocol. They can only " +
       "import what is exported.",
-    remedy: "Export the class.",
+    help: "Export the class.",
     example: exampleOf({
       wrong: {
         classes: ts`
@@ -217,7 +217,7 @@ export const roleCodes = {
       "An external role stands for what is outside the system: the application supplies what happens there. Its " +
       "class says which messages it receives, as abstract methods, and nothing else; what else it declared " +
       "would be taken for part of the protocol.",
-    remedy:
+    help:
       "Make the class and its methods abstract, and put the rest into the class of the application that extends " +
       "it.",
     example: exampleOf({
@@ -248,7 +248,7 @@ export const roleCodes = {
     explanation:
       "Messages are addressed by the name of the role, and generated files are called after it. Roles are named " +
       "after their classes.",
-    remedy: "Give the class a name that no other role of the protocol has.",
+    help: "Give the class a name that no other role of the protocol has.",
     example: exampleOf({
       wrong: {
         classes: ts`
@@ -278,7 +278,7 @@ export const roleCodes = {
     group: "language",
     title: "A role is abstract, but not external.",
     explanation: "The runtime constructs a node of every role. An abstract class cannot be constructed.",
-    remedy:
+    help:
       "Write `@Role({ external: true })` if it is outside the system. If it is a base class of several roles, " +
       "take `@Role()` away from it and mark the classes that extend it.",
     example: exampleOf({
@@ -314,7 +314,7 @@ export const roleCodes = {
     explanation:
       "What the base class does with the state, and which handlers it brings along, cannot be seen. The class " +
       "runs, but is not rewritten.",
-    remedy: "Extend a class of the project, or use the other class as a helper outside of the role.",
+    help: "Extend a class of the project, or use the other class as a helper outside of the role.",
     example: exampleOf({
       wrong: {
         classes: ts`
@@ -343,7 +343,7 @@ export const roleCodes = {
       "A decorator can replace a method, initialise a field or wrap the whole class, and the compiler does not analyse what it does. " +
       "A decorator that counts calls, for example, would count separately in each partition. The compiler therefore refuses every " +
       "rewrite of a role with such a decorator on the class, a base class, a member or a parameter. Without a plan, the role runs as written.",
-    remedy: "Write the decorator's logic in the handler or in a helper method, or remove the role from the plan.",
+    help: "Write the decorator's logic in the handler or in a helper method, or remove the role from the plan.",
     example: exampleOf({
       plan: `plan(Leader, { main: { by: "id", into: 2 } })`,
       wrong: {

@@ -13,7 +13,7 @@ export const valueCodes = {
       "A payload is encoded at the send and decoded afresh at the receiver, on every transport. Functions, " +
       "instances of classes, accessors, dates, errors, symbols and `Ref`s do not survive that, or not as what " +
       "they were.",
-    remedy:
+    help:
       "Send what they are made of: a number for a date, an id for a `Ref`, an object with the properties of an " +
       "instance.",
     example: exampleOf({
@@ -42,7 +42,7 @@ export const valueCodes = {
       "State is what a node would have to hand over, record, or roll back: `Map`, `Set`, arrays, plain records, " +
       "strings, numbers, booleans, bigints and `Uint8Array`. An instance of a class, a date or a function hides " +
       "changes from the recorder, and cannot be restored when a handler throws.",
-    remedy: "Keep the data in plain fields, and the code in private methods or functions of the module.",
+    help: "Keep the data in plain fields, and the code in private methods or functions of the module.",
     example: exampleOf({
       wrong: { members: "private started = new Date(0);" },
       right: { members: "private started = 0;" },
@@ -56,7 +56,7 @@ export const valueCodes = {
     explanation:
       "Payloads are frozen when they arrive, since the sender, and another component of the receiver, may use " +
       "the same values. The assignment throws, and the activation is rolled back.",
-    remedy: "Build a new object: `{ ...m, count: m.count + 1 }`, `[...m.list, x]`.",
+    help: "Build a new object: `{ ...m, count: m.count + 1 }`, `[...m.list, x]`.",
     scenario: {
       participants: ["client-1", "leader"],
       steps: [
@@ -95,7 +95,7 @@ export const valueCodes = {
     explanation:
       "A `Ref` is a handle that the runtime makes whenever it needs one: two of them for the same node need not " +
       "be the same object, so a comparison may say no where it should say yes. Only ids identify nodes.",
-    remedy: "Compare `ref.id`.",
+    help: "Compare `ref.id`.",
     example: exampleOf({
       wrong: {
         members: ts`
@@ -125,7 +125,7 @@ export const valueCodes = {
     explanation:
       "A `Ref` is a handle of the runtime, not data: it cannot be recorded or restored, and as a key of a `Map` " +
       "or an element of a `Set` two handles of the same node count twice.",
-    remedy: "Keep `ref.id`, and get back to the node with `.at(id)` of a membership.",
+    help: "Keep `ref.id`, and get back to the node with `.at(id)` of a membership.",
     scenario: {
       participants: ["participant-1", "leader"],
       steps: [
@@ -166,7 +166,7 @@ export const valueCodes = {
       "A `Map` and a `Set` tell objects apart by identity. Payloads are decoded afresh, and state may be " +
       "restored or spread over processes, so equal values are different objects and nothing would be found " +
       "again.",
-    remedy:
+    help:
       "Use a string, number, bigint or boolean as the key, for instance the id of the object. Several values " +
       "make a key when they are joined by something that none of them contains.",
     scenario: {
@@ -209,7 +209,7 @@ export const valueCodes = {
       "Maps, sets and objects list their entries in the order of insertion, which is the order in which " +
       "messages arrived. That is legal. But insertions no longer commute with each other, so most rewrites of " +
       "what touches this collection will be refused.",
-    remedy:
+    help:
       "Choose by something that does not depend on arrival: the smallest, the largest, a list sorted by a total " +
       "order. If first come, first served is what is meant, leave it.",
     example: exampleOf({
@@ -247,7 +247,7 @@ export const valueCodes = {
     explanation:
       "Adding an element that is there already leaves the size as it is. So when the last message is delivered " +
       "twice, or sent twice, the comparison holds a second time, and the decision is made a second time.",
-    remedy: "Remember the decision: delete the entry, or note the key in a set of what is decided and ask it first.",
+    help: "Remember the decision: delete the entry, or note the key in a set of what is decided and ask it first.",
     scenario: {
       participants: ["client-1", "leader", "participant-1", "participant-2"],
       steps: [
@@ -302,7 +302,7 @@ export const valueCodes = {
     explanation:
       "Storing a part of a payload is fine: nobody else can change it. But it is frozen, so changing it in " +
       "place later throws, and rolls the activation back.",
-    remedy: "Store a copy (`{ ...m.order }`, `[...m.items]`), or replace the entry instead of changing it.",
+    help: "Store a copy (`{ ...m.order }`, `[...m.items]`), or replace the entry instead of changing it.",
     scenario: {
       participants: ["client-1", "leader"],
       steps: [

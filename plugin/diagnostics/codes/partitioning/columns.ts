@@ -12,7 +12,7 @@ export const columnCodes = {
     explanation:
       "Messages that concern one entry have to meet on one partition. Routed by something else they are scattered: the votes for one " +
       "ballot never meet when they are routed by the voter.",
-    remedy: "Partition by the column that the state is kept under.",
+    help: "Partition by the column that the state is kept under.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -44,8 +44,7 @@ export const columnCodes = {
     explanation:
       "The sender of a message computes its partition, from what is in the message. A handler that touches spread state can therefore " +
       "only be called with the key.",
-    remedy:
-      "Add the column to the message and let its senders fill it. It must agree with what the state is kept under.",
+    help: "Add the column to the message and let its senders fill it. It must agree with what the state is kept under.",
     example: exampleOf({
       plan: `plan(Store, { main: { by: "key", into: 2 } })`,
       wrong: {
@@ -74,7 +73,7 @@ export const columnCodes = {
     title: "The key of the state is itself read from state.",
     explanation:
       "Which entry is meant turns out only after the message has arrived, on a partition that was chosen without knowing it.",
-    remedy: "Let the message carry the key.",
+    help: "Let the message carry the key.",
     example: exampleOf({
       wrong: {
         protocol: ts`
@@ -135,7 +134,7 @@ export const columnCodes = {
     title: "The key column has a type that cannot be a key.",
     explanation:
       "Keys are strings, numbers, bigints and booleans. Objects that look alike are different objects once they have travelled, so they are not equal.",
-    remedy: "Partition by a column inside it.",
+    help: "Partition by a column inside it.",
     scenario: {
       participants: ["customer-1", "shop"],
       steps: [
@@ -175,7 +174,7 @@ export const columnCodes = {
     title: "The key column may be missing.",
     explanation:
       "A message without its key cannot be routed. That the column is always there has to follow from its type.",
-    remedy: "Make the column required, or handle messages without it elsewhere.",
+    help: "Make the column required, or handle messages without it elsewhere.",
     example: exampleOf({
       plan: `plan(Shop, { main: { by: "group", into: 2 } })`,
       wrong: { protocol: groups("group?: string", `m.group ?? "none"`) },
@@ -192,7 +191,7 @@ export const columnCodes = {
     group: "partitioning",
     title: "The component has no message that could be routed by a key.",
     explanation: "Everything would go to the first partition, and the others would be idle.",
-    remedy: "Leave out `into`, or add a column that says what a message is about.",
+    help: "Leave out `into`, or add a column that says what a message is about.",
     scenario: {
       participants: ["clock, partition 0", "listener-1", "clock, partition 1"],
       steps: [

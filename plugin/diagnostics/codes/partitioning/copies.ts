@@ -22,7 +22,7 @@ export const copyCodes = {
       "State without a key can have a copy on every partition if it is rarely written: whatever writes it runs on all of them, one " +
       "message after the other, while the partitions stand still. A handler that also touches the entry of one key would " +
       "have every such message run everywhere, and nothing would be spread any more.",
-    remedy:
+    help:
       "Change it in a handler of its own, which touches no single entry, and only compare with it where there is a key. An " +
       "acceptor need not promise when it accepts: the strict form ignores lower ballots, and answers higher ones with a rejection.",
     example: exampleOf({
@@ -53,7 +53,7 @@ export const copyCodes = {
     explanation:
       "All copies have to stay the same. Each partition sees its own entries only, so a value that is computed from them, or a " +
       "change that happens if there are any, would be another one on each.",
-    remedy: "Compute it from the message and from other state of which there are copies, or keep it per key.",
+    help: "Compute it from the message and from other state of which there are copies, or keep it per key.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: {
@@ -77,7 +77,7 @@ export const copyCodes = {
     explanation:
       "A list, a map, a set or a record of all entries can be sent in parts, which the receiver's runtime puts together. A size, a " +
       "sum, a maximum, or the first entry cannot: each partition knows it of its own entries only.",
-    remedy: "Send the entries, and let the receiver count; or leave the handler and the state in one instance.",
+    help: "Send the entries, and let the receiver count; or leave the handler and the state in one instance.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: { protocol: acceptor({ columns: "accepted: number", promise: "accepted: this.log.size" }) },
@@ -92,8 +92,7 @@ export const copyCodes = {
     title: "Whether a message is sent, or to whom, depends on all entries together.",
     explanation:
       "Each partition sees its own entries only. One of them would find the condition true, and another one not.",
-    remedy:
-      "Send in any case, and let the receiver see whether there is something in it; or send for each entry in a loop over all.",
+    help: "Send in any case, and let the receiver see whether there is something in it; or send for each entry in a loop over all.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: {
@@ -118,7 +117,7 @@ export const copyCodes = {
     explanation:
       "Every partition goes through its own entries. What a turn changes, and what it looks at, has to belong to its own entry, to the message, or to " +
       "what every partition has a copy of; nothing may be carried from turn to turn.",
-    remedy: "Use in each turn only what is kept under the key of its entry.",
+    help: "Use in each turn only what is kept under the key of its entry.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: { protocol: acceptor({ prepare: forgetting("this.log.delete(slot - 1)") }) },
@@ -135,7 +134,7 @@ export const copyCodes = {
       "The parts of the list come one after another, in the order of the partitions, and not in the order in which the entries were " +
       "made. Who takes the first, numbers them, keeps the list, or lets later elements overwrite earlier ones would do what it never did before. " +
       "An external role can also observe the iteration order of a `Map`, a `Set` or a record.",
-    remedy:
+    help:
       "Sort the list by the key of the entries where it is sent (`.sort((a, b) => a.slot - b.slot)`), and build a map, set or record " +
       "from the sorted list. If the receiver is not external, you can also send a map, or let each turn of " +
       "the receiver's loop touch only what is kept under the key of its element.",
@@ -154,7 +153,7 @@ export const copyCodes = {
     explanation:
       "What all partitions do is written down once, and repeated where it is missing when the node comes back. Repeated on state of which a " +
       "part survived and a part did not, it would come to something else than before.",
-    remedy: "Make all state of the component `@Durable()`, or none; or move what differs to a component of its own.",
+    help: "Make all state of the component `@Durable()`, or none; or move what differs to a component of its own.",
     example: exampleOf({
       plan: `plan(Marks, { main: { by: "key", into: 2 } })`,
       wrong: { protocol: marks("private epoch = 0;") },
@@ -169,7 +168,7 @@ export const copyCodes = {
     title: "A handler that runs on every partition may throw on some of them only.",
     explanation:
       "A handler that throws is undone. Undone on one partition, and done on the others, the copies would differ.",
-    remedy: "Throw before anything depends on entries, or send a message that says what is wrong.",
+    help: "Throw before anything depends on entries, or send a message that says what is wrong.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: {
@@ -192,8 +191,7 @@ export const copyCodes = {
     explanation:
       "A handler that changes a copy, or concerns all entries, runs on every partition. What it does at the start of the node, a record in a journal, a " +
       "one-shot timer without a key, or a forward to another component would come from each of them.",
-    remedy:
-      "Do it in a handler that runs on one partition, or leave the handler in a component that is not partitioned.",
+    help: "Do it in a handler that runs on one partition, or leave the handler in a component that is not partitioned.",
     example: exampleOf({
       plan: `plan(Marks, { main: { by: "key", into: 2 } })`,
       wrong: { protocol: marks("private epoch = 0;", "", START) },
@@ -211,7 +209,7 @@ export const copyCodes = {
     explanation:
       "Whether one partition sends a message or all of them is known by the name of the message. Under one name, the receiver could not tell " +
       "a message from a part of one.",
-    remedy: "Give the two messages different names.",
+    help: "Give the two messages different names.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: {
@@ -234,7 +232,7 @@ export const copyCodes = {
     title: "A collection that is spread and used as a whole does not start empty.",
     explanation:
       "Every partition starts with what the class says. Entries that are there from the start would be on all of them, and be listed once for each.",
-    remedy: "Start empty, and put the entries in with messages.",
+    help: "Start empty, and put the entries in with messages.",
     example: exampleOf({
       plan: ACCEPTOR_PLAN,
       wrong: {

@@ -14,8 +14,7 @@ export const keyFunctionCodes = {
     explanation:
       "Two messages may differ in the column and have one key: `Anna` and `anna` are one entry. Routed by the column they go to two partitions. " +
       "What can be routed by is the function itself, if senders can compute it.",
-    remedy:
-      "Partition by the function (`by: (m) => m.name.toLowerCase()`), or let the message carry the key as a column.",
+    help: "Partition by the function (`by: (m) => m.name.toLowerCase()`), or let the message carry the key as a column.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -48,8 +47,7 @@ export const keyFunctionCodes = {
     explanation:
       "The sender of a message chooses its partition, so it has to evaluate the function that the state is keyed by: an exported one, of columns that " +
       "are strings, numbers, bigints or booleans, which has a result for all of them. If it threw, the sender would fail where the receiver would have.",
-    remedy:
-      "Export the function, let it have a result for every argument, or let the message carry the result as a column.",
+    help: "Export the function, let it have a result for every argument, or let the message carry the result as a column.",
     scenario: {
       participants: ["sender", "receiver"],
       steps: [
@@ -88,7 +86,7 @@ export const keyFunctionCodes = {
     explanation:
       "State under a key that is put together from parts can be spread by one part, if the key tells what the part was. Two texts that are joined do not " +
       'tell where the first one ends: "a" and "bc" give the same key as "ab" and "c". Nor do numbers without anything between them.',
-    remedy: "Use nested maps, `JSON.stringify([a, b])` for texts, or a separator that no number has.",
+    help: "Use nested maps, `JSON.stringify([a, b])` for texts, or a separator that no number has.",
     example: exampleOf({
       plan: `plan(Quotas, { main: { by: "tenant", into: 2 } })`,
       wrong: { protocol: quotas("\`\${m.tenant}\${m.user}\`") },
@@ -108,7 +106,7 @@ export const keyFunctionCodes = {
     explanation:
       "Messages that touch one entry have to go to one partition. That two functions have equal results, or that one function has equal results for two " +
       "columns, does not follow from the code.",
-    remedy: "Key all that a message touches by the same function of the same columns.",
+    help: "Key all that a message touches by the same function of the same columns.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -140,8 +138,7 @@ export const keyFunctionCodes = {
     explanation:
       "A column may stand for a function of other columns when every statement that sends the message computes it so, or passes on what was computed so. " +
       "Clients may send anything, and what was read from state was put there by other messages.",
-    remedy:
-      "Compute the column wherever the message is sent, or compute the key at the receiver and partition by the function.",
+    help: "Compute the column wherever the message is sent, or compute the key at the receiver and partition by the function.",
     example: exampleOf({
       plan: `plan(Library, { main: { by: "letter", into: 2 } })`,
       wrong: { protocol: library("m: { title: string; letter: string }", "m.letter") },
@@ -157,7 +154,7 @@ export const keyFunctionCodes = {
     explanation:
       "`@Determines` says that the senders see to it. When they can do so only because the component always answers the same (the first writer wins), then " +
       "partitions, each of which has a first writer, would make it false: the promise cannot be used to make them.",
-    remedy: "Partition by the column that determines the other one.",
+    help: "Partition by the column that determines the other one.",
     scenario: {
       participants: ["client-1", "register, partition 0", "client-2", "register, partition 1"],
       steps: [
@@ -204,7 +201,7 @@ export const keyFunctionCodes = {
     explanation:
       "Data on storage has to be moved when the number of partitions changes. Which partition an entry belongs to must follow from its key, by something " +
       "that can be computed: a part of a template can be read again, the arguments of an `injective` function cannot.",
-    remedy: "Keep the state in nested maps, first by what it is spread by.",
+    help: "Keep the state in nested maps, first by what it is spread by.",
     scenario: {
       participants: ["client-1", "log, partition 1", "log, partition 2"],
       steps: [

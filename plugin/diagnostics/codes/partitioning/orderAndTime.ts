@@ -10,7 +10,7 @@ export const orderAndTimeCodes = {
     group: "partitioning",
     title: "The messages of one sender to a @Fifo handler would go to several partitions.",
     explanation: "Order exists on one channel between two processes. Messages to two partitions overtake each other.",
-    remedy: "Partition by `from.id`, or drop `@Fifo` where the order does not matter.",
+    help: "Partition by `from.id`, or drop `@Fifo` where the order does not matter.",
     example: exampleOf({
       plan: `plan(Screen, { main: { by: "picture", into: 2 } })`,
       wrong: { protocol: screen("@On() @Fifo() draw") },
@@ -25,7 +25,7 @@ export const orderAndTimeCodes = {
     title: "Messages to a @Fifo handler would leave from several partitions.",
     explanation:
       "The receiver relies on the order in which the node sends. Partitions of the node send independently of each other.",
-    remedy: "Leave the handler that sends in a component that is not partitioned, or drop `@Fifo` at the receiver.",
+    help: "Leave the handler that sends in a component that is not partitioned, or drop `@Fifo` at the receiver.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })
@@ -69,8 +69,7 @@ export const orderAndTimeCodes = {
     title: "A timer or a start handler shares state with handlers that would be spread.",
     explanation:
       "It has no message, so it has no key; it runs once per node, on the first partition, and there it sees only a part of the state.",
-    remedy:
-      "Let it deal with each entry by itself, in a loop over all of them; or leave it and the handlers that share its state in a component that is not partitioned.",
+    help: "Let it deal with each entry by itself, in a loop over all of them; or leave it and the handlers that share its state in a component that is not partitioned.",
     example: exampleOf({
       plan: `plan(Sessions, { main: { by: "session", into: 3 } })`,
       wrong: { protocol: sessions("if (this.visits.size > 2) this.visits.clear();") },
@@ -88,7 +87,7 @@ export const orderAndTimeCodes = {
     explanation:
       "The node has one such timer, and each partition would have its own: armed on one, it cannot be disarmed on another, and it " +
       "fires once for each. A timer that is armed with the key of the message belongs to the partition of that key.",
-    remedy: "Arm the timer with the key, and let its handler take the key as its parameter.",
+    help: "Arm the timer with the key, and let its handler take the key as its parameter.",
     example: exampleOf({
       plan: `plan(Depot, { main: { by: "city", into: 2 } })`,
       wrong: {
@@ -126,7 +125,7 @@ export const orderAndTimeCodes = {
       "When a node comes back, every partition runs `@OnRecover` with the part of the state that it has. That amounts to what one node would have done " +
       "only if the handler consists of loops over the collections that are spread, and each turn touches, arms and sends only what " +
       "belongs to its own entry: nothing outside of the loops, nothing gathered from turn to turn, no pairs of entries, no exceptions.",
-    remedy: "Loop over the collections that are spread and treat each entry by itself, or do not partition.",
+    help: "Loop over the collections that are spread and treat each entry by itself, or do not partition.",
     example: exampleOf({
       plan: `plan(League, { main: { by: "team", into: 2 } })`,
       wrong: {
@@ -150,8 +149,7 @@ export const orderAndTimeCodes = {
     explanation:
       "What is forwarded in order, or waited for, is in order between one instance that sends and one that receives. Several senders have no order among " +
       "themselves; of several receivers one may be behind the others, and whoever hears of the one may write to the other.",
-    remedy:
-      "Leave the sender in one instance, and spread the receiver only when no message of its own can be caused by what either sends; or spread both by the same columns.",
+    help: "Leave the sender in one instance, and spread the receiver only when no message of its own can be caused by what either sends; or spread both by the same columns.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })

@@ -12,7 +12,7 @@ export const spreadStateCodes = {
     explanation:
       "A counter, a limit, a current leader: state of which the node has one. Each partition would have its own, so " +
       "two tickets would carry number 1, and a limit of three would admit three on each partition.",
-    remedy: "Keep it per key, or leave the handlers that use it in a component that is not partitioned.",
+    help: "Keep it per key, or leave the handlers that use it in a component that is not partitioned.",
     example: exampleOf({
       plan: `plan(BoxOffice, { main: { by: "event", into: 2 } })`,
       wrong: {
@@ -63,8 +63,7 @@ export const spreadStateCodes = {
     explanation:
       "Its size, its entries, clearing it or replacing it concern all partitions at once. Asked on one partition, the answer is about " +
       "a part; put together from all of them, it would be about no moment that ever was.",
-    remedy:
-      "Ask for single entries by key, or move the handler and the collection to a component that is not partitioned.",
+    help: "Ask for single entries by key, or move the handler and the collection to a component that is not partitioned.",
     example: exampleOf({
       wrong: {
         protocol: ts`
@@ -133,7 +132,7 @@ export const spreadStateCodes = {
     explanation:
       "A message goes to one partition. The state of its other key is on another one, and what the handler does to it " +
       "would be done to a copy.",
-    remedy: "Key everything that a message touches by one column, or send one message for each key.",
+    help: "Key everything that a message touches by one column, or send one message for each key.",
     example: exampleOf({
       wrong: {
         protocol: ts`
@@ -196,7 +195,7 @@ export const spreadStateCodes = {
     explanation:
       "The entries are on several partitions and the message goes to one. Two orders that name the same two articles in different " +
       "order would both take the last of each.",
-    remedy: "Send one message for each element, where they need not succeed together.",
+    help: "Send one message for each element, where they need not succeed together.",
     example: exampleOf({
       wrong: {
         protocol: ts`
@@ -255,7 +254,7 @@ export const spreadStateCodes = {
     title: "What the analysis does not understand cannot be partitioned.",
     explanation:
       "An expression that the analysis does not follow may touch the state of any key, so it is not known which partition has it.",
-    remedy: "Write the expression in a way that can be followed; `riven explain` on the folder lists what is not.",
+    help: "Write the expression in a way that can be followed; `riven explain` on the folder lists what is not.",
     example: exampleOf({
       plan: `plan(Store, { main: { by: "to", into: 2 } })`,
       wrong: {

@@ -13,7 +13,7 @@ export const planMeaningCodes = {
     explanation:
       "`moves` names handlers, fields, and single sends of a handler. A renamed handler, or a send that is no longer there, " +
       "makes the plan say something else than its author meant, so nothing is guessed.",
-    remedy: "Name what the class has. `riven explain` lists the handlers, fields and sends of each role.",
+    help: "Name what the class has. `riven explain` lists the handlers, fields and sends of each role.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["vote"] } })` },
@@ -26,7 +26,7 @@ export const planMeaningCodes = {
     group: "plan",
     title: "The plan moves the same thing twice.",
     explanation: "A handler, or an effect of one, runs in one component.",
-    remedy: "Name it once.",
+    help: "Name it once.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["voted"] }, counter: { moves: ["voted"] } })` },
@@ -40,7 +40,7 @@ export const planMeaningCodes = {
     title: "The plan moves a field that no handler changes.",
     explanation:
       "Memberships and other fields that are fixed for a run are configuration. Every component has it; it cannot move.",
-    remedy: "Name the handlers that are to move, or a field that they change.",
+    help: "Name the handlers that are to move, or a field that they change.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { sender: { moves: ["participants"] } })` },
@@ -54,7 +54,7 @@ export const planMeaningCodes = {
     title: "The plan partitions by a column that no message of the component has.",
     explanation:
       "A key is a column of the messages that the component handles, a path of columns, or `from.id`, the sender.",
-    remedy: "Name a column that the messages carry.",
+    help: "Name a column that the messages carry.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["voted"], by: "ballot", into: 3 } })` },
@@ -68,7 +68,7 @@ export const planMeaningCodes = {
     title: "The plan gives a key to a handler that is not in the component.",
     explanation:
       "Where messages name the key differently, `by` gives a key for each handler of the component, by its name.",
-    remedy: "Name a handler of the component.",
+    help: "Name a handler of the component.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["voted"], by: { propose: "id" }, into: 3 } })` },
@@ -81,7 +81,7 @@ export const planMeaningCodes = {
     group: "plan",
     title: "The plan names a key and no number of partitions.",
     explanation: "Without `into` a component is not partitioned, so its key says nothing.",
-    remedy: "Add `into` (1 lets the deployment choose a number later), or remove `by`.",
+    help: "Add `into` (1 lets the deployment choose a number later), or remove `by`.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["voted"], by: "id" } })` },
@@ -95,7 +95,7 @@ export const planMeaningCodes = {
     title: "Nothing is left for the component that stays.",
     explanation:
       "A component without `moves` is what stays at the role's address. When every handler has moved elsewhere, it would be a process without work.",
-    remedy: "Remove the component, or let it keep a handler.",
+    help: "Remove the component, or let it keep a handler.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Participant, { voter: { moves: ["vote"] }, rest: {} })` },
@@ -108,7 +108,7 @@ export const planMeaningCodes = {
     group: "plan",
     title: "The keys of the handlers have different numbers of columns.",
     explanation: "Messages meet when their keys are equal, and a pair is never equal to a single value.",
-    remedy: "Give each handler as many columns, in the same order.",
+    help: "Give each handler as many columns, in the same order.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { main: { by: { propose: ["id", "from.id"], voted: "id" }, into: 3 } })` },
@@ -124,7 +124,7 @@ export const planMeaningCodes = {
     title: "The class of a component would have the name of something else.",
     explanation:
       "The class of a component is called after its role and itself: `Leader` and `collector` make `LeaderCollector`.",
-    remedy: "Give the component another name.",
+    help: "Give the component another name.",
     example: exampleOf({
       protocol: ts`
         ${VOTING}
@@ -149,7 +149,7 @@ export const planMeaningCodes = {
     title: "The plan holds messages back without need.",
     explanation:
       "`hold` makes the rest of the role wait until the component has applied what concerns its state. This one is forwarded no state, or keeps the rest waiting anyway, so `hold` has no effect.",
-    remedy: "Remove `hold`.",
+    help: "Remove `hold`.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { broadcaster: { moves: ["propose -> Participant.vote"], hold: true } })` },

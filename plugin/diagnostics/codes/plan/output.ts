@@ -15,9 +15,9 @@ export const outputCodes = {
       "TypeScript checks every component before it is written, in the project that it will be part of. What it reports here " +
       "is in text that was taken over from the protocol, so the place is the author's own line. Usually a component lacks " +
       "a name that the statement relied on, or a type that is valid in the protocol is not valid in a file of its own.",
-    remedy:
+    help:
       "Export the types that the handler uses, or write the type of the value out. If the protocol itself type-checks and " +
-      "nothing in the message explains the finding, it is a bug in Riven.",
+      "nothing in the message explains the diagnostic, it is a bug in Riven.",
     example: exampleOf({
       plan: `plan(Shop, { main: { by: "article", into: 2 } })`,
       wrong: { protocol: shop(BRAND + "type Colour = string & { readonly [brand]: true };") },
@@ -32,7 +32,7 @@ export const outputCodes = {
     explanation:
       "The step is safe, but the text of the protocol at this place does not lend itself to being cut: Riven edits copies of " +
       "what the author wrote rather than printing code of its own, so that names, comments and layout survive.",
-    remedy: "Write the statement in the plainer form that the message names.",
+    help: "Write the statement in the plainer form that the message names.",
     example: exampleOf({
       plan: `plan(Door, { main: { by: "name", into: 2 } })`,
       wrong: { protocol: door("abstract class Guest") },

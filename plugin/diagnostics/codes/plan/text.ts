@@ -13,7 +13,7 @@ export const planTextCodes = {
     explanation:
       '`riven.plan.ts` has one default export: a call of `plan` from `"riven"`, or a list of such calls. Riven reads it from ' +
       "the source and never runs it, so that a plan means the same on every machine and can be checked while it is being typed.",
-    remedy: "Export `plan(Role, { ... })`, or an array of them, as the default.",
+    help: "Export `plan(Role, { ... })`, or an array of them, as the default.",
     example: exampleOf({
       protocol: VOTING,
       wrong: {
@@ -34,8 +34,7 @@ export const leader = plan(Leader, { collector: { moves: ["voted"] } });
     explanation:
       "A plan is read, not run. Variables, spreads, calls, conditions and templates with holes would have to be evaluated, " +
       "and what they evaluate to could differ from one build to the next. `as const` and `satisfies` are fine.",
-    remedy:
-      "Write the value out. The number of partitions can be chosen anew by the deployment, so it needs no variable.",
+    help: "Write the value out. The number of partitions can be chosen anew by the deployment, so it needs no variable.",
     example: exampleOf({
       protocol: VOTING,
       wrong: {
@@ -57,7 +56,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     title: "A component of the plan has a property that plans do not know.",
     explanation:
       "A component has `moves` (what it takes), `by` (what its messages are routed by) and `into` (how many partitions), all optional.",
-    remedy: "Correct the name, or remove the property.",
+    help: "Correct the name, or remove the property.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["voted"], partitions: 3 } })` },
@@ -73,7 +72,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
       '`moves` is a list of names: handlers (`"voted"`), fields (`"votes"`) or sends (`"propose -> Participant.vote"`, with `#2` ' +
       'for the second send of that message in that handler). `by` is a column path (`"id"`, `"order.sku"`, `"from.id"`), a list of ' +
       "them, a function (`(m) => hash(m.value)`), or an object that says one of these per handler. `into` is a whole number of partitions, at least 1.",
-    remedy: "Write a value of that kind.",
+    help: "Write a value of that kind.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: { moves: ["voted"], by: "id", into: 0 } })` },
@@ -88,7 +87,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     explanation:
       "The first argument of `plan` is the class of a role, imported from the protocol. A class that is not decorated with " +
       "`Role`, or that lies outside of the protocol's folder, is not a role here.",
-    remedy: "Import the class of the role and name it.",
+    help: "Import the class of the role and name it.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan("Leader", { collector: { moves: ["voted"] } })` },
@@ -103,7 +102,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     explanation:
       "An external role stands for what is outside the system, such as its clients. What it sends and receives is what the " +
       "rewritten system has to preserve, and its code is not part of the protocol.",
-    remedy: "Plan the roles that the external one talks to.",
+    help: "Plan the roles that the external one talks to.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Client, { reader: { moves: ["decided"] } })` },
@@ -116,7 +115,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     group: "plan",
     title: "Two plans are about the same role.",
     explanation: "The components of a role are planned together: whether one of them is safe depends on the others.",
-    remedy: "Put the components of both into one plan.",
+    help: "Put the components of both into one plan.",
     example: exampleOf({
       protocol: VOTING,
       wrong: {
@@ -141,7 +140,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     explanation:
       "A plan that asks for nothing is more likely to be unfinished than to be meant. A role without a plan is not rewritten, " +
       "and a component without `moves` (rather than with an empty list) is what stays at the role's address.",
-    remedy: "Say what the component takes, or remove it.",
+    help: "Say what the component takes, or remove it.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, {})` },
@@ -156,8 +155,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     explanation:
       "The file and the class of a component are called after it (`leader.collector.ts`, `LeaderCollector`), on file systems that " +
       "may not tell upper from lower case. `main` is what stays at the role's address when the plan does not name it.",
-    remedy:
-      "Choose a name of letters and digits that begins with a small letter, another one than those of its siblings.",
+    help: "Choose a name of letters and digits that begins with a small letter, another one than those of its siblings.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { "vote-collector": { moves: ["voted"] } })` },
@@ -170,7 +168,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
     group: "plan",
     title: "Two components have no `moves`, and only one can be what stays.",
     explanation: "A component without `moves` is everything that no other component takes, so there can be only one.",
-    remedy: "Say with `moves` what the other one takes.",
+    help: "Say with `moves` what the other one takes.",
     example: exampleOf({
       protocol: VOTING,
       wrong: { plan: `plan(Leader, { collector: {}, rest: {} })` },
@@ -186,7 +184,7 @@ export default plan(Leader, { collector: { moves: ["voted"], by: "id", into: par
       "Whoever sends a message evaluates its key, without the receiver's state and code: from the columns of the message, " +
       "`from.id`, constants, and what the protocol's modules export. So a key is made of these, by operators, templates, methods of " +
       "the language and pure functions; it never fails, and it is a string, number, bigint or boolean, or a tuple of them.",
-    remedy: "Export the function that it uses, or move what is not understood into one that is wrapped in `pure`.",
+    help: "Export the function that it uses, or move what is not understood into one that is wrapped in `pure`.",
     example: exampleOf({
       protocol: ts`
         @Role({ external: true })

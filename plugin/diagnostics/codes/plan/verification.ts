@@ -26,7 +26,7 @@ export const verificationCodes = {
       "scenario lists what the clients sent and received. Generated clients send every value that the payload types allow, so " +
       "the scenario may contain values that your own clients never send.\n\nThe static checker accepted the plan. Unless a " +
       "declaration is untrue, as `injective` is below, that is a bug in Riven; please report it.",
-    remedy:
+    help:
       "Remove the step from the plan, or restate the code that the scenario names. If the scenario needs a value that " +
       "cannot occur, narrow the payload type, and the runtime will reject that value.",
     example: builtExampleOf({
@@ -51,8 +51,7 @@ export const verificationCodes = {
       "Every process loads the routing table for itself. The build loaded it several times, under different clocks and random " +
       "seeds, and one message got different keys. Two senders would then deliver messages with equal keys to different " +
       "partitions, each of which sees only some of the state.",
-    remedy:
-      "Compute the key from the message and from literals only. Remove load-time readings of the clock or of a random source.",
+    help: "Compute the key from the message and from literals only. Remove load-time readings of the clock or of a random source.",
     example: builtExampleOf({
       protocol: pages({}),
       wrong: { plan: ROUTED.replace("VALUE", "Math.random() < 1e-9") },
@@ -67,7 +66,7 @@ export const verificationCodes = {
     explanation:
       "The verifier's watchdog ended an activation that kept running or allocating. The original does the same, so the rewrite " +
       "is not at fault. However, a node handles one message at a time, so any client that sends this payload stops the node.",
-    remedy: "Bound the handler's work by the node's own state or by a constant, not by a number in the message.",
+    help: "Bound the handler's work by the node's own state or by a constant, not by a number in the message.",
     example: builtExampleOf({
       plan: BY_PAGE,
       wrong: { protocol: pages({ payload: "; times: number", body: "for (let i = 0; i < m.times; i++) n++;" }) },
@@ -83,8 +82,7 @@ export const verificationCodes = {
       "The verifier could not run the original, or none of its runs reached the rewritten roles. The output is written, but only " +
       "the static checker vouches for it. Without a `run.ts`, constructors get default arguments, which a constructor may refuse. " +
       "A run is also discarded when a role or driver reads the clock or a random source, for example through a logger.",
-    remedy:
-      "Give constructor parameters default values, or write a `run.ts` that supplies nodes and arguments. Keep the clock out of handlers.",
+    help: "Give constructor parameters default values, or write a `run.ts` that supplies nodes and arguments. Keep the clock out of handlers.",
     example: builtExampleOf({
       plan: BY_PAGE,
       wrong: { protocol: pages({ member: "constructor(readonly normalize: (page: string) => string) {}" }) },
@@ -99,7 +97,7 @@ export const verificationCodes = {
     explanation:
       "The verifier runs the protocol's modules in a process of its own. That process exited, ran out of memory or did not end. " +
       "The rewritten code may be the cause, so nothing is written.",
-    remedy:
+    help:
       "Move code that exits or blocks out of the top level of `run.ts` and of the protocol's modules. `riven build --no-verify` " +
       "writes the output without the check.",
     example: builtExampleOf({

@@ -7,7 +7,7 @@ import type { Check, Validator } from "../check.ts";
 const SENDER = "from.id";
 
 /** RVN147: what `@Determines` may be about. */
-export const validatePromises: Validator = (check) => {
+export const validateAssumptions: Validator = (check) => {
   for (const { classes, entries } of check.roles) {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
       const trigger = entries.find((entry) => entry.method.getName() === method.getName())?.trigger.name;

@@ -4,8 +4,8 @@ import {
   inferFootprint,
   type StateAccess,
 } from "../../../analysis/footprints/inferFootprints.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { statefulParts, type Decoupling } from "../../rule.ts";
@@ -13,7 +13,7 @@ import type { Half, Split } from "../../split.ts";
 import { askedFor, exampleCell, quoteAccess, verbOf } from "../../wording.ts";
 
 /** What stays of the handlers decides, or computes, by what goes: said before anything is cut. */
-export function refuseAskingBack(step: Decoupling): readonly Finding[] {
+export function refuseAskingBack(step: Decoupling): readonly Diagnostic[] {
   const parts = statefulParts(step);
   const moved = step.handlers.flatMap(({ handler }) => accessesIn(step.role, handler));
   const gone = parts.flatMap(({ handler, effects }) => accessesIn(step.role, handler, (id) => effects.includes(id)));
@@ -49,8 +49,8 @@ function accessesIn(
   });
 }
 
-/** One finding for each field that both halves would use: it is state, so somebody writes it. */
-export function refuseDependentHalves(step: Decoupling, split: Split): readonly Finding[] {
+/** One diagnostic for each field that both halves would use: it is state, so somebody writes it. */
+export function refuseDependentComponents(step: Decoupling, split: Split): readonly Diagnostic[] {
   const receiving = accessesOf(split, split.receiver);
   return split.senders.flatMap((sender) => {
     const sending = accessesOf(split, sender);
@@ -60,7 +60,7 @@ export function refuseDependentHalves(step: Decoupling, split: Split): readonly 
       const other = findWriter(receiving, field);
       if (offending === undefined || other === undefined) return [];
       const [here, there] = [sender.component, split.receiver.component];
-      return [refuse(step, { offending, here, other, there, request: split.cuts[0]?.part.request })];
+      return [refuse(step, { offending, here, other, there, request: split.slices[0]?.part.request })];
     });
   });
 }
@@ -86,13 +86,13 @@ interface Dependence {
   readonly request: Span | undefined;
 }
 
-function refuse(step: Decoupling, { offending, here, other, there, request }: Dependence): Finding {
+function refuse(step: Decoupling, { offending, here, other, there, request }: Dependence): Diagnostic {
   const { protocol, component } = step;
   const field = offending.cell.field;
   const [a, b] = [offending.handler, other.handler];
   const isSame = a === b;
   const cell = exampleCell(findHandler(step.role, b), other.cell);
-  return createFinding(
+  return createDiagnostic(
     "RVN216",
     `\`${field}\` would be needed on both sides: ${quoteAccess(protocol, offending)} in \`${a}\` ${verbOf(offending)} it in \`${here}\`, and ` +
       `${quoteAccess(protocol, other)}${isSame ? " of the same handler" : ` in \`${b}\``} ${verbOf(other)} it in \`${there}\`. ` +
@@ -109,12 +109,12 @@ function refuse(step: Decoupling, { offending, here, other, there, request }: De
           ? `\`${a}\` goes on in \`${here}\` with a \`${field}\` of its own, which is not what it checked or changed.`
           : `\`${a}\` runs in \`${here}\`, with a \`${field}\` of its own: it acts on what is not, or no longer, so.`,
       ],
-      advice: `Keep all that uses \`${field}\` in one component: name \`${a}\`${isSame ? "" : ` and \`${b}\``} in \`moves\`, or leave ${isSame ? "it" : "both"} where ${isSame ? "it is" : "they are"}.`,
+      help: `Keep all that uses \`${field}\` in one component: name \`${a}\`${isSame ? "" : ` and \`${b}\``} in \`moves\`, or leave ${isSame ? "it" : "both"} where ${isSame ? "it is" : "they are"}.`,
     },
   );
 }
 
 /** The handler that a piece of code was written in. */
 export function originalOf(split: Split, name: string): string {
-  return split.cuts.find((cut) => cut.name === name)?.handler ?? name;
+  return split.slices.find((slice) => slice.name === name)?.handler ?? name;
 }

@@ -1,7 +1,7 @@
 /** What the analysis does not understand may touch every field of its class, so it stays with whatever uses one. */
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
 import type { Decoupling } from "../../rule.ts";
@@ -10,15 +10,15 @@ import type { Half, Split } from "../../split.ts";
 import { askedFor } from "../../wording.ts";
 
 /** Refuses to separate a handler that is not understood from one that uses any field of the class. */
-export function refuseNotUnderstood(
+export function refuseOpaque(
   step: Decoupling,
   moved: readonly Footprint[],
   staying: readonly Footprint[],
   other: string,
-): readonly Finding[] {
+): readonly Diagnostic[] {
   const pairs = [
-    ...moved.map((dark) => ({ dark, user: staying.find(usesFields) })),
-    ...staying.map((dark) => ({ dark, user: moved.find(usesFields) })),
+    ...moved.map((opaque) => ({ dark: opaque, user: staying.find(usesFields) })),
+    ...staying.map((opaque) => ({ dark: opaque, user: moved.find(usesFields) })),
   ];
   const troubles = pairs.flatMap(({ dark, user }) => {
     const [why] = dark.everything;
@@ -33,7 +33,7 @@ export function refuseNotUnderstood(
     const apart = isOne ? "split" : `separated from \`${user.handler}\``;
     const both = isOne ? `all of \`${dark.handler}\`` : `\`${dark.handler}\` and \`${user.handler}\``;
     return [
-      createFinding(
+      createDiagnostic(
         "RVN212",
         `\`${dark.handler}\` cannot be ${apart}: the analysis does not follow ${why.why}, so ` +
           `\`${dark.handler}\` may touch any field${field === undefined ? "" : `, ${what} too`}, ${field === undefined ? `and so may \`${user.handler}\`` : `which \`${user.handler}\` uses`}. ` +
@@ -55,7 +55,7 @@ export function refuseNotUnderstood(
             `Suppose that this expression changes ${what}.`,
             `In one node \`${user.handler}\` sees the change; in another component it has its own ${field === undefined ? "state" : what} and does not.`,
           ],
-          advice: `Write it so that it can be followed, or keep ${both} in one component.`,
+          help: `Write it so that it can be followed, or keep ${both} in one component.`,
         },
       ),
     ];
@@ -63,16 +63,14 @@ export function refuseNotUnderstood(
 }
 
 /** The same for the halves of a split. */
-export function refuseDarkHalves(step: Decoupling, split: Split): readonly Finding[] {
+export function refuseOpaqueComponents(step: Decoupling, split: Split): readonly Diagnostic[] {
   const { senders, receiver } = split;
   const footprints = ({ role }: Half): readonly Footprint[] =>
     role.handlers.map((handler) => ({
       ...inferFootprint(role, handler),
       handler: originalOf(split, handler.name),
     }));
-  return senders.flatMap((sender) =>
-    refuseNotUnderstood(step, footprints(receiver), footprints(sender), sender.component),
-  );
+  return senders.flatMap((sender) => refuseOpaque(step, footprints(receiver), footprints(sender), sender.component));
 }
 
 /** Configuration counts: what is not understood may assign it. */

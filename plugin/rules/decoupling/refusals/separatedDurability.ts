@@ -1,37 +1,37 @@
 /** What is made durable stays with the messages of its activation, and with what else survives a crash. */
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { quote } from "../../../analysis/quote.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { printEffect, type Effect } from "../../../model/effect.ts";
 import { findHandler, findStateField, type Handler, type Role } from "../../../model/protocol.ts";
 import type { Decoupling, Part } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
-import type { Half, Split, SplitCut } from "../../split.ts";
+import type { Half, Split, SplitSlice } from "../../split.ts";
 import { askedFor, quoteAccess, verbOf } from "../../wording.ts";
 
 /**
  * Refuses a durable write, or an append, in a fragment when the rest of its handler sends something, or when the component
  * that forwards has anything durable itself: what was stable first there would have come later in the one log of the node.
  */
-export function refuseDurableApart(step: Decoupling, split: Split): readonly Finding[] {
-  return split.cuts.flatMap((cut) => {
-    const leaves = durableEffectOf(step, cut);
+export function refuseSeparatedDurability(step: Decoupling, split: Split): readonly Diagnostic[] {
+  return split.slices.flatMap((slice) => {
+    const leaves = durableEffectOf(step, slice);
     if (leaves === undefined) return [];
-    const effects = findHandler(step.role, cut.handler)?.body?.effects ?? [];
-    const told = effects.find(({ id, kind }) => kind === "send" && !cut.cut.effects.includes(id));
-    if (told !== undefined && step.hold === undefined) return [refuseRest(step, split, cut, leaves, told)];
-    const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === cut.handler));
+    const effects = findHandler(step.role, slice.handler)?.body?.effects ?? [];
+    const told = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
+    if (told !== undefined && step.hold === undefined) return [refuseRest(step, split, slice, leaves, told)];
+    const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
     const field = sender === undefined ? undefined : durableField(sender);
-    return sender === undefined || field === undefined ? [] : [refuseField(step, split, cut, leaves, sender, field)];
+    return sender === undefined || field === undefined ? [] : [refuseField(step, split, slice, leaves, sender, field)];
   });
 }
 
 /** Refuses a durable write, or an append, in fragments that arrive in any order: they would be written down in that order. */
-export function refuseDurableInAnyOrder(step: Decoupling, split: Split): readonly Finding[] {
-  return split.cuts.flatMap((cut) => {
-    const leaves = durableEffectOf(step, cut);
-    return leaves === undefined ? [] : [refuseOrder(step, split, cut, leaves)];
+export function refuseDurableInAnyOrder(step: Decoupling, split: Split): readonly Diagnostic[] {
+  return split.slices.flatMap((slice) => {
+    const leaves = durableEffectOf(step, slice);
+    return leaves === undefined ? [] : [refuseOrder(step, split, slice, leaves)];
   });
 }
 
@@ -44,13 +44,13 @@ export function refuseDurableInAnyOrder(step: Decoupling, split: Split): readonl
  * as all does that depends on it. Forwards in order are written down in order; what stays may change only if nobody is told of
  * that before the record is stable: nothing is sent by who comes after (or it is held back).
  */
-export function refuseDurableBehindState(step: Decoupling, split: Split): readonly Finding[] {
-  return split.cuts.flatMap((cut) => {
-    const handler = findHandler(step.role, cut.handler);
-    const leaves = durableEffectOf(step, cut);
+export function refuseDurableBehindState(step: Decoupling, split: Split): readonly Diagnostic[] {
+  return split.slices.flatMap((slice) => {
+    const handler = findHandler(step.role, slice.handler);
+    const leaves = durableEffectOf(step, slice);
     const access = handler === undefined ? undefined : findStaying(step.role, handler, step.owned, true);
     if (leaves === undefined || access === undefined) return [];
-    const behind: Behind = { step, split, cut, leaves, access };
+    const behind: Behind = { step, split, slice, leaves, access };
     const elsewhere = split.senders.find((half) => durableField(half) !== undefined);
     if (elsewhere !== undefined) return [refuseTwoLogs(behind, elsewhere.component)];
     return step.hold === undefined && isTold(step, split) ? [refuseTelling(behind)] : [];
@@ -58,9 +58,9 @@ export function refuseDurableBehindState(step: Decoupling, split: Split): readon
 }
 
 /** The first durable write, or append, that leaves with a cut. */
-function durableEffectOf({ role }: Decoupling, { handler, cut }: SplitCut): Effect | undefined {
+function durableEffectOf({ role }: Decoupling, { handler, slice }: SplitSlice): Effect | undefined {
   const effects = findHandler(role, handler)?.body?.effects ?? [];
-  return effects.find((effect) => cut.effects.includes(effect.id) && isDurable(role, effect));
+  return effects.find((effect) => slice.effects.includes(effect.id) && isDurable(role, effect));
 }
 
 /**
@@ -83,7 +83,7 @@ export function findStaying(
 function isTold(step: Decoupling, split: Split): boolean {
   // What goes shares no state with what stays, so of all handlers only some that stay come after those that are cut.
   const all: Part = { name: "", handlers: step.role.handlers.map(({ name }) => name), left: [], forwarded: [] };
-  return causesOf(step, all, split.cuts).some(({ handler, effects }) => {
+  return causesOf(step, all, split.slices).some(({ handler, effects }) => {
     const own = findHandler(step.role, handler)?.body?.effects ?? [];
     return own.some(({ id, kind }) => kind === "send" && effects?.includes(id) !== false);
   });
@@ -101,24 +101,24 @@ function durableField({ role }: Half): string | undefined {
   return write?.kind === "append" ? write.journal : write?.kind === "write" ? write.cell.field : undefined;
 }
 
-function refuseRest(step: Decoupling, split: Split, cut: SplitCut, leaves: Effect, stays: Effect): Finding {
+function refuseRest(step: Decoupling, split: Split, slice: SplitSlice, leaves: Effect, stays: Effect): Diagnostic {
   const text = (effect: Effect): string => quote(step.protocol, effect.span, printEffect(effect));
   const to = split.receiver.component;
-  return createFinding(
+  return createDiagnostic(
     "RVN213",
-    `\`${cut.handler}\` would have effects in two components: ${text(leaves)} goes to \`${to}\`, ${text(stays)} stays. ` +
+    `\`${slice.handler}\` would have effects in two components: ${text(leaves)} goes to \`${to}\`, ${text(stays)} stays. ` +
       "What is made durable stays with every message of its activation: they may not leave before it is on stable storage.",
     leaves.span,
     {
       related: [
         { message: "This effect of the same handler stays.", span: stays.span },
-        ...askedFor(cut.part.request, "this effect"),
+        ...askedFor(slice.part.request, "this effect"),
       ],
       scenario: [
-        `\`${cut.handler}\` runs and its messages leave; \`${to}\` is to record ${text(leaves)}, and crashes before it has.`,
+        `\`${slice.handler}\` runs and its messages leave; \`${to}\` is to record ${text(leaves)}, and crashes before it has.`,
         "Whoever got the messages relies on the record, and the node comes back without it.",
       ],
-      advice: `Move the whole handler: name \`${cut.handler}\` in \`moves\`, or name the other fields that it writes as well.`,
+      help: `Move the whole handler: name \`${slice.handler}\` in \`moves\`, or name the other fields that it writes as well.`,
     },
   );
 }
@@ -126,25 +126,25 @@ function refuseRest(step: Decoupling, split: Split, cut: SplitCut, leaves: Effec
 function refuseField(
   step: Decoupling,
   split: Split,
-  cut: SplitCut,
+  slice: SplitSlice,
   leaves: Effect,
   sender: Half,
   field: string,
-): Finding {
+): Diagnostic {
   const text = quote(step.protocol, leaves.span, printEffect(leaves));
   const to = split.receiver.component;
-  return createFinding(
+  return createDiagnostic(
     "RVN213",
-    `${text} of \`${cut.handler}\` would be durable in \`${to}\`, and \`${field}\` in \`${sender.component}\`: after a crash the one may be there ` +
+    `${text} of \`${slice.handler}\` would be durable in \`${to}\`, and \`${field}\` in \`${sender.component}\`: after a crash the one may be there ` +
       "without the other, in an order in which one node never writes them.",
     leaves.span,
     {
-      related: askedFor(cut.part.request, "this effect"),
+      related: askedFor(slice.part.request, "this effect"),
       scenario: [
-        `\`${cut.handler}\` forwards ${text} to \`${to}\`; after that \`${field}\` is written in \`${sender.component}\`, and is stable.`,
+        `\`${slice.handler}\` forwards ${text} to \`${to}\`; after that \`${field}\` is written in \`${sender.component}\`, and is stable.`,
         `The node crashes before \`${to}\` has written, and comes back with the later record and without the earlier one.`,
       ],
-      advice: `Keep what is durable in one component: leave ${text} where it is, or move everything that uses \`${field}\` too.`,
+      help: `Keep what is durable in one component: leave ${text} where it is, or move everything that uses \`${field}\` too.`,
     },
   );
 }
@@ -153,7 +153,7 @@ function refuseField(
 interface Behind {
   readonly step: Decoupling;
   readonly split: Split;
-  readonly cut: SplitCut;
+  readonly slice: SplitSlice;
   readonly leaves: Effect;
   readonly access: StateAccess;
 }
@@ -161,66 +161,66 @@ interface Behind {
 interface Story {
   readonly because: string;
   readonly scenario: readonly string[];
-  readonly advice: string;
+  readonly help: string;
 }
 
-function refuseBehind({ step, split, cut, leaves, access }: Behind, { because, scenario, advice }: Story): Finding {
+function refuseBehind({ step, split, slice, leaves, access }: Behind, { because, scenario, help }: Story): Diagnostic {
   const text = quote(step.protocol, leaves.span, printEffect(leaves));
   const stays = `${quoteAccess(step.protocol, access)}, which stays, ${verbOf(access)} \`${access.cell.field}\``;
-  return createFinding(
+  return createDiagnostic(
     "RVN213",
-    `${text} of \`${cut.handler}\` would be durable in \`${split.receiver.component}\`, and ${stays}: ${because}`,
+    `${text} of \`${slice.handler}\` would be durable in \`${split.receiver.component}\`, and ${stays}: ${because}`,
     leaves.span,
     {
       related: [
         { message: `This ${verbOf(access)} \`${access.cell.field}\`.`, span: access.span },
-        ...askedFor(cut.part.request, "this effect"),
+        ...askedFor(slice.part.request, "this effect"),
       ],
       scenario,
-      advice,
+      help,
     },
   );
 }
 
-function refuseOrder(step: Decoupling, split: Split, cut: SplitCut, leaves: Effect): Finding {
+function refuseOrder(step: Decoupling, split: Split, slice: SplitSlice, leaves: Effect): Diagnostic {
   const { component } = split.receiver;
   const text = quote(step.protocol, leaves.span, printEffect(leaves));
-  return createFinding(
+  return createDiagnostic(
     "RVN213",
-    `${text} of \`${cut.handler}\` would be durable in \`${component}\`, which may write things down in another order than that in which they happened.`,
+    `${text} of \`${slice.handler}\` would be durable in \`${component}\`, which may write things down in another order than that in which they happened.`,
     leaves.span,
     {
-      related: askedFor(cut.part.request, "this effect"),
+      related: askedFor(slice.part.request, "this effect"),
       scenario: [
-        `\`${cut.handler}\` runs twice; \`${component}\` hears of the second first, and writes it down.`,
+        `\`${slice.handler}\` runs twice; \`${component}\` hears of the second first, and writes it down.`,
         "The node crashes, and comes back with the later record and without the earlier one.",
       ],
-      advice: `Move the whole of \`${cut.handler}\`, or hold messages back until \`${component}\` has written (\`hold: true\` in the plan).`,
+      help: `Move the whole of \`${slice.handler}\`, or hold messages back until \`${component}\` has written (\`hold: true\` in the plan).`,
     },
   );
 }
 
-function refuseTelling(behind: Behind): Finding {
+function refuseTelling(behind: Behind): Diagnostic {
   const { component } = behind.split.receiver;
-  const { handler } = behind.cut;
+  const { handler } = behind.slice;
   return refuseBehind(behind, {
     because: "whoever meets that may tell others before the record is stable.",
     scenario: [
       `\`${handler}\` runs; another handler meets what it did, and sends something that shows it.`,
       `\`${component}\` has not written yet, and the node crashes: it comes back as if \`${handler}\` had not run, and somebody knows better.`,
     ],
-    advice: `Hold messages back until \`${component}\` has written (\`hold: true\` in the plan), or move the whole of \`${handler}\`.`,
+    help: `Hold messages back until \`${component}\` has written (\`hold: true\` in the plan), or move the whole of \`${handler}\`.`,
   });
 }
 
-function refuseTwoLogs(behind: Behind, other: string): Finding {
+function refuseTwoLogs(behind: Behind, other: string): Diagnostic {
   const { component } = behind.split.receiver;
   return refuseBehind(behind, {
     because: `\`${other}\` has a log too, and a crash may spare what came later there.`,
     scenario: [
-      `\`${behind.cut.handler}\` runs, and after it something that is written down in \`${other}\`; \`${component}\` has not written yet.`,
+      `\`${behind.slice.handler}\` runs, and after it something that is written down in \`${other}\`; \`${component}\` has not written yet.`,
       "The node crashes, and comes back with the later record and without the earlier one.",
     ],
-    advice: "Keep what is durable in one component: leave it where it is, or move it all.",
+    help: "Keep what is durable in one component: leave it where it is, or move it all.",
   });
 }

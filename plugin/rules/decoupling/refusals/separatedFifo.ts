@@ -2,8 +2,8 @@
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { fifoTargets, isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { quote } from "../../../analysis/quote.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Waiting } from "../../../model/component.ts";
 import type { SendEffect } from "../../../model/effect.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
@@ -20,11 +20,11 @@ export interface OrderedSend {
 }
 
 /** Refuses to separate `@Fifo` handlers of a class, and handlers that send to `@Fifo` handlers of one role. */
-export function refuseFifoApart(step: Decoupling, other: Part): readonly Finding[] {
-  return [...refuseReceiversApart(step, other), ...refuseSendersApart(step, other)];
+export function refuseSeparatedFifo(step: Decoupling, other: Part): readonly Diagnostic[] {
+  return [...refuseSeparatedReceivers(step, other), ...refuseSeparatedSenders(step, other)];
 }
 
-function refuseReceiversApart(step: Decoupling, other: Part): readonly Finding[] {
+function refuseSeparatedReceivers(step: Decoupling, other: Part): readonly Diagnostic[] {
   const isOrdered = (name: string): boolean => {
     const handler = findHandler(step.role, name);
     return handler !== undefined && isFifo(handler);
@@ -36,7 +36,7 @@ function refuseReceiversApart(step: Decoupling, other: Part): readonly Finding[]
   if (moved === undefined || movedHandler === undefined || staysHandler === undefined) return [];
   const [a, b] = [staysHandler.name, movedHandler.name];
   return [
-    createFinding(
+    createDiagnostic(
       "RVN211",
       `\`${b}\` cannot go to \`${step.component}\` without \`${a}\`: both are \`@Fifo\`, so they see the messages of one sender in the ` +
         "order in which it sent them, and messages to two components overtake each other.",
@@ -50,19 +50,22 @@ function refuseReceiversApart(step: Decoupling, other: Part): readonly Finding[]
           `A sender calls \`${a}\`, then \`${b}\`.`,
           `\`${step.component}\` handles \`${b}\` before \`${other.name}\` has handled \`${a}\`, which one node would never do.`,
         ],
-        advice: `Name both in \`moves\`, or drop \`@Fifo\` where the order does not matter.`,
+        help: `Name both in \`moves\`, or drop \`@Fifo\` where the order does not matter.`,
       },
     ),
   ];
 }
 
 /** Refuses to park a message to a `@Fifo` handler, which the later ordered messages of its sender would overtake. */
-export function refuseParkedFifo(step: Decoupling, parks: { readonly [handler: string]: Waiting }): readonly Finding[] {
+export function refuseParkedFifo(
+  step: Decoupling,
+  parks: { readonly [handler: string]: Waiting },
+): readonly Diagnostic[] {
   return Object.entries(parks).flatMap(([name, { field }]) => {
     const handler = findHandler(step.role, name);
     if (handler === undefined || !isFifo(handler)) return [];
     const request = step.handlers.find((moved) => moved.handler === name)?.request;
-    return createFinding(
+    return createDiagnostic(
       "RVN240",
       `\`${name}\` cannot go to \`${step.component}\`: it is \`@Fifo\`, and its messages would be parked until \`${field}\` has their entry.`,
       handler.nameSpan,
@@ -72,13 +75,13 @@ export function refuseParkedFifo(step: Decoupling, parks: { readonly [handler: s
           `A message to \`${name}\` is parked, and the next ordered message of its sender is handled.`,
           `The entry arrives in \`${field}\`, and \`${name}\` takes effect after a message that was sent later.`,
         ],
-        advice: `Remove \`@Fifo\` from \`${name}\` if its order does not matter, or add \`hold: true\` to \`${step.component}\` in the plan.`,
+        help: `Remove \`@Fifo\` from \`${name}\` if its order does not matter, or add \`hold: true\` to \`${step.component}\` in the plan.`,
       },
     );
   });
 }
 
-function refuseSendersApart(step: Decoupling, other: Part): readonly Finding[] {
+function refuseSeparatedSenders(step: Decoupling, other: Part): readonly Diagnostic[] {
   const moved = step.handlers.flatMap(({ handler }) => orderedSends(step.protocol, step.role, handler));
   const staying = other.handlers.flatMap((handler) => orderedSends(step.protocol, step.role, handler));
   const pair = moved.flatMap((mine) =>
@@ -87,7 +90,7 @@ function refuseSendersApart(step: Decoupling, other: Part): readonly Finding[] {
   if (pair === undefined) return [];
   const { mine, theirs } = pair;
   return [
-    createFinding(
+    createDiagnostic(
       "RVN210",
       `\`${mine.handler}\` cannot go to \`${step.component}\`: ${quote(step.protocol, mine.span, mine.message)} ` +
         `sends to \`${mine.target.role}.${mine.target.name}\`, which is \`@Fifo\`, and \`${theirs.handler}\` in \`${other.name}\` ` +
@@ -106,7 +109,7 @@ function refuseSendersApart(step: Decoupling, other: Part): readonly Finding[] {
           `\`${theirs.handler}\` sends \`${theirs.message}\`, then \`${mine.handler}\` sends \`${mine.message}\`.`,
           `They leave two processes, and \`${mine.message}\` arrives first: \`${mine.target.role}\` sees a gap that one node would not have left.`,
         ],
-        advice: `Keep the handlers that send to \`${mine.target.role}\` in one component, or make \`${mine.target.name}\` independent of the order.`,
+        help: `Keep the handlers that send to \`${mine.target.role}\` in one component, or make \`${mine.target.name}\` independent of the order.`,
       },
     ),
   ];
@@ -127,13 +130,13 @@ export function orderedSends(protocol: Protocol, role: Role, name: string): read
 }
 
 /** Refuses what would send to a `@Fifo` handler from a place that it is forwarded to. */
-export function refuseOrderedParts(step: Decoupling, part: MovedPart, handler: Handler): readonly Finding[] {
+export function refuseOrderedParts(step: Decoupling, part: MovedPart, handler: Handler): readonly Diagnostic[] {
   const leaving = (handler.body?.effects ?? []).filter(
     (effect): effect is SendEffect => effect.kind === "send" && part.effects.includes(effect.id),
   );
   const ordered = leaving.flatMap((send) => fifoTargets(step.protocol, send).map((target) => ({ ...send, target })));
   return ordered.map(({ span, message, target }) =>
-    createFinding(
+    createDiagnostic(
       "RVN210",
       `\`${handler.name} -> ${target.role}.${message}\` cannot go to \`${step.component}\`: \`${target.role}.${target.name}\` is \`@Fifo\`, ` +
         "so it relies on the order in which one node sends to it, and forwards to another component overtake each other.",
@@ -147,7 +150,7 @@ export function refuseOrderedParts(step: Decoupling, part: MovedPart, handler: H
           `\`${handler.name}\` runs twice and forwards twice; \`${step.component}\` receives the second forward first.`,
           `\`${target.role}\` sees the two messages in the wrong order: a gap, or an older value that replaces a newer one.`,
         ],
-        advice: `Leave the send where it is, or make \`${target.name}\` independent of the order and drop \`@Fifo\`.`,
+        help: `Leave the send where it is, or make \`${target.name}\` independent of the order and drop \`@Fifo\`.`,
       },
     ),
   );

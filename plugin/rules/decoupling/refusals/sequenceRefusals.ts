@@ -1,27 +1,27 @@
 /** One order for everything exists only where everything comes from one component. */
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Decoupling, Part } from "../../rule.ts";
 import type { Split } from "../../split.ts";
 import { askedFor } from "../../wording.ts";
 
-export function refuseTwoSequences(step: Decoupling, split: Split, from: readonly Part[]): readonly Finding[] {
-  const [cut] = split.cuts;
+export function refuseTwoSequences(step: Decoupling, split: Split, from: readonly Part[]): readonly Diagnostic[] {
+  const [slice] = split.slices;
   const places = names(from.map(({ name }) => name));
-  const handlers = names([...new Set(split.cuts.map(({ handler }) => handler))]);
+  const handlers = names([...new Set(split.slices.map(({ handler }) => handler))]);
   return [
-    createFinding(
+    createDiagnostic(
       "RVN227",
       `\`${step.component}\` would be forwarded to from ${places === "" ? "no other component" : places}: ${handlers} have no order among themselves there.`,
-      cut?.cut.region.span ?? step.role.nameSpan,
+      slice?.slice.region.span ?? step.role.nameSpan,
       {
-        related: askedFor(cut?.part.request, `\`${step.component}\``),
+        related: askedFor(slice?.part.request, `\`${step.component}\``),
         scenario: [
           `${handlers} run in ${places}, one after the other, and each forwards to \`${step.component}\`.`,
           "The second forward arrives first: what one node would have done last is done first.",
         ],
-        advice: `Keep ${handlers} in one component.`,
+        help: `Keep ${handlers} in one component.`,
       },
     ),
   ];

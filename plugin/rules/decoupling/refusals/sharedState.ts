@@ -2,8 +2,8 @@
 import { inferFootprint, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { canLeadTo, inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { Code } from "../../../diagnostics/codes.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, findTimer, type Role } from "../../../model/protocol.ts";
 import type { Decoupling } from "../../rule.ts";
 import { askedFor, exampleCell, exampleRun, quoteAccess, upperFirst, verbOf } from "../../wording.ts";
@@ -14,13 +14,13 @@ interface Conflict {
   readonly staying: StateAccess;
 }
 
-/** Refuses to separate handlers that use a common field which one of them writes. One finding per field. */
+/** Refuses to separate handlers that use a common field which one of them writes. One diagnostic per field. */
 export function refuseSharedState(
   step: Decoupling,
   moved: readonly Footprint[],
   staying: readonly Footprint[],
   other: string,
-): readonly Finding[] {
+): readonly Diagnostic[] {
   const fields = new Set(moved.flatMap(({ accesses }) => accesses.map(({ cell }) => cell.field)));
   return [...fields].flatMap((field) => {
     const conflict = worstConflict(accessesTo(moved, field), accessesTo(staying, field));
@@ -44,7 +44,7 @@ function worstConflict(moved: readonly StateAccess[], staying: readonly StateAcc
   return { moved: movedWrite ?? m, staying: stayingWrite ?? s };
 }
 
-function refuse(step: Decoupling, { moved, staying }: Conflict, other: string): Finding {
+function refuse(step: Decoupling, { moved, staying }: Conflict, other: string): Diagnostic {
   const { protocol, role, component } = step;
   const field = moved.cell.field;
   const timer = findTimer(role, field)?.timer;
@@ -56,24 +56,24 @@ function refuse(step: Decoupling, { moved, staying }: Conflict, other: string): 
       ...askedFor(request, `\`${moved.handler}\` in \`${component}\``),
     ],
     scenario: scenario(step, { moved, staying }, other),
-    advice: `Keep \`${moved.handler}\` and \`${staying.handler}\` in one component: name both in \`moves\`, or neither.`,
+    help: `Keep \`${moved.handler}\` and \`${staying.handler}\` in one component: name both in \`moves\`, or neither.`,
   };
   const message =
     `\`${moved.handler}\` cannot go to \`${component}\`: ${quoteAccess(protocol, moved)} ${verbOf(moved)} \`${field}\`, ` +
     `and \`${staying.handler}\` in \`${other}\` ${verbOf(staying)} it${verbOf(moved) === verbOf(staying) ? " too" : ""}, in ${quoteAccess(protocol, staying)}. ` +
     `Components have no memory in common, so each would have its own \`${field}\`.`;
-  return createFinding(codeOf(role, { moved, staying }), message, moved.span, more);
+  return createDiagnostic(codeOf(role, { moved, staying }), message, moved.span, more);
 }
 
 /** A timer that one component would arm or disarm, and another would have fire, or arm too. */
-function refuseTimer(step: Decoupling, timer: string, { moved, staying }: Conflict, other: string): Finding {
+function refuseTimer(step: Decoupling, timer: string, { moved, staying }: Conflict, other: string): Diagnostic {
   const { protocol, role, component } = step;
   const does = (access: StateAccess): string => {
     const trigger = findHandler(role, access.handler)?.trigger;
     if (trigger?.kind === "after" && trigger.timer === timer && access.write === "delete") return "runs when it fires";
     return `${access.write === "delete" ? "disarms" : "arms"} it in ${quoteAccess(protocol, access)}`;
   };
-  return createFinding(
+  return createDiagnostic(
     "RVN203",
     `\`${moved.handler}\` cannot go to \`${component}\`: of the timer \`${timer}\`, \`${moved.handler}\` ${does(moved)}, and ` +
       `\`${staying.handler}\` in \`${other}\` ${does(staying)}. Each component would have a timer \`${timer}\` of its own.`,
@@ -90,7 +90,7 @@ function refuseTimer(step: Decoupling, timer: string, { moved, staying }: Confli
         `\`${timer}\` is armed in one of the two components.`,
         "In the other it is not pending: it does not fire there, and cannot be disarmed from there.",
       ],
-      advice: `Keep \`${moved.handler}\` and \`${staying.handler}\` in one component: name both in \`moves\`, or neither.`,
+      help: `Keep \`${moved.handler}\` and \`${staying.handler}\` in one component: name both in \`moves\`, or neither.`,
     },
   );
 }

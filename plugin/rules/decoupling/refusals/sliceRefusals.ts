@@ -1,9 +1,9 @@
 /** Why a send cannot leave its handler, in words. */
-import type { CutObstacle, RefusedEffect } from "../../../analysis/slicing/inferSlices.ts";
+import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/inferSlices.ts";
 import { quote } from "../../../analysis/quote.ts";
 import type { Code } from "../../../diagnostics/codes.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
-import type { Finding, Related } from "../../../diagnostics/diagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { printEffect, printSend, type Effect, type LocalUse, type Operand } from "../../../model/effect.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
@@ -11,7 +11,7 @@ import { printCell } from "../../../model/term.ts";
 import type { Decoupling, MovedPart } from "../../rule.ts";
 import { askedFor, exampleCell } from "../../wording.ts";
 
-/** What an obstacle comes to: everything of the finding but what all of them have in common. */
+/** What a blocker comes to: everything of the diagnostic but what all of them have in common. */
 interface Reason {
   readonly code: Code;
   /** Completes "... cannot go to `broadcaster`: ". */
@@ -19,20 +19,20 @@ interface Reason {
   readonly span: Span;
   readonly related?: readonly Related[];
   readonly scenario: readonly string[];
-  readonly advice: string;
+  readonly help: string;
 }
 
-export function refuseCut(step: Decoupling, part: MovedPart, { effect, obstacle }: RefusedEffect): Finding {
+export function refuseSlice(step: Decoupling, part: MovedPart, { effect, blocker }: RefusedEffect): Diagnostic {
   const name = nameOf(step, part.handler, effect);
-  const reason = reasonOf(step, part, obstacle);
-  return createFinding(reason.code, `${name} cannot go to \`${step.component}\`: ${reason.because}`, reason.span, {
+  const reason = reasonOf(step, part, blocker);
+  return createDiagnostic(reason.code, `${name} cannot go to \`${step.component}\`: ${reason.because}`, reason.span, {
     related: [
       ...(reason.span === effect.span ? [] : [{ message: "What was to leave.", span: effect.span }]),
       ...(reason.related ?? []),
       ...askedFor(part.request, "it"),
     ],
     scenario: reason.scenario,
-    advice: reason.advice,
+    help: reason.help,
   });
 }
 
@@ -42,104 +42,104 @@ function nameOf({ protocol }: Decoupling, handler: string, effect: Effect): stri
   return `${quote(protocol, effect.span, printEffect({ ...effect, guard: [] }))} of \`${handler}\``;
 }
 
-function reasonOf(step: Decoupling, part: MovedPart, obstacle: CutObstacle): Reason {
+function reasonOf(step: Decoupling, part: MovedPart, blocker: SliceBlocker): Reason {
   const { protocol, component } = step;
-  switch (obstacle.kind) {
+  switch (blocker.kind) {
     case "stays": {
-      const effect = quote(protocol, obstacle.effect.span, printEffect(obstacle.effect));
+      const effect = quote(protocol, blocker.effect.span, printEffect(blocker.effect));
       return {
         code: "RVN209",
         because: `its statement also does ${effect}, which stays in \`${part.handler}\`.`,
-        span: obstacle.effect.span,
+        span: blocker.effect.span,
         scenario: [
           `Only whole statements leave. With this one ${effect} would happen in \`${component}\`, on other state, or not at all.`,
         ],
-        advice: "Put the two into statements of their own.",
+        help: "Put the two into statements of their own.",
       };
     }
     case "exits":
       return {
         code: "RVN209",
         because: "there is no statement around it that could be taken out of the handler.",
-        span: obstacle.region.span,
+        span: blocker.region.span,
         scenario: [
           `What follows in \`${part.handler}\` depends on how this statement ends, and that would be known in \`${component}\` only.`,
         ],
-        advice: "Make the send a statement of its own, in the body of the handler or of a helper with one caller.",
+        help: "Make the send a statement of its own, in the body of the handler or of a helper with one caller.",
       };
     case "assigns":
       return {
         code: "RVN209",
-        because: `its statement sets \`${obstacle.name}\`, which the rest of \`${part.handler}\` sees.`,
-        span: obstacle.region.span,
+        because: `its statement sets \`${blocker.name}\`, which the rest of \`${part.handler}\` sees.`,
+        span: blocker.region.span,
         scenario: [
-          `With the statement in \`${component}\`, \`${obstacle.name}\` would keep its old value in \`${part.handler}\`.`,
+          `With the statement in \`${component}\`, \`${blocker.name}\` would keep its old value in \`${part.handler}\`.`,
         ],
-        advice: `Set \`${obstacle.name}\` in a statement of its own.`,
+        help: `Set \`${blocker.name}\` in a statement of its own.`,
       };
     case "conditional":
       return operandReason(
         step,
         part,
-        obstacle.operand,
+        blocker.operand,
         "it is not evaluated each time that the statement is, so it cannot be computed before",
       );
     case "guard":
-      return operandReason(step, part, obstacle.operand, "it decides whether the statement is reached");
+      return operandReason(step, part, blocker.operand, "it decides whether the statement is reached");
     case "inner-name":
       return operandReason(
         step,
         part,
-        obstacle.operand,
-        `it depends on \`${obstacle.name}\`, which the statement itself declares, so it cannot be computed before`,
+        blocker.operand,
+        `it depends on \`${blocker.name}\`, which the statement itself declares, so it cannot be computed before`,
       );
     case "helper":
-      return helperReason(step, part, obstacle.operand, obstacle.helper);
+      return helperReason(step, part, blocker.operand, blocker.helper);
     case "torn":
       return {
         code: "RVN205",
-        because: `${quote(protocol, obstacle.operand.span, printOperand(obstacle.operand))} reads \`${obstacle.owned}\`, which is in \`${component}\`, and \`${obstacle.other}\`, which is not.`,
-        span: obstacle.operand.span,
+        because: `${quote(protocol, blocker.operand.span, printOperand(blocker.operand))} reads \`${blocker.owned}\`, which is in \`${component}\`, and \`${blocker.other}\`, which is not.`,
+        span: blocker.operand.span,
         scenario: [
-          `\`${part.handler}\` has \`${obstacle.other}\` and \`${component}\` has \`${obstacle.owned}\`: neither can evaluate this.`,
+          `\`${part.handler}\` has \`${blocker.other}\` and \`${component}\` has \`${blocker.owned}\`: neither can evaluate this.`,
         ],
-        advice: `Compute what depends on \`${obstacle.other}\` into a variable before; then it travels with the message.`,
+        help: `Compute what depends on \`${blocker.other}\` into a variable before; then it travels with the message.`,
       };
     case "owned-name":
       return {
         code: "RVN205",
-        because: `it uses \`${obstacle.name}\`, which is bound to \`${obstacle.field}\` before, where \`${obstacle.field}\` would not be any more.`,
-        span: obstacle.region.span,
+        because: `it uses \`${blocker.name}\`, which is bound to \`${blocker.field}\` before, where \`${blocker.field}\` would not be any more.`,
+        span: blocker.region.span,
         scenario: [
-          `\`${part.handler}\` would look into \`${obstacle.field}\` before it forwards, and only \`${component}\` has that.`,
+          `\`${part.handler}\` would look into \`${blocker.field}\` before it forwards, and only \`${component}\` has that.`,
         ],
-        advice: `Bind \`${obstacle.name}\` in the statements that use it, directly before them.`,
+        help: `Bind \`${blocker.name}\` in the statements that use it, directly before them.`,
       };
     case "kept-copy":
       return {
         code: "RVN207",
-        because: `${quote(protocol, obstacle.effect.span, printEffect(obstacle.effect))} keeps \`${obstacle.name}\`, an object that would travel there and arrive frozen.`,
-        span: obstacle.effect.span,
+        because: `${quote(protocol, blocker.effect.span, printEffect(blocker.effect))} keeps \`${blocker.name}\`, an object that would travel there and arrive frozen.`,
+        span: blocker.effect.span,
         scenario: [
           `In \`${part.handler}\` the object can be changed after it was stored; a copy that arrives in \`${component}\` cannot, and changing it throws.`,
         ],
-        advice: "Make the object in the statement that stores it.",
+        help: "Make the object in the statement that stores it.",
       };
     case "no-data":
-      return noDataReason(step, obstacle.what, obstacle.region.span);
+      return noDataReason(step, blocker.what, blocker.region.span);
     case "identity":
       return {
         code: "RVN207",
-        because: `${quote(protocol, obstacle.span, "its statement")} asks which object is which, and what arrives are copies: what was one object would be two.`,
-        span: obstacle.span,
+        because: `${quote(protocol, blocker.span, "its statement")} asks which object is which, and what arrives are copies: what was one object would be two.`,
+        span: blocker.span,
         scenario: [
           `In \`${part.handler}\` two names stand for one object, so a comparison of them is true.`,
           `\`${component}\` receives a copy for each name, and there the comparison is false.`,
         ],
-        advice: "Compare ids instead of objects, or compare before the statement and use the result in it.",
+        help: "Compare ids instead of objects, or compare before the statement and use the result in it.",
       };
     case "unaccounted":
-      return unaccountedReason(step, part, obstacle.why, obstacle.span);
+      return unaccountedReason(step, part, blocker.why, blocker.span);
   }
 }
 
@@ -152,7 +152,7 @@ function operandReason(step: Decoupling, part: MovedPart, operand: Operand, why:
       because: `${expression} may throw (${operand.throws.why}), and ${why}.`,
       span: operand.span,
       scenario: lateThrow(step, part, expression),
-      advice: `Compute the value into a variable before the statement, so that \`${part.handler}\` fails as a whole.`,
+      help: `Compute the value into a variable before the statement, so that \`${part.handler}\` fails as a whole.`,
     };
   }
   return {
@@ -160,7 +160,7 @@ function operandReason(step: Decoupling, part: MovedPart, operand: Operand, why:
     because: `${expression} reads ${read === undefined ? "mutable state" : `\`${read.cell.field}\``}, and ${why}.`,
     span: operand.span,
     scenario: staleScenario(step, part, operand),
-    advice: "Compute the value into a variable before the statement; then it travels with the message.",
+    help: "Compute the value into a variable before the statement; then it travels with the message.",
   };
 }
 
@@ -177,7 +177,7 @@ function helperReason(step: Decoupling, part: MovedPart, operand: Operand, helpe
     because: `${expression} ${does} inside ${where}, which is called from \`${part.handler}\` and stands elsewhere, so its value cannot be computed before the send leaves.`,
     span: operand.span,
     scenario,
-    advice: `${get} the value in \`${part.handler}\` and pass it as a parameter.`,
+    help: `${get} the value in \`${part.handler}\` and pass it as a parameter.`,
   };
 }
 
@@ -195,7 +195,7 @@ function noDataReason(step: Decoupling, what: Operand | LocalUse, statement: Spa
     scenario: [
       `\`${step.component}\` is another process: it receives copies of data, and neither functions nor iterators nor references.`,
     ],
-    advice:
+    help:
       isName && what.cannotTravel === "a function"
         ? `Call \`${what.name}\` in a statement before, and use its result.`
         : "Let the statement use plain data: the id of a node instead of a reference, a list instead of an iterator.",
@@ -217,7 +217,7 @@ function unaccountedReason(step: Decoupling, part: MovedPart, why: string, span:
             `\`${part.handler}\` is done when this throws in \`${step.component}\`; in one node it would have undone the whole activation.`,
           ]
         : [`\`${step.component}\` has no \`${field}\`: it would read one of its own, which no handler there changes.`],
-    advice: "Compute the value into a variable before the statement; then it travels with the message.",
+    help: "Compute the value into a variable before the statement; then it travels with the message.",
   };
 }
 

@@ -1,6 +1,6 @@
 /** Why a message cannot be routed by a column: it is not there, not always there, or not a key. */
 import { inferMessageFlow, sendersOf, type Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
-import type { KeyObstacle } from "../../../analysis/keys/keyBlockers.ts";
+import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
 import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
 import { printKey, routableKeys, type ColumnFlaw } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
@@ -11,46 +11,46 @@ import type { KeyReason } from "./keyRefusals.ts";
 import type { Spreading } from "../../rule.ts";
 import { quoteAccess, verbOf } from "../../wording.ts";
 
-export function columnReason(step: Spreading, obstacle: Extract<KeyObstacle, { kind: "column" }>): KeyReason {
+export function columnReason(step: Spreading, blocker: Extract<KeyBlocker, { kind: "column" }>): KeyReason {
   const { role } = step;
-  const { key, flaw, access } = obstacle;
-  const handler = findHandler(role, obstacle.handler);
+  const { key, flaw, access } = blocker;
+  const handler = findHandler(role, blocker.handler);
   const span = handler?.payload?.span ?? handler?.nameSpan ?? role.nameSpan;
   const name = printKey(key);
   switch (flaw.kind) {
     case "missing":
-      return isForwarded(key) ? forwarded(step, obstacle) : missing(step, obstacle);
+      return isForwarded(key) ? forwarded(step, blocker) : missing(step, blocker);
     case "not-a-key":
       return {
         code: "RVN310",
-        because: `\`${name}\` of \`${obstacle.handler}\` has type \`${flaw.type}\`; only strings, numbers, bigints and booleans are keys.`,
+        because: `\`${name}\` of \`${blocker.handler}\` has type \`${flaw.type}\`; only strings, numbers, bigints and booleans are keys.`,
         span,
         scenario: [
           "Two messages carry objects that look alike and are two objects: whether they are one key is not defined.",
         ],
-        advice: `Partition by a column of \`${name}\` (\`${name}.id\`, for instance), or by another column.`,
+        help: `Partition by a column of \`${name}\` (\`${name}.id\`, for instance), or by another column.`,
       };
     case "optional":
       return {
         code: "RVN311",
-        because: `\`${name}\` of \`${obstacle.handler}\` may be missing, and a message without it has no key.`,
+        because: `\`${name}\` of \`${blocker.handler}\` may be missing, and a message without it has no key.`,
         span,
         ...(access === undefined
           ? {}
-          : { related: [{ message: `\`${obstacle.handler}\` ${verbOf(access)} state here.`, span: access.span }] }),
+          : { related: [{ message: `\`${blocker.handler}\` ${verbOf(access)} state here.`, span: access.span }] }),
         scenario: [`A message without \`${name}\` arrives: which partition keeps what it is about is not known.`],
-        advice: `Make \`${name}\` a column that is always there, or handle messages without it in a handler of their own.`,
+        help: `Make \`${name}\` a column that is always there, or handle messages without it in a handler of their own.`,
       };
     case "unexported":
     case "throws":
     case "not-computable":
-      return unevaluable(obstacle, flaw, span, name);
+      return unevaluable(blocker, flaw, span, name);
   }
 }
 
 /** The senders would have to evaluate a function, and cannot. */
 function unevaluable(
-  { handler, access }: Extract<KeyObstacle, { kind: "column" }>,
+  { handler, access }: Extract<KeyBlocker, { kind: "column" }>,
   flaw: Extract<ColumnFlaw, { readonly kind: "unexported" | "throws" | "not-computable" }>,
   span: Span,
   name: string,
@@ -70,7 +70,7 @@ function unevaluable(
         scenario: [
           `A sender writes a message to \`${handler}\`; what decides its partition is known to the receiver alone.`,
         ],
-        advice: `Export ${functions}.`,
+        help: `Export ${functions}.`,
       };
     }
     case "throws":
@@ -82,14 +82,14 @@ function unevaluable(
           `A message comes for which \`${name}\` fails: as written, \`${handler}\` fails, and its sender knows nothing of it.`,
           "Computed by the sender, it is the sender that fails, and all that it did for another message is undone.",
         ],
-        advice: `Give a result for every argument; or wrap the function in \`pure\`, which promises that it has one.`,
+        help: `Give a result for every argument; or wrap the function in \`pure\`, which promises that it has one.`,
       };
     case "not-computable":
       return {
         ...common,
         because: `the senders of \`${handler}\` would have to compute \`${name}\`, and it is not known that they can, and always get the same.`,
         scenario: [`A sender writes a message to \`${handler}\`, and does not know its partition.`],
-        advice: `Let the message carry \`${name}\` as a column, or compute it by an exported function that is wrapped in \`pure\`.`,
+        help: `Let the message carry \`${name}\` as a column, or compute it by an exported function that is wrapped in \`pure\`.`,
       };
   }
 }
@@ -97,7 +97,7 @@ function unevaluable(
 /** Names who would have to send the column, and does not promise that sending it is enough. */
 function missing(
   { protocol, role }: Spreading,
-  { handler: name, key, access }: Extract<KeyObstacle, { kind: "column" }>,
+  { handler: name, key, access }: Extract<KeyBlocker, { kind: "column" }>,
 ): KeyReason {
   const handler = findHandler(role, name);
   const column = printKey(key);
@@ -134,7 +134,7 @@ function missing(
       `A message arrives for \`${name}\`; without \`${column}\` its sender can only guess a partition.`,
       "On a wrong one the state that it is about does not exist.",
     ],
-    advice:
+    help:
       `Add \`${column}\` to the message: ${who.length === 0 ? "its senders" : list(who)} would have to send it, and \`${name}\` to use it as the key of ${state}. ` +
       "It must always agree with what the state is kept under.",
   };
@@ -143,7 +143,7 @@ function missing(
 /** The state is kept under something that the handler finds out before it forwards, and forwards go by columns. */
 function forwarded(
   { component, protocol, fragments, original }: Spreading,
-  { handler: name, access }: Extract<KeyObstacle, { kind: "column" }>,
+  { handler: name, access }: Extract<KeyBlocker, { kind: "column" }>,
 ): KeyReason {
   const forward = fragments.find((one) => one.name === name);
   const handler = findHandler(original, forward?.handler ?? name);
@@ -158,7 +158,7 @@ function forwarded(
       `${message} finds out which entry is meant; the rest of it runs on a partition that was chosen by the message alone.`,
       "That entry is kept by another partition.",
     ],
-    advice: `Let the message of ${message} carry the key, and use that here: it has to agree with what the state says. Or let ${message} send the key in a message of its own, to a role that is partitioned by it. Or leave out \`into\`.`,
+    help: `Let the message of ${message} carry the key, and use that here: it has to agree with what the state says. Or let ${message} send the key in a message of its own, to a role that is partitioned by it. Or leave out \`into\`.`,
   };
 }
 

@@ -2,7 +2,7 @@
 import type { PartFlaw } from "../../../analysis/dependencies/compoundKeys.ts";
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
 import type { Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
-import type { KeyObstacle } from "../../../analysis/keys/keyBlockers.ts";
+import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
 import { isKeyTerm, printKey } from "../../../analysis/keys/keyTerms.ts";
 import { list } from "../../../analysis/quote.ts";
 import { findHandler } from "../../../model/protocol.ts";
@@ -11,29 +11,29 @@ import type { Spreading } from "../../rule.ts";
 import type { KeyReason } from "./keyRefusals.ts";
 import { quoteAccess } from "../../wording.ts";
 
-type FunctionObstacle = Extract<
-  KeyObstacle,
+type FunctionBlocker = Extract<
+  KeyBlocker,
   { readonly kind: "composite" | "other-function" | "two-forms" | "unreliable" | "owner-unknown" }
 >;
 
-export function functionReason(step: Spreading, obstacle: FunctionObstacle): KeyReason {
-  switch (obstacle.kind) {
+export function functionReason(step: Spreading, blocker: FunctionBlocker): KeyReason {
+  switch (blocker.kind) {
     case "composite":
-      return compositeReason(step, obstacle);
+      return compositeReason(step, blocker);
     case "other-function":
-      return otherFunctionReason(step, obstacle);
+      return otherFunctionReason(step, blocker);
     case "two-forms":
-      return twoFormsReason(step, obstacle);
+      return twoFormsReason(step, blocker);
     case "unreliable":
-      return unreliableReason(step, obstacle);
+      return unreliableReason(step, blocker);
     case "owner-unknown":
-      return ownerReason(step, obstacle);
+      return ownerReason(step, blocker);
   }
 }
 
 function compositeReason(
   { protocol }: Spreading,
-  { access, key, wanted, flaw }: Extract<FunctionObstacle, { kind: "composite" }>,
+  { access, key, wanted, flaw }: Extract<FunctionBlocker, { kind: "composite" }>,
 ): KeyReason {
   const { field } = access.cell;
   const part = printKey(wanted);
@@ -45,7 +45,7 @@ function compositeReason(
       `Two messages differ in \`${part}\`, and what is put together from their columns is one key: ${exampleOf(flaw)}.`,
       `They are routed to two partitions, so one entry of \`${field}\` exists twice.`,
     ],
-    advice: `Use nested maps, \`${field}\` by \`${part}\` and then by the rest; or partition by \`${print(key)}\` as a whole, if every access allows that.${mendOf(flaw)}`,
+    help: `Use nested maps, \`${field}\` by \`${part}\` and then by the rest; or partition by \`${print(key)}\` as a whole, if every access allows that.${mendOf(flaw)}`,
   };
 }
 
@@ -90,7 +90,7 @@ function mendOf(flaw: PartFlaw): string {
 
 function otherFunctionReason(
   { protocol }: Spreading,
-  { access, key, wanted, other }: Extract<FunctionObstacle, { kind: "other-function" }>,
+  { access, key, wanted, other }: Extract<FunctionBlocker, { kind: "other-function" }>,
 ): KeyReason {
   const { field } = access.cell;
   return {
@@ -102,13 +102,13 @@ function otherFunctionReason(
       `Two messages have one value of \`${print(key)}\`, and two of \`${printKey(wanted)}\`: they go to two partitions.`,
       `Each finds a \`${field}\` without what the other did there.`,
     ],
-    advice: `Key all that one message touches by one function of the same columns, and partition by that.`,
+    help: `Key all that one message touches by one function of the same columns, and partition by that.`,
   };
 }
 
 function twoFormsReason(
   { protocol }: Spreading,
-  { access, wanted, other }: Extract<FunctionObstacle, { kind: "two-forms" }>,
+  { access, wanted, other }: Extract<FunctionBlocker, { kind: "two-forms" }>,
 ): KeyReason {
   const { field } = access.cell;
   const column = printKey(wanted);
@@ -122,13 +122,13 @@ function twoFormsReason(
       `A message to \`${access.handler}\` and one to \`${other.handler}\` are about one entry of \`${field}\`, and go to two partitions.`,
       `Each finds a \`${field}\` without what the other did there.`,
     ],
-    advice: "Let the columns have one type, and key all that a message touches by the column as it arrives.",
+    help: "Let the columns have one type, and key all that a message touches by the column as it arrives.",
   };
 }
 
 function unreliableReason(
   step: Spreading,
-  { access, key, wanted, equation }: Extract<FunctionObstacle, { kind: "unreliable" }>,
+  { access, key, wanted, equation }: Extract<FunctionBlocker, { kind: "unreliable" }>,
 ): KeyReason {
   const { protocol } = step;
   const { field } = access.cell;
@@ -145,7 +145,7 @@ function unreliableReason(
       `${describeSender(by)} sends a message in which \`${print(equation.of)}\` is something else.`,
       `It is routed to another partition than the entry of \`${field}\` that it is about.`,
     ],
-    advice: `Let every sender compute \`${print(equation.of)}\` as \`${print(equation.is)}\`; or let \`${access.handler}\` compute it, and partition by the function.${
+    help: `Let every sender compute \`${print(equation.of)}\` as \`${print(equation.is)}\`; or let \`${access.handler}\` compute it, and partition by the function.${
       by.kind === "external" ? ` If no client sends it, say who does: \`from: Ref<…>\`.` : ""
     }`,
   };
@@ -154,7 +154,7 @@ function unreliableReason(
 function restsReason(
   { component, role }: Spreading,
   place: string,
-  access: FunctionObstacle["access"],
+  access: FunctionBlocker["access"],
   { from, to, path }: Extract<UnreliableEquation["why"], { kind: "rests" }>,
 ): KeyReason {
   const [first] = path;
@@ -176,13 +176,13 @@ function restsReason(
       `Two messages with one \`${from}\` and two values of \`${to}\` are on their way to be decided by \`${component}\`, on two partitions.`,
       `Each partition decides for the one that it has seen: now two messages with one \`${from}\` have two values of \`${to}\`.`,
     ],
-    advice: `Partition by \`${from}\`, or by something that does not rest on what \`${component}\` decides.`,
+    help: `Partition by \`${from}\`, or by something that does not rest on what \`${component}\` decides.`,
   };
 }
 
 function ownerReason(
   { protocol }: Spreading,
-  { access, wanted }: Extract<FunctionObstacle, { kind: "owner-unknown" }>,
+  { access, wanted }: Extract<FunctionBlocker, { kind: "owner-unknown" }>,
 ): KeyReason {
   const { field } = access.cell;
   return {
@@ -192,7 +192,7 @@ function ownerReason(
     scenario: [
       `The number of partitions is changed: every entry of \`${field}\` has to go to the partition of its \`${printKey(wanted)}\`, which its key does not tell.`,
     ],
-    advice: `Keep \`${field}\` under \`${printKey(wanted)}\` first, in nested maps; or do not make it durable.`,
+    help: `Keep \`${field}\` under \`${printKey(wanted)}\` first, in nested maps; or do not make it durable.`,
   };
 }
 

@@ -4,14 +4,14 @@ import { isKeyTerm, printKey } from "../../../analysis/keys/keyTerms.ts";
 import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
 import { isPrintable, unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { names } from "../../../analysis/quote.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Code } from "../../../diagnostics/codes.ts";
-import type { Finding, Related } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { NotUnderstood } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { printTerm, type Term } from "../../../model/term.ts";
-import type { Obstacle } from "../chooseKeys.ts";
+import type { Blocker } from "../chooseKeys.ts";
 import { recoveryReason } from "./recoveryRefusals.ts";
 import { columnReason } from "./columnRefusals.ts";
 import { functionReason } from "./functionRefusals.ts";
@@ -35,27 +35,30 @@ export interface KeyReason {
   readonly span: Span;
   readonly related?: readonly Related[];
   readonly scenario: readonly string[];
-  readonly advice: string;
+  readonly help: string;
 }
 
-export function refuseKey(step: Spreading, obstacle: Obstacle): Finding {
-  const reason = reasonOf(step, obstacle);
-  const by = wantedBy(obstacle);
-  return createFinding(
+export function refuseKey(step: Spreading, blocker: Blocker): Diagnostic {
+  const reason = reasonOf(step, blocker);
+  const by = wantedBy(blocker);
+  return createDiagnostic(
     reason.code,
     `\`${step.component}\` cannot be partitioned${by === undefined ? "" : ` by \`${by}\``}: ${reason.because}`,
     reason.span,
     {
       related: [...(reason.related ?? []), ...askedFor(step.by?.span ?? step.request, "the partitions")],
       scenario: reason.scenario,
-      advice: reason.advice,
+      help: reason.help,
     },
   );
 }
 
 /** A handler that is not understood may touch any entry. */
-export function refuseDarkSpread(step: Spreading, why: NotUnderstood & { readonly handler: string }): Finding {
-  return createFinding(
+export function refuseOpaquePartitioning(
+  step: Spreading,
+  why: NotUnderstood & { readonly handler: string },
+): Diagnostic {
+  return createDiagnostic(
     "RVN315",
     `\`${step.component}\` cannot be partitioned: in \`${why.handler}\` the analysis does not follow ${why.why}, so ` +
       `\`${why.handler}\` may touch the state of any key.`,
@@ -66,67 +69,67 @@ export function refuseDarkSpread(step: Spreading, why: NotUnderstood & { readonl
         `\`${why.handler}\` runs on one partition, and this expression touches an entry that another partition keeps.`,
         "It finds nothing there, or changes a copy that nobody reads.",
       ],
-      advice: `Write it so that it can be followed, or leave \`${why.handler}\` in a component that is not partitioned.`,
+      help: `Write it so that it can be followed, or leave \`${why.handler}\` in a component that is not partitioned.`,
     },
   );
 }
 
 /** There is no message in the component that any key could be taken from. */
-export function refuseNothingToSpreadBy(step: Spreading): Finding {
-  return createFinding(
+export function refuseMissingKey(step: Spreading): Diagnostic {
+  return createDiagnostic(
     "RVN316",
     `\`${step.component}\` cannot be partitioned: no message that it handles has a column that it could be routed by, so ` +
       "the first partition would get all of them.",
     step.request ?? step.role.nameSpan,
     {
       scenario: [`Every message goes to partition 0 of \`${step.component}\`; the other partitions stay idle.`],
-      advice: "Leave out `into`, or add a column to the messages that says what they are about.",
+      help: "Leave out `into`, or add a column to the messages that says what they are about.",
     },
   );
 }
 
-function reasonOf(step: Spreading, obstacle: Obstacle): KeyReason {
-  switch (obstacle.kind) {
+function reasonOf(step: Spreading, blocker: Blocker): KeyReason {
+  switch (blocker.kind) {
     case "out-of-reach":
       return {
         code: "RVN305",
-        because: `the statement of \`${obstacle.forward.handler}\` that moved there does not see \`${printKey(obstacle.key)}\`, so the message that is forwarded cannot be routed by it.`,
-        span: obstacle.forward.region,
+        because: `the statement of \`${blocker.forward.handler}\` that moved there does not see \`${printKey(blocker.key)}\`, so the message that is forwarded cannot be routed by it.`,
+        span: blocker.forward.region,
         scenario: [
-          `\`${obstacle.forward.name}\` is forwarded without \`${printKey(obstacle.key)}\`: there is nothing to compute the partition from.`,
+          `\`${blocker.forward.name}\` is forwarded without \`${printKey(blocker.key)}\`: there is nothing to compute the partition from.`,
         ],
-        advice: `Pass \`${printKey(obstacle.key)}\` to the helper that the statement is in, or choose a column that the statement uses.`,
+        help: `Pass \`${printKey(blocker.key)}\` to the helper that the statement is in, or choose a column that the statement uses.`,
       };
     case "column":
-      return columnReason(step, obstacle);
+      return columnReason(step, blocker);
     case "timer":
-      return timerReason(step, obstacle.access, obstacle.other);
+      return timerReason(step, blocker.access, blocker.other);
     case "keyless":
-      return isTimer(step, obstacle.access)
-        ? unkeyedTimerReason(step, obstacle.access)
-        : keylessReason(step, obstacle.access);
+      return isTimer(step, blocker.access)
+        ? unkeyedTimerReason(step, blocker.access)
+        : keylessReason(step, blocker.access);
     case "whole":
-      return isTimer(step, obstacle.access)
-        ? unkeyedTimerReason(step, obstacle.access)
-        : wholeReason(step, obstacle.access, obstacle.keyed);
+      return isTimer(step, blocker.access)
+        ? unkeyedTimerReason(step, blocker.access)
+        : wholeReason(step, blocker.access, blocker.keyed);
     case "recovery":
-      return recoveryReason(step, obstacle);
+      return recoveryReason(step, blocker);
     case "two-keys":
-      return twoKeysReason(step, obstacle);
+      return twoKeysReason(step, blocker);
     case "other-key":
-      return otherKeyReason(step, obstacle);
+      return otherKeyReason(step, blocker);
     case "derived":
     case "from-state":
     case "per-element":
     case "constant":
     case "unknown":
-      return computedReason(step, obstacle);
+      return computedReason(step, blocker);
     case "composite":
     case "other-function":
     case "two-forms":
     case "unreliable":
     case "owner-unknown":
-      return functionReason(step, obstacle);
+      return functionReason(step, blocker);
   }
 }
 
@@ -148,7 +151,7 @@ function unkeyedTimerReason({ protocol, role }: Spreading, access: StateAccess):
       `A handler arms \`${name}\` on partition 0; for another key it is armed again, or disarmed, on partition 1.`,
       `The two know nothing of each other: \`${name}\` fires twice, or although it was disarmed, and sees only what its partition has.`,
     ],
-    advice: `Arm it with a key, \`${name}.set(milliseconds, key)\`, and take the key in its handler; or leave its handlers in a component that is not partitioned.`,
+    help: `Arm it with a key, \`${name}.set(milliseconds, key)\`, and take the key in its handler; or leave its handlers in a component that is not partitioned.`,
   };
 }
 
@@ -162,7 +165,7 @@ function keylessReason({ protocol, role }: Spreading, access: StateAccess): KeyR
       `${exampleRun(role, access)} runs on partition 0 and ${verbOf(access)} the \`${field}\` of partition 0.`,
       `\`${access.handler}\` for another key runs on partition 1, whose \`${field}\` is still what it was at the start: both see the same value.`,
     ],
-    advice: `Move the handlers that use \`${field}\` to a component that is not partitioned, or keep \`${field}\` per key, in a \`Map\`.`,
+    help: `Move the handlers that use \`${field}\` to a component that is not partitioned, or keep \`${field}\` per key, in a \`Map\`.`,
   };
 }
 
@@ -177,13 +180,13 @@ function wholeReason({ protocol, role }: Spreading, access: StateAccess, keyed: 
       `${exampleRun(role, keyed)} changes ${exampleCell(findHandler(role, keyed.handler), keyed.cell)} on partition 1.`,
       `\`${access.handler}\` runs on partition 0, where that entry does not exist: what it sees was never true of the node.`,
     ],
-    advice: `Leave \`${access.handler}\` out of the partitioned component together with \`${field}\`, or let it ask for one entry by its key.`,
+    help: `Leave \`${access.handler}\` out of the partitioned component together with \`${field}\`, or let it ask for one entry by its key.`,
   };
 }
 
 function twoKeysReason(
   { protocol, role }: Spreading,
-  { access, key, other }: Extract<Obstacle, { kind: "two-keys" }>,
+  { access, key, other }: Extract<Blocker, { kind: "two-keys" }>,
 ): KeyReason {
   const handler = findHandler(role, access.handler);
   return {
@@ -195,12 +198,12 @@ function twoKeysReason(
       `\`${access.handler}\` touches ${exampleCell(handler, other.cell)} and ${exampleCell(handler, access.cell)}, and runs on the partition of the first.`,
       `${exampleCell(handler, access.cell)} is kept by another partition: what is changed here, the messages for ${exampleOf(handler, key)} never see.`,
     ],
-    advice: "Key all of the state that one message touches by one column, or split the message into one for each key.",
+    help: "Key all of the state that one message touches by one column, or split the message into one for each key.",
   };
 }
 
-function otherKeyReason({ protocol, role }: Spreading, obstacle: Extract<Obstacle, { kind: "other-key" }>): KeyReason {
-  const { access, key, wanted, other } = obstacle;
+function otherKeyReason({ protocol, role }: Spreading, blocker: Extract<Blocker, { kind: "other-key" }>): KeyReason {
+  const { access, key, wanted, other } = blocker;
   const handler = findHandler(role, access.handler);
   const { field } = access.cell;
   return {
@@ -212,7 +215,7 @@ function otherKeyReason({ protocol, role }: Spreading, obstacle: Extract<Obstacl
       `Two messages for ${exampleCell(handler, access.cell)} have different values of \`${printIn(handler, wanted)}\`, so they go to two partitions.`,
       `Each finds a \`${field}\` without what the other did there: what belongs together never meets.`,
     ],
-    advice: `Partition by \`${key.kind === "payload" || key.kind === "sender" ? printKey(key) : printTerm(key)}\`, if every access allows that, or key \`${field}\` by \`${printIn(handler, wanted)}\`.`,
+    help: `Partition by \`${key.kind === "payload" || key.kind === "sender" ? printKey(key) : printTerm(key)}\`, if every access allows that, or key \`${field}\` by \`${printIn(handler, wanted)}\`.`,
   };
 }
 
@@ -230,11 +233,11 @@ function timerReason({ protocol }: Spreading, access: StateAccess, other: StateA
       `\`${access.handler}\` runs on partition 0.`,
       `What \`${field}\` holds on partition 1 it never sees: there nothing expires, is retried, or gets its first value.`,
     ],
-    advice: `Leave \`${field}\` and the handlers that use it in a component that is not partitioned.`,
+    help: `Leave \`${field}\` and the handlers that use it in a component that is not partitioned.`,
   };
 }
 
-type Computed = Extract<Obstacle, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
+type Computed = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
 function computedReason({ protocol, role }: Spreading, { kind, access, key }: Computed): KeyReason {
   const { field } = access.cell;
@@ -256,7 +259,7 @@ function computedReason({ protocol, role }: Spreading, { kind, access, key }: Co
           key,
           columns.map((column) => printIn(handler, column)),
         ),
-        advice: derivedAdvice(field, key),
+        help: derivedHelp(field, key),
       };
     case "from-state":
       return {
@@ -267,8 +270,7 @@ function computedReason({ protocol, role }: Spreading, { kind, access, key }: Co
           `\`${access.handler}\` is sent to some partition; only there it turns out which entry of \`${field}\` it is about.`,
           "That entry is kept by another partition.",
         ],
-        advice:
-          "Let the message carry the key, and use that. The senders then need it too, and it has to agree with what the state says.",
+        help: "Let the message carry the key, and use that. The senders then need it too, and it has to agree with what the state says.",
       };
     case "per-element":
       return {
@@ -279,8 +281,7 @@ function computedReason({ protocol, role }: Spreading, { kind, access, key }: Co
           `One message names x1 and x2; \`${access.handler}\` runs on the partition of one of them.`,
           `There the entry of the other does not exist: two such messages can both take the last of what \`${field}\` counts.`,
         ],
-        advice:
-          "Send one message for each element, if they need not succeed or fail together; otherwise do not partition.",
+        help: "Send one message for each element, if they need not succeed or fail together; otherwise do not partition.",
       };
     case "constant":
       return {
@@ -291,7 +292,7 @@ function computedReason({ protocol, role }: Spreading, { kind, access, key }: Co
           `\`${access.handler}\` runs on partition 0 and ${verbOf(access)} the entry there; for another key it runs on partition 1, which has an entry of its own.`,
           "The two never agree.",
         ],
-        advice: `Move the handlers that use it to a component that is not partitioned, or keep it per key.`,
+        help: `Move the handlers that use it to a component that is not partitioned, or keep it per key.`,
       };
     case "unknown":
       return {
@@ -299,7 +300,7 @@ function computedReason({ protocol, role }: Spreading, { kind, access, key }: Co
         code: "RVN315",
         because: `the key of ${expression} in \`${access.handler}\` is not understood.`,
         scenario: [`It may name any entry of \`${field}\`, also one that another partition keeps.`],
-        advice: "Take the key from the message as it stands.",
+        help: "Take the key from the message as it stands.",
       };
   }
 }
@@ -311,7 +312,7 @@ function inBrackets(key: Term): string {
 }
 
 /** What senders can compute too may be what is routed by. */
-function derivedAdvice(field: string, key: Term): string {
+function derivedHelp(field: string, key: Term): string {
   const hidden = isKeyTerm(key) ? [...new Set(unexportedIn(key).map(({ name }) => name))] : [];
   if (isKeyTerm(key) && hidden.length > 0) {
     return `Export ${names(hidden)}: then senders can compute \`${printKey(key)}\`, and it may be partitioned by that. Or let the message carry the key as a column of its own.`;
@@ -332,25 +333,25 @@ function derivedScenario(field: string, key: Term, columns: readonly string[]): 
   return [collision, `They are routed to two partitions, so one entry of \`${field}\` exists twice.`];
 }
 
-function wantedBy(obstacle: Obstacle): string | undefined {
-  switch (obstacle.kind) {
+function wantedBy(blocker: Blocker): string | undefined {
+  switch (blocker.kind) {
     case "column":
-      return isForwarded(obstacle.key) ? undefined : printKey(obstacle.key);
+      return isForwarded(blocker.key) ? undefined : printKey(blocker.key);
     case "out-of-reach":
-      return printKey(obstacle.key);
+      return printKey(blocker.key);
     case "other-key":
     case "composite":
     case "other-function":
     case "two-forms":
     case "unreliable":
     case "owner-unknown":
-      return printKey(obstacle.wanted);
+      return printKey(blocker.wanted);
     case "derived":
     case "from-state":
     case "per-element":
     case "constant":
     case "unknown":
-      return obstacle.wanted === undefined ? undefined : printKey(obstacle.wanted);
+      return blocker.wanted === undefined ? undefined : printKey(blocker.wanted);
     case "timer":
     case "keyless":
     case "whole":

@@ -1,18 +1,18 @@
 /** Why a recovery handler cannot run in pieces, one on each partition, in words. */
-import type { RecoveryFlaw, RecoveryObstacle } from "../../../analysis/keys/recoveryBlockers.ts";
+import type { RecoveryFlaw, RecoveryBlocker } from "../../../analysis/keys/recoveryBlockers.ts";
 import { quote } from "../../../analysis/quote.ts";
 import { printEffect } from "../../../model/effect.ts";
 import type { KeyReason } from "./keyRefusals.ts";
 import type { Spreading } from "../../rule.ts";
 import { quoteAccess, verbOf } from "../../wording.ts";
 
-export function recoveryReason(step: Spreading, { handler, span, flaw }: RecoveryObstacle): KeyReason {
+export function recoveryReason(step: Spreading, { handler, span, flaw }: RecoveryBlocker): KeyReason {
   return {
     code: "RVN318",
     because: `\`${handler}\` runs on every partition when the node comes back, each for what it has, and ${because(step, flaw)}`,
     span,
     scenario: [`The node comes back: \`${handler}\` runs on partition 0, and on partition 1.`, consequence(step, flaw)],
-    advice: `In \`${handler}\`, loop over the collections that are spread, and in each turn use only what belongs to its own entry; or leave out \`into\`.`,
+    help: `In \`${handler}\`, loop over the collections that are spread, and in each turn use only what belongs to its own entry; or leave out \`into\`.`,
   };
 }
 

@@ -1,18 +1,18 @@
 /** Why a part of the state cannot have a copy on every partition, in words. */
-import type { DivisionObstacle } from "../../../analysis/replication/divisionBlockers.ts";
+import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
-import type { ReplicationObstacle } from "../../../analysis/replication/replicatedHandler.ts";
+import type { ReplicationBlocker } from "../../../analysis/replication/replicatedHandler.ts";
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { names, quote } from "../../../analysis/quote.ts";
-import { createFinding } from "../../../diagnostics/createDiagnostic.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Code } from "../../../diagnostics/codes.ts";
-import type { Finding, Related } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { printEffect } from "../../../model/effect.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
-import type { SealObstacle } from "../sealing.ts";
+import type { SealBlocker } from "../sealing.ts";
 import type { Spreading } from "../../rule.ts";
-import { refuseDarkSpread } from "./keyRefusals.ts";
+import { refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { askedFor, quoteAccess, verbOf } from "../../wording.ts";
 
 interface Reason {
@@ -21,24 +21,24 @@ interface Reason {
   readonly because: string;
   readonly related?: readonly Related[];
   readonly scenario: readonly string[];
-  readonly advice: string;
+  readonly help: string;
 }
 
-export function refuseReplication(step: Spreading, division: Division, obstacle: ReplicationObstacle): Finding {
-  const { flaw, span, handler } = obstacle;
-  if (flaw.kind === "dark") return refuseDarkSpread(step, { why: flaw.why, span, handler });
+export function refuseReplication(step: Spreading, division: Division, blocker: ReplicationBlocker): Diagnostic {
+  const { flaw, span, handler } = blocker;
+  if (flaw.kind === "dark") return refuseOpaquePartitioning(step, { why: flaw.why, span, handler });
   return refuse(step, span, reasonOf(step, division, handler, flaw));
 }
 
-function refuse(step: Spreading, span: Span, { code, because, related = [], scenario, advice }: Reason): Finding {
-  return createFinding(code, `\`${step.component}\` cannot be partitioned: ${because}`, span, {
+function refuse(step: Spreading, span: Span, { code, because, related = [], scenario, help }: Reason): Diagnostic {
+  return createDiagnostic(code, `\`${step.component}\` cannot be partitioned: ${because}`, span, {
     related: [...related, ...askedFor(step.by?.span ?? step.request, "the partitions")],
     scenario,
-    advice,
+    help,
   });
 }
 
-type Understood = Exclude<ReplicationObstacle["flaw"], { readonly kind: "dark" }>;
+type Understood = Exclude<ReplicationBlocker["flaw"], { readonly kind: "dark" }>;
 
 function reasonOf(step: Spreading, division: Division, handler: string, flaw: Understood): Reason {
   const everywhere = `\`${handler}\` ${whyEverywhere(step, division, handler)}, so every partition runs it`;
@@ -60,7 +60,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` runs on partition 0 and changes \`${copy}\` there; partition 1 does not hear of it.`,
           `\`${handler}\` runs on partition 1, for another key, and still finds the old \`${copy}\`: one node would have found the new one.`,
         ],
-        advice:
+        help:
           `Change \`${copy}\` only in handlers that touch no single entry (${names(division.replicated.filter(({ name }) => name !== handler).map(({ name }) => name))}), and only compare with it in \`${handler}\`: ` +
           `what is below is ignored, and where it could be above, answer with a rejection instead of changing \`${copy}\`.`,
       };
@@ -74,7 +74,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` runs on partition 0, and on partition 1; each looks at its own entries.`,
           `\`${copy}\` has two values from then on.`,
         ],
-        advice: `Compute \`${copy}\` from the message, or from other state without keys.`,
+        help: `Compute \`${copy}\` from the message, or from other state without keys.`,
       };
     }
     case "not-a-union": {
@@ -87,7 +87,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` runs on partition 0 and on partition 1; each has a part of the entries.`,
           `What they know of ${column} does not add up to what one node would have sent as \`${flaw.effect.message}\`.`,
         ],
-        advice: `Send the entries themselves, one element for each (\`[...entries.values()]\`, a map, a record), and let \`${flaw.effect.roles.join("` or `")}\` compute the rest.`,
+        help: `Send the entries themselves, one element for each (\`[...entries.values()]\`, a map, a record), and let \`${flaw.effect.roles.join("` or `")}\` compute the rest.`,
       };
     }
     case "sent-by-entries":
@@ -98,7 +98,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` runs on partition 0, where there are such entries, and on partition 1, where there are none.`,
           `One sends \`${flaw.effect.message}\` and the other does not; one node would have decided once.`,
         ],
-        advice: `Send \`${flaw.effect.message}\` whatever the entries are, or one for each entry in a loop over all.`,
+        help: `Send \`${flaw.effect.message}\` whatever the entries are, or one for each entry in a loop over all.`,
       };
     case "other-entry":
       return {
@@ -108,7 +108,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` runs on partition 0, which changes an entry that belongs to partition 1.`,
           "Partition 1 keeps what it had; partition 0 has an entry that nobody asks for.",
         ],
-        advice: `In \`${handler}\`, loop over all entries, and change in each turn only what is kept under its own key.`,
+        help: `In \`${handler}\`, loop over all entries, and change in each turn only what is kept under its own key.`,
       };
     case "throws":
       return {
@@ -118,7 +118,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` runs on partition 0, where it throws and is undone, and on partition 1, where it does not.`,
           "The two differ from then on; one node would have done all of it, or nothing.",
         ],
-        advice: "Throw only for reasons that are in the message or in state without keys, or do not throw.",
+        help: "Throw only for reasons that are in the message or in state without keys, or do not throw.",
       };
     case "journal":
     case "timer":
@@ -131,7 +131,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `A sender calls \`${handler}\`, and then another \`@Fifo\` handler of the role.`,
           `The second is handled while \`${handler}\` still waits for all partitions.`,
         ],
-        advice: `Drop \`@Fifo\` where the order does not matter, or leave \`${handler}\` in a component that is not partitioned.`,
+        help: `Drop \`@Fifo\` where the order does not matter, or leave \`${handler}\` in a component that is not partitioned.`,
       };
     case "two-ways":
       return {
@@ -142,7 +142,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `\`${handler}\` sends \`${flaw.effect.message}\`: once for the node, or once for each partition.`,
           "By its name alone nobody can tell a whole message from a part of one.",
         ],
-        advice: `Give one of the two another name than \`${flaw.effect.message}\`.`,
+        help: `Give one of the two another name than \`${flaw.effect.message}\`.`,
       };
   }
 }
@@ -162,110 +162,110 @@ function onceReason(step: Spreading, everywhere: string, handler: string, what: 
     code: "RVN338",
     because: `${everywhere}, and ${what} happens once on one node.`,
     scenario: [`\`${handler}\` runs on all ${String(step.partitions)} partitions, and ${what} happens as often.`],
-    advice: `Do it in a handler that runs on one partition, or leave \`${handler}\` in a component that is not partitioned.`,
+    help: `Do it in a handler that runs on one partition, or leave \`${handler}\` in a component that is not partitioned.`,
   };
 }
 
-export function refuseDivision(step: Spreading, division: Division, obstacle: DivisionObstacle): Finding {
-  return refuse(step, obstacle.span, divisionReason(step, division, obstacle));
+export function refuseDivision(step: Spreading, division: Division, blocker: DivisionBlocker): Diagnostic {
+  return refuse(step, blocker.span, divisionReason(step, division, blocker));
 }
 
-function divisionReason(step: Spreading, division: Division, obstacle: DivisionObstacle): Reason {
+function divisionReason(step: Spreading, division: Division, blocker: DivisionBlocker): Reason {
   const { protocol } = step;
   const together = names(division.replicated.map(({ name }) => name));
-  switch (obstacle.kind) {
+  switch (blocker.kind) {
     case "mixed-durability":
       return {
         code: "RVN336",
-        because: `${together} would run on all partitions, and again on those that have not made it durable when the node comes back; \`${obstacle.durable}\` survives a crash, and \`${obstacle.volatile}\` does not.`,
+        because: `${together} would run on all partitions, and again on those that have not made it durable when the node comes back; \`${blocker.durable}\` survives a crash, and \`${blocker.volatile}\` does not.`,
         scenario: [
           `${together} runs on partition 0, and the node crashes before partition 1 has run it.`,
-          `The node comes back and partition 1 runs it, without the \`${obstacle.volatile}\` that it would have found.`,
+          `The node comes back and partition 1 runs it, without the \`${blocker.volatile}\` that it would have found.`,
         ],
-        advice: `Make \`${obstacle.volatile}\` \`@Durable()\` as well, or move it and its handlers to a component of their own.`,
+        help: `Make \`${blocker.volatile}\` \`@Durable()\` as well, or move it and its handlers to a component of their own.`,
       };
     case "deeper-key":
       return {
         code: "RVN334",
-        because: `\`${obstacle.access.handler}\` concerns all of \`${obstacle.access.cell.field}\` (${quoteAccess(protocol, obstacle.access)} ${verbOf(obstacle.access)} it), whose entries are not spread by their first key.`,
+        because: `\`${blocker.access.handler}\` concerns all of \`${blocker.access.cell.field}\` (${quoteAccess(protocol, blocker.access)} ${verbOf(blocker.access)} it), whose entries are not spread by their first key.`,
         scenario: [
-          `An entry of \`${obstacle.access.cell.field}\` has parts on partition 0 and on partition 1.`,
-          `\`${obstacle.access.handler}\` goes through it on both, and each takes its part for the whole.`,
+          `An entry of \`${blocker.access.cell.field}\` has parts on partition 0 and on partition 1.`,
+          `\`${blocker.access.handler}\` goes through it on both, and each takes its part for the whole.`,
         ],
-        advice: `Keep \`${obstacle.access.cell.field}\` under the routing key first, or have \`${obstacle.access.handler}\` do without all of it.`,
+        help: `Keep \`${blocker.access.cell.field}\` under the routing key first, or have \`${blocker.access.handler}\` do without all of it.`,
       };
     case "two-ways":
       return {
         code: "RVN334",
-        because: `\`${obstacle.access.handler}\` uses \`${obstacle.access.cell.field}\` and \`${obstacle.other}\` together, and the two are spread by different functions of their keys.`,
+        because: `\`${blocker.access.handler}\` uses \`${blocker.access.cell.field}\` and \`${blocker.other}\` together, and the two are spread by different functions of their keys.`,
         scenario: [
-          `An entry of \`${obstacle.other}\` is on partition 0, and that of \`${obstacle.access.cell.field}\` under the same key on partition 1.`,
-          `\`${obstacle.access.handler}\` does not find one when it has the other.`,
+          `An entry of \`${blocker.other}\` is on partition 0, and that of \`${blocker.access.cell.field}\` under the same key on partition 1.`,
+          `\`${blocker.access.handler}\` does not find one when it has the other.`,
         ],
-        advice: "Keep both under the same key.",
+        help: "Keep both under the same key.",
       };
     case "starts-with":
       return {
         code: "RVN340",
-        because: `\`${obstacle.field}\` does not start empty, and ${together} ${division.replicated.length === 1 ? "goes" : "go"} through all of it on every partition.`,
+        because: `\`${blocker.field}\` does not start empty, and ${together} ${division.replicated.length === 1 ? "goes" : "go"} through all of it on every partition.`,
         scenario: [
-          `Every partition starts with the same entries of \`${obstacle.field}\`.`,
+          `Every partition starts with the same entries of \`${blocker.field}\`.`,
           `${together} finds each of them as often as there are partitions.`,
         ],
-        advice: `Start with an empty \`${obstacle.field}\`, and let messages put the entries there.`,
+        help: `Start with an empty \`${blocker.field}\`, and let messages put the entries there.`,
       };
     case "recovery":
       return {
         code: "RVN318",
-        because: `\`${obstacle.handler.name}\` runs on every partition when the node comes back, each for its own entries, and ${quote(protocol, obstacle.effect.span, printEffect(obstacle.effect))} belongs to no entry.`,
+        because: `\`${blocker.handler.name}\` runs on every partition when the node comes back, each for its own entries, and ${quote(protocol, blocker.effect.span, printEffect(blocker.effect))} belongs to no entry.`,
         scenario: [
-          `The node comes back: \`${obstacle.handler.name}\` runs on partition 0, and on partition 1.`,
+          `The node comes back: \`${blocker.handler.name}\` runs on partition 0, and on partition 1.`,
           "What one node would have done once is done twice.",
         ],
-        advice: `In \`${obstacle.handler.name}\`, loop over the entries, and in each turn use only its own.`,
+        help: `In \`${blocker.handler.name}\`, loop over the entries, and in each turn use only its own.`,
       };
     case "forwards":
       return {
         code: "RVN338",
-        because: `\`${obstacle.handler.name}\` ${whyEverywhere(step, division, obstacle.handler.name)}, so every partition would run it, and a piece of its work is in another component, which would hear of it from each.`,
+        because: `\`${blocker.handler.name}\` ${whyEverywhere(step, division, blocker.handler.name)}, so every partition would run it, and a piece of its work is in another component, which would hear of it from each.`,
         scenario: [
-          `\`${obstacle.handler.name}\` runs on all ${String(step.partitions)} partitions, and what it forwards arrives as often.`,
+          `\`${blocker.handler.name}\` runs on all ${String(step.partitions)} partitions, and what it forwards arrives as often.`,
         ],
-        advice: `Move all of \`${obstacle.handler.name}\`, or none of it.`,
+        help: `Move all of \`${blocker.handler.name}\`, or none of it.`,
       };
     case "one-shot":
       return {
         code: "RVN338",
-        because: `\`${obstacle.handler.name}\` changes what every partition would have a copy of, and its timer fires on one of them.`,
+        because: `\`${blocker.handler.name}\` changes what every partition would have a copy of, and its timer fires on one of them.`,
         scenario: [
-          `The timer of \`${obstacle.handler.name}\` fires on partition 0; the copies of the others stay as they are.`,
+          `The timer of \`${blocker.handler.name}\` fires on partition 0; the copies of the others stay as they are.`,
         ],
-        advice: `Do it in an \`@Every\` handler, or leave \`${obstacle.handler.name}\` in a component that is not partitioned.`,
+        help: `Do it in an \`@Every\` handler, or leave \`${blocker.handler.name}\` in a component that is not partitioned.`,
       };
     case "start":
       return {
         code: "RVN338",
-        because: `\`${obstacle.handler.name}\` ${whyEverywhere(step, division, obstacle.handler.name)}, so every partition would run it, when it hears that the others do; and one node runs it before anything else.`,
+        because: `\`${blocker.handler.name}\` ${whyEverywhere(step, division, blocker.handler.name)}, so every partition would run it, when it hears that the others do; and one node runs it before anything else.`,
         scenario: [
-          `A message arrives at partition 1 before it has heard that \`${obstacle.handler.name}\` is to run.`,
-          `It is handled without what \`${obstacle.handler.name}\` does at the start.`,
+          `A message arrives at partition 1 before it has heard that \`${blocker.handler.name}\` is to run.`,
+          `It is handled without what \`${blocker.handler.name}\` does at the start.`,
         ],
-        advice: `Begin with these values where the fields are declared, or leave \`${obstacle.handler.name}\` in a component that is not partitioned.`,
+        help: `Begin with these values where the fields are declared, or leave \`${blocker.handler.name}\` in a component that is not partitioned.`,
       };
     case "ordered-send":
       return {
         code: "RVN313",
-        because: `${quote(protocol, obstacle.span, obstacle.handler.name)} in \`${obstacle.handler.name}\` sends to a handler that is \`@Fifo\`, and what the partitions of one node send overtakes each other.`,
+        because: `${quote(protocol, blocker.span, blocker.handler.name)} in \`${blocker.handler.name}\` sends to a handler that is \`@Fifo\`, and what the partitions of one node send overtakes each other.`,
         scenario: [
-          `\`${obstacle.handler.name}\` sends from partition 0, and another handler from partition 1.`,
+          `\`${blocker.handler.name}\` sends from partition 0, and another handler from partition 1.`,
           "The second arrives first: a gap that one node would not have left.",
         ],
-        advice: `Leave \`${obstacle.handler.name}\` in a component that is not partitioned, or make the receiver independent of the order.`,
+        help: `Leave \`${blocker.handler.name}\` in a component that is not partitioned, or make the receiver independent of the order.`,
       };
   }
 }
 
-export function refuseSealing(step: Spreading, { send, seal, receiver, seen }: SealObstacle): Finding {
+export function refuseSealing(step: Spreading, { send, seal, receiver, seen }: SealBlocker): Diagnostic {
   const column = seal.column.path.join(".");
   const message = `${receiver}.${send.effect.message}`;
   const sentAt: Related = {
@@ -286,7 +286,7 @@ export function refuseSealing(step: Spreading, { send, seal, receiver, seen }: S
       `\`${send.handler}\` lists entries that were made one after the other, the first on partition 1 and the second on partition 0.`,
       `\`${receiver}\` finds the second before the first, which no node had ever listed so.`,
     ],
-    advice:
+    help:
       seen === undefined
         ? `Build \`${column}\` from a list that is sorted by the numeric key of its entries, such as \`.sort((a, b) => a.slot - b.slot)\`.`
         : `Sort \`${column}\` by the key of its entries where it is sent, or send a map.`,

@@ -8,7 +8,7 @@ import {
   printOwnership,
   toOwner,
 } from "../../../../plugin/analysis/dependencies/ownership.ts";
-import { keyPartOf } from "../../../../plugin/analysis/keys/keyTerms.ts";
+import { keySegmentOf } from "../../../../plugin/analysis/keys/keyTerms.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler } from "../../../support/model.ts";
 
@@ -74,6 +74,6 @@ describe("applyOwnership", () => {
 it("reads the part of the form of a key that an ownership is about", () => {
   const numbers = pure("`${}/${}`", N, N);
   const ownership = { parts: [{ id: idOf(numbers), index: 0 }], image: KEY };
-  expect(toOwner(ownership, 0, put, KEPT, [{ of: A, is: N }], keyPartOf)).toMatchObject({ name: "Number" });
-  expect(toOwner(ownership, 0, put, KEPT, [], keyPartOf)).toBeUndefined();
+  expect(toOwner(ownership, 0, put, KEPT, [{ of: A, is: N }], keySegmentOf)).toMatchObject({ name: "Number" });
+  expect(toOwner(ownership, 0, put, KEPT, [], keySegmentOf)).toBeUndefined();
 });

@@ -65,8 +65,8 @@ describe("inferFootprints", () => {
 
   it("is everything for a role that is not understood, and for a handler without a body", () => {
     const h = handler("h", {});
-    const dark = { ...role([], [h]), notUnderstood: [{ why: "a base class", span: somewhere() }] };
-    expect(inferFootprint(dark, h).everything).toMatchObject([{ why: "a base class" }]);
+    const opaque = { ...role([], [h]), notUnderstood: [{ why: "a base class", span: somewhere() }] };
+    expect(inferFootprint(opaque, h).everything).toMatchObject([{ why: "a base class" }]);
     const unseen = inferFootprint(role([mapField("f", 1)], []), { ...h, body: undefined });
     expect(unseen).toMatchObject({ uses: ["f"], everything: [{}] });
   });

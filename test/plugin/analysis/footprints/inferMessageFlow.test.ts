@@ -65,10 +65,12 @@ describe("inferMessageFlow", () => {
   });
 
   it("lets a handler that is not understood send anything to anyone", () => {
-    const dark = readSource(`
+    const opaque = readSource(`
 @Role() export class A { @On() odd(m: { id: string }): void { eval(m.id); } }
 @Role() export class B { @On() b(m: { id: string }, from: Ref<A>): void {} }`).protocol;
-    expect(sendersOf(inferMessageFlow(dark), "B", "b")).toMatchObject([{ kind: "unknown", role: "A", handler: "odd" }]);
+    expect(sendersOf(inferMessageFlow(opaque), "B", "b")).toMatchObject([
+      { kind: "unknown", role: "A", handler: "odd" },
+    ]);
   });
 
   it("lets the outside world send what it may, whether or not its classes are understood", () => {

@@ -30,12 +30,12 @@ function policiesOf(found: Role): readonly string[] {
   return groups.flatMap(({ policies }) => policies.map(printPolicy)).toSorted();
 }
 
-function obstaclesOf(found: Role): readonly (readonly [string, string])[] {
+function blockersOf(found: Role): readonly (readonly [string, string])[] {
   const { groups } = inferKeys(
     found,
     found.handlers.map(({ name }) => name),
   );
-  return groups.flatMap(({ refused }) => refused.map(({ handler: name, obstacle }) => [name, obstacle.kind] as const));
+  return groups.flatMap(({ refused }) => refused.map(({ handler: name, blocker }) => [name, blocker.kind] as const));
 }
 
 const votes = mapField("votes", 2);
@@ -72,7 +72,7 @@ describe("inferKeys", () => {
       reads: [read("votes", column("id"))],
       writes: [write("votes", column("id"), sender)],
     });
-    expect(obstaclesOf(role([votes], [voted]))).toEqual([
+    expect(blockersOf(role([votes], [voted]))).toEqual([
       ["voted", "other-key"],
       ["voted", "other-key"],
     ]);
@@ -122,7 +122,7 @@ describe("inferKeys", () => {
     const fields = [mapField("store", 1), mapField("ticks", 0)];
     expect(inferKeys(role(fields, [put, tick]), ["put", "tick"]).pinned).toEqual(["tick"]);
     expect(policiesOf(role(fields, [put, sweep]))).toEqual([]);
-    expect(obstaclesOf(role(fields, [put, sweep]))).toContainEqual(["put", "timer"]);
+    expect(blockersOf(role(fields, [put, sweep]))).toContainEqual(["put", "timer"]);
   });
 
   it.each<readonly [string, HandlerSketch]>([
@@ -149,9 +149,9 @@ describe("inferKeys", () => {
     ["constant", { columns: ["id"], reads: [read("store", { kind: "self" })] }],
   ])("refuses what is %s", (kind, sketch) => {
     const found = role([mapField("store", 1), mapField("count", 0)], [handler("h", sketch)]);
-    const obstacles = obstaclesOf(found).map(([, obstacle]) => obstacle);
+    const blockers = blockersOf(found).map(([, blocker]) => blocker);
     expect(policiesOf(found)).toEqual([]);
-    expect(obstacles).toContain(kind);
+    expect(blockers).toContain(kind);
   });
 
   it("takes a choice between equal terms for the term", () => {
@@ -314,7 +314,7 @@ describe("the search for policies", () => {
           found.handlers.map(({ name }) => name),
         );
         for (const { handlers, refused } of groups) {
-          for (const { obstacle } of refused) expect(handlers).toContain(obstacle.access?.handler);
+          for (const { blocker } of refused) expect(handlers).toContain(blocker.access?.handler);
         }
       }),
       { numRuns: 200 },

@@ -1,5 +1,5 @@
 /** What a node does when it comes back, in pieces: each partition for the entries that it has. */
-import { findRecoveryObstacle, type KeyPositions } from "../../../../plugin/analysis/keys/recoveryBlockers.ts";
+import { findRecoveryBlocker, type KeyPositions } from "../../../../plugin/analysis/keys/recoveryBlockers.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
 /** The first column of the key is the first key of each of these fields. */
@@ -95,19 +95,19 @@ const { protocol } = readSource(`import { GrowSet } from "riven";
 const role = roleOf(protocol, "Node");
 
 /** The flaw, and the text of its place. */
-function obstacleOf(body: string, positions = SPREAD): readonly [string, string] | undefined {
+function blockerOf(body: string, positions = SPREAD): readonly [string, string] | undefined {
   const handler = handlerOf(role, `again${String(bodies.indexOf(body))}`);
-  const found = findRecoveryObstacle(role, handler, positions);
+  const found = findRecoveryBlocker(role, handler, positions);
   return found && [found.flaw.kind, textAt(protocol, found.span)];
 }
 
-describe("findRecoveryObstacle", () => {
+describe("findRecoveryBlocker", () => {
   it.each(IN_PIECES)("finds none in %s", (body) => {
-    expect(obstacleOf(body)).toBeUndefined();
+    expect(blockerOf(body)).toBeUndefined();
   });
 
   it.each(AS_ONE.map(([body, ...rest]) => [body, rest] as const))("finds something in %s", (body, rest) => {
     const [flaw, at, positions] = rest;
-    expect(obstacleOf(body, positions)).toEqual([flaw, expect.stringMatching(new RegExp(`^${at}`))]);
+    expect(blockerOf(body, positions)).toEqual([flaw, expect.stringMatching(new RegExp(`^${at}`))]);
   });
 });

@@ -48,9 +48,9 @@ export function sensitivityOf({ role }: Component, direct: readonly string[] = [
   return inferOrderSensitivity(role, { forwarded });
 }
 
-/** The obstacles as lines: kind, text of the place, text of the other place. */
-export function linesOf({ protocol }: Component, { obstacles }: OrderSensitivity): readonly string[] {
-  return obstacles.map((one) => {
+/** The blockers as lines: kind, text of the place, text of the other place. */
+export function linesOf({ protocol }: Component, { blockers }: OrderSensitivity): readonly string[] {
+  return blockers.map((one) => {
     const other = one.other === undefined ? "" : ` / ${textAt(protocol, one.other)}`;
     return `${one.kind} in ${one.handler}: ${textAt(protocol, one.span)}${other}`;
   });

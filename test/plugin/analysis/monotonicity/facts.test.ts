@@ -33,7 +33,7 @@ describe("what is said", () => {
     const promised = { ...component, role: promising(component.role, "voted", "id", "client") };
     expect(linesOf(promised, sensitivityOf(promised))).toEqual([]);
     const other = { ...component, role: promising(component.role, "voted", "client", "id") };
-    expect(sensitivityOf(other).obstacles).toHaveLength(1);
+    expect(sensitivityOf(other).blockers).toHaveLength(1);
   });
 
   it("lets a message wait only when it has no effect without the entry, and the entry stays", () => {
@@ -42,8 +42,8 @@ describe("what is said", () => {
     const waits = componentOf(
       `${learn} @On() ask(m: { key: string }, from: Ref<Other>) { if (this.known.get(m.key) !== undefined) from.take({ id: m.key }); }`,
     );
-    const { parks, obstacles } = sensitivityOf(waits, ["ask"]);
-    expect(obstacles).toEqual([]);
+    const { parks, blockers } = sensitivityOf(waits, ["ask"]);
+    expect(blockers).toEqual([]);
     expect(Object.entries(parks).map(([name, { field, key }]) => [name, field, printTerm(key)])).toEqual([
       ["ask", "known", "m.key"],
     ]);
@@ -51,7 +51,7 @@ describe("what is said", () => {
     const also = componentOf(
       `${learn} @On() ask(m: { key: string }, from: Ref<Other>) { this.asked.add(m.key); if (this.known.has(m.key)) from.take({ id: m.key }); }`,
     );
-    expect(sensitivityOf(also, ["ask"])).toMatchObject({ parks: {}, obstacles: [{ kind: "not-once" }] });
+    expect(sensitivityOf(also, ["ask"])).toMatchObject({ parks: {}, blockers: [{ kind: "not-once" }] });
 
     const gone = componentOf(
       `${learn} @On() forget(m: { id: string }) { this.known.delete(m.id); } @On() ask(m: { key: string }, from: Ref<Other>) { if (this.known.has(m.key)) from.take({ id: m.key }); }`,
@@ -61,7 +61,7 @@ describe("what is said", () => {
     const forwarded = componentOf(
       `${learn} @On() ask(m: { key: string }, from: Ref<Other>) { if (this.known.has(m.key)) from.take({ id: m.key }); }`,
     );
-    expect(sensitivityOf(forwarded)).toMatchObject({ parks: {}, obstacles: [{ kind: "not-once" }] });
+    expect(sensitivityOf(forwarded)).toMatchObject({ parks: {}, blockers: [{ kind: "not-once" }] });
   });
 
   it.each([
@@ -81,14 +81,14 @@ describe("what is said", () => {
     const asks = componentOf(
       `${LEARN} @On() ask(m: { id: string }, from: Ref<Other>) { if (this.known.has(m.id)) from.take({ id: m.id }); }`,
     );
-    expect(sensitivityOf(asks, ["note", "ask"])).toMatchObject({ obstacles: [], parks: { ask: { field: "known" } } });
+    expect(sensitivityOf(asks, ["note", "ask"])).toMatchObject({ blockers: [], parks: { ask: { field: "known" } } });
     expect(Object.keys(sensitivityOf(asks, ["note", "ask"]).parks)).toEqual(["ask"]);
 
     const tick = `${LEARN} @Every(1000) tick() { if (this.known.has("x")) this.only.take({ id: "x" }); }`;
-    expect(sensitivityOf(componentOf(tick), ["tick"])).toMatchObject({ obstacles: [{ kind: "not-once" }], parks: {} });
+    expect(sensitivityOf(componentOf(tick), ["tick"])).toMatchObject({ blockers: [{ kind: "not-once" }], parks: {} });
 
     const itself = `private readonly s = new Set<string>(); @On() h(m: { id: string }, from: Ref<Other>) { if (this.s.has(m.id)) { this.s.add(m.id); from.take({ id: m.id }); } }`;
-    expect(sensitivityOf(componentOf(itself), ["h"])).toMatchObject({ obstacles: [{}, {}], parks: {} });
+    expect(sensitivityOf(componentOf(itself), ["h"])).toMatchObject({ blockers: [{}, {}], parks: {} });
   });
 
   it("says the same each time", () => {

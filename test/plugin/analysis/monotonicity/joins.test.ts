@@ -34,8 +34,8 @@ function printWrite({ growth, guards }: ClassifiedWrite): string {
         return ` ${growth.of}`;
       case "count":
         return ` by ${String(growth.by)} from ${growth.from || "the start"}`;
-      case "obstacle":
-        return growth.obstacle.kind === "not-a-join" ? `: ${growth.obstacle.why}` : `: ${growth.obstacle.kind}`;
+      case "blocker":
+        return growth.blocker.kind === "not-a-join" ? `: ${growth.blocker.why}` : `: ${growth.blocker.kind}`;
       default:
         return "";
     }
@@ -49,18 +49,18 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ["this.high = Math.max(1, m.n, this.high);", "max high"],
   ["this.highs.set(m.id, Math.max(m.n, this.highs.get(m.id) ?? 0));", "max highs*,0"],
   ["this.highs.set(m.id, Math.max(m.n, this.highs.get(m.id) ?? -Infinity));", "max highs*,or the first"],
-  ["this.high = Math.max(m.n, 1);", "obstacle: overwrites"],
-  ["this.high = Math.min(this.high, m.n);", "obstacle: state-in-output"],
-  ["this.high = Math.max(this.high, this.a.size);", "obstacle: state-in-output"],
-  ["this.high = Math.max(this.high, m.n, this.a.size);", "obstacle: state-in-output"],
-  ["this.high = Math.max(this.high, m.n / m.n, 1);", "obstacle: state-in-output"],
+  ["this.high = Math.max(m.n, 1);", "blocker: overwrites"],
+  ["this.high = Math.min(this.high, m.n);", "blocker: state-in-output"],
+  ["this.high = Math.max(this.high, this.a.size);", "blocker: state-in-output"],
+  ["this.high = Math.max(this.high, m.n, this.a.size);", "blocker: state-in-output"],
+  ["this.high = Math.max(this.high, m.n / m.n, 1);", "blocker: state-in-output"],
   ["this.highs.set(m.id, Math.max(m.n, this.highs.get(m.id)!));", "max highs*"],
   [
     "this.highs.set(m.id, Math.max(m.n, this.highs.get(m.id) ?? 0, this.highs.get(m.id) ?? -Infinity));",
-    "obstacle: state-in-output",
+    "blocker: state-in-output",
   ],
-  ["this.high = Math.max(this.high, m.maybe ?? (m.both as number));", "obstacle: state-in-output"],
-  ["this.last = Math.max(this.last as never, m.n) as never;", "obstacle: state-in-output"],
+  ["this.high = Math.max(this.high, m.maybe ?? (m.both as number));", "blocker: state-in-output"],
+  ["this.last = Math.max(this.last as never, m.n) as never;", "blocker: state-in-output"],
   // The largest, by a test.
   ["if (m.n > this.high) this.high = m.n;", "max high"],
   ["if (!(this.high >= m.n)) this.high = m.n;", "max high"],
@@ -68,18 +68,18 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ["if (m.ok && m.n > this.high && this.a.has(m.id)) this.high = m.n;", "max high if m.ok if has of a[m.id]"],
   ["this.high = m.n > this.high ? m.n : this.high;", "max high"],
   ["this.high = this.high > m.n ? this.high : m.n;", "max high"],
-  ["if (m.n < this.high) this.high = m.n;", "obstacle: overwrites if value of high>m.n"],
-  ["if (m.n !== this.high) this.high = m.n;", "obstacle: overwrites if value of high!==m.n"],
-  ["if (m.n > this.high) this.high = m.n + 1;", "obstacle: overwrites if value of high<m.n"],
-  ["if (m.n > this.high || m.ok) this.high = m.n;", "obstacle: overwrites if or(m.ok,value of high<m.n)"],
-  ["if (m.n / m.n > this.high) this.high = m.n / m.n;", "obstacle: overwrites if value of high</(m.n,m.n)"],
+  ["if (m.n < this.high) this.high = m.n;", "blocker: overwrites if value of high>m.n"],
+  ["if (m.n !== this.high) this.high = m.n;", "blocker: overwrites if value of high!==m.n"],
+  ["if (m.n > this.high) this.high = m.n + 1;", "blocker: overwrites if value of high<m.n"],
+  ["if (m.n > this.high || m.ok) this.high = m.n;", "blocker: overwrites if or(m.ok,value of high<m.n)"],
+  ["if (m.n / m.n > this.high) this.high = m.n / m.n;", "blocker: overwrites if value of high</(m.n,m.n)"],
   [
     "if (m.n > this.high) { this.high = m.n; this.text = m.id; }",
     "max high",
-    "obstacle: overwrites if value of high<m.n",
+    "blocker: overwrites if value of high<m.n",
   ],
   // What may be missing, or has no order with others, is the largest of nothing.
-  ["if (m.maybe! > this.high) this.high = m.maybe!;", "obstacle: overwrites if value of high<m.maybe"],
+  ["if (m.maybe! > this.high) this.high = m.maybe!;", "blocker: overwrites if value of high<m.maybe"],
   ["if (m.maybe !== undefined && m.maybe > this.high) this.high = m.maybe;", "max high if m.maybe!==undefined"],
   [
     "if (m.maybe === undefined || m.maybe <= this.high) return; this.high = m.maybe;",
@@ -90,10 +90,10 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     'if (typeof m.maybe === "number" && m.maybe > this.high) this.high = m.maybe;',
     'max high if typeof(m.maybe)==="number"',
   ],
-  ["if (m.ok && m.maybe! > this.high) this.high = m.maybe!;", "obstacle: overwrites if m.ok if value of high<m.maybe"],
+  ["if (m.ok && m.maybe! > this.high) this.high = m.maybe!;", "blocker: overwrites if m.ok if value of high<m.maybe"],
   [
     "if (m.maybe !== 3 && m.maybe! > this.high) this.high = m.maybe!;",
-    "obstacle: overwrites if m.maybe!==3 if value of high<m.maybe",
+    "blocker: overwrites if m.maybe!==3 if value of high<m.maybe",
   ],
   ["if (m.maybe != null && m.maybe > this.high) this.high = m.maybe;", "max high if m.maybe~!==undefined"],
   ["this.high = Math.max(this.high, m.maybe ?? 0);", "max high"],
@@ -117,23 +117,23 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     ([condition = "", name = ""]) =>
       [
         `if (${condition} && m.maybe! > this.high) this.high = m.maybe!;`,
-        `obstacle: overwrites if ${name} if value of high<m.maybe`,
+        `blocker: overwrites if ${name} if value of high<m.maybe`,
       ] as const,
   ),
-  ["if (m.maybe! + 1 > this.high) this.high = m.maybe! + 1;", "obstacle: overwrites if value of high<+(m.maybe,1)"],
-  ["if (m.n > this.any) this.any = m.n;", "obstacle: overwrites if value of any<m.n"],
-  ["if ((m.both as number) > this.high) this.high = m.both as number;", "obstacle: overwrites if value of high<m.both"],
+  ["if (m.maybe! + 1 > this.high) this.high = m.maybe! + 1;", "blocker: overwrites if value of high<+(m.maybe,1)"],
+  ["if (m.n > this.any) this.any = m.n;", "blocker: overwrites if value of any<m.n"],
+  ["if ((m.both as number) > this.high) this.high = m.both as number;", "blocker: overwrites if value of high<m.both"],
   // Where there may be nothing yet.
   ["if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n);", "max highs*,0"],
   ["if (m.n > (this.highs.get(m.id) ?? -Infinity)) this.highs.set(m.id, m.n);", "max highs*,-(Infinity())"],
   ["if (m.n > (this.highs.get(m.id) ?? this.limit)) this.highs.set(m.id, m.n);", "max highs*,this.limit"],
   [
     "if (m.n > (this.highs.get(m.id) ?? NaN)) this.highs.set(m.id, m.n);",
-    "obstacle: overwrites if ??(value of highs[m.id],NaN())<m.n",
+    "blocker: overwrites if ??(value of highs[m.id],NaN())<m.n",
   ],
   [
     "if (m.n > (this.highs.get(m.id) ?? m.n - 1)) this.highs.set(m.id, m.n);",
-    "obstacle: overwrites if ??(value of highs[m.id],-(m.n,1))<m.n",
+    "blocker: overwrites if ??(value of highs[m.id],-(m.n,1))<m.n",
   ],
   ...[
     ["undefined!", "undefined"],
@@ -144,7 +144,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     ([start = "", name = ""]) =>
       [
         `if (!(m.n <= (this.highs.get(m.id) ?? ${start}))) this.highs.set(m.id, m.n);`,
-        `obstacle: overwrites if ??(value of highs[m.id],${name})~<m.n`,
+        `blocker: overwrites if ??(value of highs[m.id],${name})~<m.n`,
       ] as const,
   ),
   [
@@ -153,12 +153,12 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ],
   [
     "if (m.n > (this.highs.get(m.id) ?? 0) && m.n > (this.highs.get(m.id) ?? 5)) this.highs.set(m.id, m.n);",
-    "obstacle: overwrites if ??(value of highs[m.id],0)<m.n if ??(value of highs[m.id],5)<m.n",
+    "blocker: overwrites if ??(value of highs[m.id],0)<m.n if ??(value of highs[m.id],5)<m.n",
   ],
   ["if (this.last === undefined || m.s > this.last) this.last = m.s;", "max last,or the first"],
   ["if (m.s > (this.last ?? '')) this.last = m.s;", 'max last,""'],
   // Null is below some texts, and neither below nor above others.
-  ["if (m.s > this.last!) this.last = m.s;", "obstacle: overwrites if value of last<m.s"],
+  ["if (m.s > this.last!) this.last = m.s;", "blocker: overwrites if value of last<m.s"],
   [
     "const old = this.highs.get(m.id); if (old === undefined || m.n > old) this.highs.set(m.id, m.n);",
     "max highs*,or the first",
@@ -168,7 +168,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     "const old = this.highs.get(m.id); this.highs.set(m.id, old !== undefined && old >= m.n ? old : m.n);",
     "max highs*,or the first",
   ],
-  ["this.highs.set(m.id, m.n > this.highs.get(m.id)! ? m.n : this.highs.get(m.id)!);", "obstacle: state-in-output"],
+  ["this.highs.set(m.id, m.n > this.highs.get(m.id)! ? m.n : this.highs.get(m.id)!);", "blocker: state-in-output"],
   [
     "if (this.highs.has(m.s) && m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n);",
     "max highs*,0 if has of highs[m.s]",
@@ -197,48 +197,48 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ],
   [
     "if (m.n > this.ballot.n || m.s > this.ballot.id) this.ballot = { n: m.n, id: m.s };",
-    'obstacle: overwrites if or(value of ballot["id"]<m.s,value of ballot["n"]<m.n)',
+    'blocker: overwrites if or(value of ballot["id"]<m.s,value of ballot["n"]<m.n)',
   ],
-  ["if (m.n > this.ballot.n) this.ballot = { n: m.n, id: m.s };", 'obstacle: overwrites if value of ballot["n"]<m.n'],
+  ["if (m.n > this.ballot.n) this.ballot = { n: m.n, id: m.s };", 'blocker: overwrites if value of ballot["n"]<m.n'],
   [
     "if (m.n > this.ballot.n || (m.n === this.ballot.n && (m.both as string) > this.ballot.id)) this.ballot = { n: m.n, id: m.both as string };",
-    'obstacle: overwrites if or(and(value of ballot["id"]<m.both,value of ballot["n"]===m.n),value of ballot["n"]<m.n)',
+    'blocker: overwrites if or(and(value of ballot["id"]<m.both,value of ballot["n"]===m.n),value of ballot["n"]<m.n)',
   ],
   [
     "if (m.n > this.best.n || (m.n === this.best.n && m.s > this.best.id!)) this.best = { n: m.n, id: m.s };",
-    'obstacle: overwrites if or(and(value of best["id"]<m.s,value of best["n"]===m.n),value of best["n"]<m.n)',
+    'blocker: overwrites if or(and(value of best["id"]<m.s,value of best["n"]===m.n),value of best["n"]<m.n)',
   ],
   [
     "if (m.n > this.ballot.n || (m.n === this.ballot.n && this.high < 1)) { this.ballot.n = m.n; this.high += 1; }",
-    'obstacle: overwrites if or(and(value of ballot["n"]===m.n,value of high<1),value of ballot["n"]<m.n)',
+    'blocker: overwrites if or(and(value of ballot["n"]===m.n,value of high<1),value of ballot["n"]<m.n)',
     'count by 1 from the start if or(and(value of ballot["n"]===m.n,value of high<1),value of ballot["n"]<m.n)',
   ],
   // The second part is of another entry each time.
   [
     "if (m.n > this.high || (m.n === this.high && m.k > (this.highs.get(m.id) ?? 0))) { this.high = m.n; this.highs.set(m.id, m.k); }",
-    "obstacle: overwrites if or(and(??(value of highs[m.id],0)<m.k,value of high===m.n),value of high<m.n)",
-    "obstacle: overwrites if or(and(??(value of highs[m.id],0)<m.k,value of high===m.n),value of high<m.n)",
+    "blocker: overwrites if or(and(??(value of highs[m.id],0)<m.k,value of high===m.n),value of high<m.n)",
+    "blocker: overwrites if or(and(??(value of highs[m.id],0)<m.k,value of high===m.n),value of high<m.n)",
   ],
   // Counters.
   ["this.high += 1;", "count by 1 from the start"],
   ["this.high = 2 + this.high;", "count by 2 from the start"],
   ["this.highs.set(m.id, (this.highs.get(m.id) ?? 5) + 1);", "count by 1 from 5"],
-  ["this.high += 0;", "obstacle: counts"],
-  ["this.high += 0.1;", "obstacle: counts"],
-  ["this.high -= 1;", "obstacle: counts"],
-  ["this.high = this.high - 1;", "obstacle: counts"],
-  ["this.high += m.n;", "obstacle: counts"],
-  ["this.text += 1;", "obstacle: counts"],
-  ["this.high = this.a.size + 1;", "obstacle: state-in-output"],
-  ["this.high = 1 - this.high;", "obstacle: state-in-output"],
+  ["this.high += 0;", "blocker: counts"],
+  ["this.high += 0.1;", "blocker: counts"],
+  ["this.high -= 1;", "blocker: counts"],
+  ["this.high = this.high - 1;", "blocker: counts"],
+  ["this.high += m.n;", "blocker: counts"],
+  ["this.text += 1;", "blocker: counts"],
+  ["this.high = this.a.size + 1;", "blocker: state-in-output"],
+  ["this.high = 1 - this.high;", "blocker: state-in-output"],
   // Containers.
   ["if (!this.votes.has(m.id)) this.votes.set(m.id, new Set());", 'create "a container"'],
   ["this.votes.set(m.id, this.votes.get(m.id) ?? new Set());", 'create "a container"'],
   ["this.votes.set(m.id, this.votes.get(m.id) || new Set());", 'create "a container"'],
-  ["this.votes.set(m.id, new Set());", "obstacle: overwrites"],
-  ["this.votes.set(m.id, !this.votes.has(m.id) || m.ok ? new Set() : this.votes.get(m.id)!);", "obstacle: overwrites"],
-  ["if (!this.votes.has(m.s)) this.votes.set(m.id, new Set());", "obstacle: overwrites if not has of votes[m.s]"],
-  ["if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([m.s]));", "obstacle: first-wins"],
+  ["this.votes.set(m.id, new Set());", "blocker: overwrites"],
+  ["this.votes.set(m.id, !this.votes.has(m.id) || m.ok ? new Set() : this.votes.get(m.id)!);", "blocker: overwrites"],
+  ["if (!this.votes.has(m.s)) this.votes.set(m.id, new Set());", "blocker: overwrites if not has of votes[m.s]"],
+  ["if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([m.s]));", "blocker: first-wins"],
   [
     "if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([m.s])); this.votes.get(m.id)!.add(m.s);",
     'create "a container"',
@@ -251,42 +251,42 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ],
   [
     "if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([m.s])); if (m.ok) this.votes.get(m.id)!.add(m.s);",
-    "obstacle: first-wins",
+    "blocker: first-wins",
     "element if m.ok",
   ],
   [
     "if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([m.s])); this.votes.get(m.id)!.add(m.id);",
-    "obstacle: first-wins",
+    "blocker: first-wins",
     "element",
   ],
   [
     "if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([m.s])); this.votes.get(m.id)!.delete(m.s);",
-    "obstacle: first-wins",
+    "blocker: first-wins",
     "delete",
   ],
   ["this.ballots.set(m.id, { n: 1, id: m.id });", "value {n:1,id:m.id}"],
   ["if (!this.ballots.has(m.id)) this.ballots.set(m.id, { n: 1, id: m.id });", "create {n:1,id:m.id}"],
-  ["this.parts.set(m.id, { n: 1, votes: new Set() });", "obstacle: overwrites"],
+  ["this.parts.set(m.id, { n: 1, votes: new Set() });", "blocker: overwrites"],
   ["if (!this.parts.has(m.id)) this.parts.set(m.id, { n: 1, votes: new Set() });", "create {n:1,votes:set()}"],
   // Other values.
   ["this.flags.set(m.id, true);", "value true"],
   ["if (m.ok) this.busy = true;", "value true if m.ok"],
   ["this.busy = m.ok ? true : this.busy;", "value true if m.ok"],
-  ["this.flags.set(m.id, m.ok ? true : this.flags.get(m.id)!);", "obstacle: state-in-output"],
+  ["this.flags.set(m.id, m.ok ? true : this.flags.get(m.id)!);", "blocker: state-in-output"],
   // Without an entry it would put nothing there, which is an entry.
-  ["this.flags.set(m.id, m.ok && !this.flags.has(m.id) ? true : this.flags.get(m.id)!);", "obstacle: state-in-output"],
+  ["this.flags.set(m.id, m.ok && !this.flags.has(m.id) ? true : this.flags.get(m.id)!);", "blocker: state-in-output"],
   [
     "this.flags.set(m.id, (!this.flags.has(m.id) && m.ok) || m.n > 3 ? true : this.flags.get(m.id)!);",
-    "obstacle: state-in-output",
+    "blocker: state-in-output",
   ],
   ["const e = this.ballots.get(m.id); if (e) e.n = m.ok ? 1 : e.n;", "value 1 if has of ballots[m.id] if m.ok"],
-  ["this.flags.set(m.id, this.flags.has(m.id));", "obstacle: state-in-output"],
-  ["this.flags.set(m.id, m.ok);", "obstacle: overwrites"],
-  ["if (!this.flags.has(m.id)) this.flags.set(m.id, m.ok);", "obstacle: first-wins"],
+  ["this.flags.set(m.id, this.flags.has(m.id));", "blocker: state-in-output"],
+  ["this.flags.set(m.id, m.ok);", "blocker: overwrites"],
+  ["if (!this.flags.has(m.id)) this.flags.set(m.id, m.ok);", "blocker: first-wins"],
   ["this.names.set(m.id, this.names.get(m.id) ?? m.id);", "value m.id"],
   ["this.names.set(m.id, this.names.get(m.id)!);", "nothing"],
-  ["this.busy = m.ok ? this.a.has(m.id) : this.busy;", "obstacle: state-in-output"],
-  ["this.log.push(m.id);", "obstacle: appends"],
+  ["this.busy = m.ok ? this.a.has(m.id) : this.busy;", "blocker: state-in-output"],
+  ["this.log.push(m.id);", "blocker: appends"],
   ["this.a.add(m.id);", "element"],
   ["this.a.clear();", "delete"],
 ];

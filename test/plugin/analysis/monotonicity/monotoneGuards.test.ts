@@ -1,7 +1,7 @@
 /** Which conditions stay true once they are, whatever else comes. */
 import { viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
 import { nameCell } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
-import { cellsAsked, exactSize, isUpClosed } from "../../../../plugin/analysis/monotonicity/monotoneGuards.ts";
+import { cellsAsked, exactSize, isMonotoneGuard } from "../../../../plugin/analysis/monotonicity/monotoneGuards.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { componentOf } from "./component.ts";
 
@@ -165,7 +165,7 @@ describe("conditions on what grows", () => {
     const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
     const guards = view?.effects.at(-1)?.guards ?? [];
     expect(guards).not.toEqual([]);
-    expect(guards.every(({ formula }) => isUpClosed(formula, growing))).toBe(STAY.includes(condition));
+    expect(guards.every(({ formula }) => isMonotoneGuard(formula, growing))).toBe(STAY.includes(condition));
     expect(guards.some(({ formula }) => exactSize(formula, growing) !== undefined)).toBe(EXACT.includes(condition));
   });
 

@@ -57,7 +57,7 @@ describe("inferOrderSensitivity", () => {
             const forwarded = program.forwarded.flatMap((is, h) => (is ? [`h${String(h)}`] : []));
             const found = inferOrderSensitivity(role, { forwarded });
             seen += 1;
-            if (found.obstacles.length > 0) continue;
+            if (found.blockers.length > 0) continue;
             accepted += 1;
             const waits: Waits = program.handlers.map((_, h) => {
               const parking = found.parks[`h${String(h)}`];

@@ -200,5 +200,5 @@ test.each([
   const component = componentOf(
     `${BOTH} @On() left(${M}) { if (!this.done.has(m.id)) { ${ONCE} } } @On() right(${M}) { if (!this.done.has(m.id)) { ${other} } }`,
   );
-  expect(sensitivityOf(component).obstacles).toMatchObject([{ kind: "not-a-join", handler: "right", marks }]);
+  expect(sensitivityOf(component).blockers).toMatchObject([{ kind: "not-a-join", handler: "right", marks }]);
 });

@@ -227,5 +227,5 @@ test("a condition is said as it is written: that something is there, or that it 
   const component = componentOf(
     `${S("s")} @On() h(${M}) { this.s.add(m.id); if (!this.s.has(m.client)) from.take({ id: "a" }); if (this.s.size < 3) from.take({ id: "b" }); }`,
   );
-  expect(sensitivityOf(component, ["h"]).obstacles).toMatchObject([{ negated: true }, { negated: false }]);
+  expect(sensitivityOf(component, ["h"]).blockers).toMatchObject([{ negated: true }, { negated: false }]);
 });

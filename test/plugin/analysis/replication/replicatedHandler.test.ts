@@ -1,4 +1,4 @@
-import { judgeReplicated } from "../../../../plugin/analysis/replication/replicatedHandler.ts";
+import { checkReplicated } from "../../../../plugin/analysis/replication/replicatedHandler.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
 /** A store that is spread by `rows`, and by timers with the same keys, with a copy of `epoch` everywhere. */
@@ -31,13 +31,13 @@ export class Store {
 }
 `;
 
-function judge(body: string): ReturnType<typeof judgeReplicated> {
+function judge(body: string): ReturnType<typeof checkReplicated> {
   const role = roleOf(readSource(store(body)).protocol, "Store");
-  return judgeReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows", "timers.due"]) });
+  return checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows", "timers.due"]) });
 }
 
 function flawsOf(body: string): readonly string[] {
-  return [...new Set(judge(body).obstacles.map(({ flaw }) => flaw.kind))];
+  return [...new Set(judge(body).blockers.map(({ flaw }) => flaw.kind))];
 }
 
 describe("what every partition can do, each for its own entries", () => {
@@ -74,7 +74,7 @@ describe("who sends", () => {
     ["without a word about it", "for (const _ of this.rows) from.row({ key: '', value: 1 });"],
     ["in a list", "const all = [...this.rows.values()]; for (const row of all) from.row(row);"],
   ])("is each partition in a loop over entries, %s", (_what, body) => {
-    expect(judge(body)).toMatchObject({ sends: { "Client.row": { kind: "each" } }, obstacles: [] });
+    expect(judge(body)).toMatchObject({ sends: { "Client.row": { kind: "each" } }, blockers: [] });
   });
 
   it("is all of them together where entries are listed", () => {
@@ -198,8 +198,8 @@ describe("what they cannot do", () => {
       readSource(store("this.epoch += 1;").replace("@On() all", "@Fifo() @On() all")).protocol,
       "Store",
     );
-    const { obstacles } = judgeReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
-    expect(obstacles.map(({ flaw }) => flaw.kind)).toEqual(["fifo"]);
+    const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
+    expect(blockers.map(({ flaw }) => flaw.kind)).toEqual(["fifo"]);
   });
 });
 
@@ -239,7 +239,7 @@ describe("what arrived in a message is frozen, so partitions cannot change it in
     ["{ ...m, inner: m.inner }", "row.inner.n += 1;", true],
   ])("kept as %s, with %s", (entry, change, isFrozen) => {
     const role = roleOf(readSource(keeper(entry, change)).protocol, "Keeper");
-    const { obstacles } = judgeReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
-    expect(obstacles.map(({ flaw }) => flaw.kind)).toEqual(isFrozen ? ["throws"] : []);
+    const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
+    expect(blockers.map(({ flaw }) => flaw.kind)).toEqual(isFrozen ? ["throws"] : []);
   });
 });

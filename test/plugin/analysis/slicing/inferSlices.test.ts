@@ -1,5 +1,5 @@
 /** Which statements leave a handler together with the state that goes with them, and why others do not. */
-import { inferCuts, smallestStatements, type CutObstacle } from "../../../../plugin/analysis/slicing/inferSlices.ts";
+import { inferSlices, smallestStatements, type SliceBlocker } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import type { Effect } from "../../../../plugin/model/effect.ts";
 import type { Handler, Protocol, Role } from "../../../../plugin/model/protocol.ts";
@@ -51,29 +51,29 @@ function readGo(body: string, members = ""): Read {
 }
 
 /** Cuts the effects on `votes`, `done`, `log` and the timer, and all sends of `decided` and `tell`, out of `go`. */
-function cutOut(body: string, members = "", owned = OWNED): { cuts: readonly Leaving[]; refused: readonly string[] } {
+function cutOut(body: string, members = "", owned = OWNED): { slices: readonly Leaving[]; refused: readonly string[] } {
   const { protocol, role, handler } = readGo(body, members);
   const leaves = (effect: Effect): boolean =>
     effect.kind === "send"
       ? ["decided", "tell"].includes(effect.message)
       : owned.includes(inferEffectFootprint(effect).writes?.field ?? "");
   const effects = (handler.body?.effects ?? []).filter(leaves).map(({ id }) => id);
-  const { cuts, refused } = inferCuts(protocol, role, handler, effects, owned);
+  const { slices, refused } = inferSlices(protocol, role, handler, effects, owned);
   return {
-    cuts: cuts.map(({ region, live, hoisted, whole }) => ({
+    slices: slices.map(({ region, live, hoisted, whole }) => ({
       text: textAt(protocol, region.span).replace(/\s+/g, " "),
       live: live.map(({ name, columns }) => [name, ...(columns ?? [])].join(" ")),
       ahead: hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`),
       whole,
     })),
-    refused: refused.map(({ obstacle }) => nameObstacle(protocol, obstacle)),
+    refused: refused.map(({ blocker }) => nameBlocker(protocol, blocker)),
   };
 }
 
-function nameObstacle(protocol: Protocol, obstacle: CutObstacle): string {
-  return obstacle.kind === "torn"
-    ? `torn between ${obstacle.owned} and ${obstacle.other}: ${textAt(protocol, obstacle.operand.span)}`
-    : obstacle.kind;
+function nameBlocker(protocol: Protocol, blocker: SliceBlocker): string {
+  return blocker.kind === "torn"
+    ? `torn between ${blocker.owned} and ${blocker.other}: ${textAt(protocol, blocker.operand.span)}`
+    : blocker.kind;
 }
 
 const COUNT = `const voters = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, voters.add(from.id));`;
@@ -82,22 +82,22 @@ const GO = "@On() go(m: { id: string; n: number; value: string }, from: Ref<Clie
 describe("cuts of statements with state", () => {
   it("lets all of a handler leave, which may throw then", () => {
     const body = `${COUNT} if (voters.size < BigInt(m.id)) return; this.clients.at(m.id).decided({ id: m.id });`;
-    expect(cutOut(`${GO} { ${body} }`)).toMatchObject({ cuts: [{ text: `{ ${body} }`.slice(2, -2), whole: true }] });
+    expect(cutOut(`${GO} { ${body} }`)).toMatchObject({ slices: [{ text: `{ ${body} }`.slice(2, -2), whole: true }] });
   });
 
   it("takes the rest of a handler along, with its early ends, and forwards once", () => {
     const rest = `${COUNT} if (this.done.has(m.id)) return; if (voters.size >= this.members.size) { this.done.add(m.id); this.clients.at(m.id).decided({ id: m.id }); }`;
     expect(cutOut(`${GO} { this.epoch += 1; ${rest} }`)).toEqual({
-      cuts: [{ text: rest, live: ["m id"], ahead: [], whole: false }],
+      slices: [{ text: rest, live: ["m id"], ahead: [], whole: false }],
       refused: [],
     });
   });
 
   it("leaves guards on other state behind, and computes other state before", () => {
-    const { cuts } = cutOut(
+    const { slices } = cutOut(
       `${GO} { if (this.open.has(m.id)) { this.done.add(m.id); from.decided({ id: m.id, n: this.epoch }); } }`,
     );
-    expect(cuts).toEqual([
+    expect(slices).toEqual([
       {
         text: "this.done.add(m.id); from.decided({ id: m.id, n: this.epoch });",
         live: ["m id"],
@@ -108,51 +108,51 @@ describe("cuts of statements with state", () => {
   });
 
   it("takes an expression apart that reads state of both sides", () => {
-    const { cuts } = cutOut(`${GO} { from.decided({ id: m.id, n: this.done.size + this.epoch }); this.epoch += 1; }`);
-    expect(cuts).toMatchObject([{ ahead: ["epoch = this.epoch"], live: ["m id"] }]);
+    const { slices } = cutOut(`${GO} { from.decided({ id: m.id, n: this.done.size + this.epoch }); this.epoch += 1; }`);
+    expect(slices).toMatchObject([{ ahead: ["epoch = this.epoch"], live: ["m id"] }]);
   });
 
   it("takes loops over configuration, and over its own state, along", () => {
     const loops = `this.done.add(m.id); for (const p of this.members) p.tell({ id: m.id, n: 1 }); for (const id of this.done) this.clients.at(id).decided({ id });`;
-    expect(cutOut(`${GO} { this.epoch += 1; ${loops} }`).cuts).toMatchObject([{ text: loops }]);
+    expect(cutOut(`${GO} { this.epoch += 1; ${loops} }`).slices).toMatchObject([{ text: loops }]);
   });
 
   it("goes into a helper with one caller, and takes a helper with several along", () => {
     const helper = `private note(id: string): void { if (this.done.has(id)) return; this.done.add(id); }`;
-    expect(cutOut(`${GO} { this.note(m.id); this.epoch += 1; }`, helper).cuts).toMatchObject([
+    expect(cutOut(`${GO} { this.note(m.id); this.epoch += 1; }`, helper).slices).toMatchObject([
       { text: "this.note(m.id);" },
     ]);
     const again = `${helper} @On() other(m: { id: string }): void { this.note(m.id); }`;
-    expect(cutOut(`${GO} { this.epoch += 1; this.note(m.id); }`, again).cuts).toMatchObject([
+    expect(cutOut(`${GO} { this.epoch += 1; this.note(m.id); }`, again).slices).toMatchObject([
       { text: "this.note(m.id);" },
     ]);
     const mixed = `private note(id: string): void { this.epoch += 1; if (this.done.has(id)) return; this.done.add(id); }`;
-    expect(cutOut(`${GO} { this.note(m.id); this.next += 1; }`, mixed).cuts).toMatchObject([
+    expect(cutOut(`${GO} { this.note(m.id); this.next += 1; }`, mixed).slices).toMatchObject([
       { text: "if (this.done.has(id)) return; this.done.add(id);", live: ["id"] },
     ]);
   });
 
   it("lets timers leave when they are owned", () => {
     const set = `this.votes.set(m.id, new Set()); this.timers.expire.set(10, m.id);`;
-    expect(cutOut(`${GO} { this.epoch += 1; ${set} }`).cuts).toMatchObject([{ text: set }]);
+    expect(cutOut(`${GO} { this.epoch += 1; ${set} }`).slices).toMatchObject([{ text: set }]);
   });
 
   it("computes an argument before that changes what stays", () => {
-    const { cuts, refused } = cutOut(`${GO} { this.members.at(m.id).tell({ id: m.id, n: this.next++ }); }`, "", []);
+    const { slices, refused } = cutOut(`${GO} { this.members.at(m.id).tell({ id: m.id, n: this.next++ }); }`, "", []);
     expect(refused).toEqual([]);
-    expect(cuts).toMatchObject([{ ahead: ["next = this.next++"], whole: false }]);
+    expect(slices).toMatchObject([{ ahead: ["next = this.next++"], whole: false }]);
   });
 
   it("makes several forwards where something that stays is between", () => {
-    const { cuts } = cutOut(`${GO} { this.done.add(m.id); this.epoch += 1; this.votes.delete(m.id); }`);
-    expect(cuts.map(({ text }) => text)).toEqual(["this.done.add(m.id);", "this.votes.delete(m.id);"]);
+    const { slices } = cutOut(`${GO} { this.done.add(m.id); this.epoch += 1; this.votes.delete(m.id); }`);
+    expect(slices.map(({ text }) => text)).toEqual(["this.done.add(m.id);", "this.votes.delete(m.id);"]);
   });
 
   it("takes a loop's turn, but not the end of the turn", () => {
-    const { cuts } = cutOut(
+    const { slices } = cutOut(
       `${GO} { for (const p of this.members) { if (p.id === m.id) continue; this.epoch += 1; this.done.add(p.id); } }`,
     );
-    expect(cuts).toMatchObject([{ text: "this.done.add(p.id);" }]);
+    expect(slices).toMatchObject([{ text: "this.done.add(p.id);" }]);
   });
 
   it.each<readonly [string, string]>([
@@ -171,19 +171,19 @@ describe("cuts of statements with state", () => {
 });
 
 test.each(CASES.map(([body, found, members = ""]) => [body, found, members] as const))("%s", (body, found, members) => {
-  const { cuts, refused } = cutOut(`${GO} { ${body} }`, members);
-  expect([...cuts.map(({ text, ahead }) => [text, ...ahead].join(" after ")), ...refused]).toEqual(found);
+  const { slices, refused } = cutOut(`${GO} { ${body} }`, members);
+  expect([...slices.map(({ text, ahead }) => [text, ...ahead].join(" after ")), ...refused]).toEqual(found);
 });
 
 describe("what is asked for", () => {
   it("is taken with nothing else when no state goes along", () => {
-    const { cuts } = cutOut(`${GO} { const n = m.n; from.decided({ id: m.id }); }`, "", []);
-    expect(cuts).toMatchObject([{ text: "from.decided({ id: m.id });", whole: false }]);
+    const { slices } = cutOut(`${GO} { const n = m.n; from.decided({ id: m.id }); }`, "", []);
+    expect(slices).toMatchObject([{ text: "from.decided({ id: m.id });", whole: false }]);
   });
 
   it("stays when its state does", () => {
     const { protocol, role, handler } = readGo(`${GO} { this.done.add(m.id); this.timers.expire.set(10, m.id); }`);
-    expect(inferCuts(protocol, role, handler, [0, 1]).refused.map(({ obstacle }) => obstacle.kind)).toEqual([
+    expect(inferSlices(protocol, role, handler, [0, 1]).refused.map(({ blocker }) => blocker.kind)).toEqual([
       "stays",
       "stays",
     ]);

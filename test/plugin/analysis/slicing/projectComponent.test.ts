@@ -1,5 +1,5 @@
 /** What is left of a handler, and what runs elsewhere, as plain handlers. */
-import { inferCuts } from "../../../../plugin/analysis/slicing/inferSlices.ts";
+import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { projectComponent } from "../../../../plugin/analysis/slicing/projectComponent.ts";
 import { isForwarded, isForwardedValue } from "../../../../plugin/analysis/footprints/forwardedValue.ts";
@@ -21,7 +21,7 @@ interface Seen {
 }
 
 /** Takes all sends, records, and what is done to `done` and the timer out of `go`. */
-function takeOut(go: string): { readonly stays: Seen; readonly leaves: readonly Seen[] } {
+function decoupleComponent(go: string): { readonly stays: Seen; readonly leaves: readonly Seen[] } {
   const { protocol } =
     readSource(`@Role({ external: true }) export abstract class Client { abstract told(m: { id: string; n?: number }): void; }
 @Role() export class Member { @On() tell(m: { id: string; n: number }): void { void m; } }
@@ -45,9 +45,9 @@ function takeOut(go: string): { readonly stays: Seen; readonly leaves: readonly 
       (one) => ["send", "append"].includes(one.kind) || OWNED.includes(inferEffectFootprint(one).writes?.field ?? ""),
     )
     .map(({ id }) => id);
-  const { cuts, refused } = inferCuts(protocol, role, handler, effects, OWNED);
+  const { slices, refused } = inferSlices(protocol, role, handler, effects, OWNED);
   expect(refused).toEqual([]);
-  const left = cuts.map((cut) => ({ handler: "go", cut }));
+  const left = slices.map((slice) => ({ handler: "go", slice }));
   const forwarded = left.map((one, i) => ({ ...one, name: `part${String(i)}` }));
   const [stays, ...others] = see(protocol, projectComponent(role, { handlers: ["go"], left, forwarded: [] }));
   const leaves = see(protocol, projectComponent(role, { handlers: [], left: [], forwarded }));
@@ -100,7 +100,7 @@ const forwarded = (what: string, number: number): string =>
 describe("projectComponent", () => {
   it("leaves conditions behind, and computes there what travels", () => {
     expect(
-      takeOut(
+      decoupleComponent(
         "this.epoch += 1; if (this.open.has(m.id)) { this.done.add(m.id); from.told({ id: m.id, n: this.epoch }); }",
       ),
     ).toMatchObject({
@@ -123,7 +123,7 @@ describe("projectComponent", () => {
 
   it("takes conditions along that stand inside, and what they read", () => {
     expect(
-      takeOut("this.epoch += 1; if (!this.done.has(m.id)) { this.done.add(m.id); from.told({ id: m.id }); }"),
+      decoupleComponent("this.epoch += 1; if (!this.done.has(m.id)) { this.done.add(m.id); from.told({ id: m.id }); }"),
     ).toMatchObject({
       stays: { effects: ["increment epoch 1"], reads: [], throws: [], root: "block(0){ statement(0) statement() }" },
       leaves: [
@@ -138,7 +138,7 @@ describe("projectComponent", () => {
   });
 
   it("has what may throw where it is evaluated", () => {
-    const { stays, leaves } = takeOut(
+    const { stays, leaves } = decoupleComponent(
       "if (BigInt(m.id) > 3n) return; this.timers.expire.set(this.epoch, m.id); this.journal.append({ id: m.id + String(BigInt(m.n)) }); this.epoch += 1;",
     );
     expect(stays).toMatchObject({
@@ -158,12 +158,12 @@ describe("projectComponent", () => {
   });
 
   it("has nothing of a handler that leaves as a whole, and what may throw there neither", () => {
-    const { stays, leaves } = takeOut("this.done.add(String(BigInt(m.id)));");
+    const { stays, leaves } = decoupleComponent("this.done.add(String(BigInt(m.id)));");
     expect([stays, ...leaves].map(({ throws }) => throws)).toEqual([[], ["BigInt(m.id)"]]);
   });
 
   it("addresses the node of a loop that stays", () => {
-    const { stays, leaves } = takeOut(
+    const { stays, leaves } = decoupleComponent(
       "for (const p of this.members) { this.open.set(p.id, 1); this.done.add(m.id); p.tell({ id: p.id, n: m.n }); }",
     );
     expect(stays.effects).toEqual(["set open[each this.members.ids] 1"]);
@@ -193,11 +193,13 @@ describe("projectComponent", () => {
       ["votes[m.id]"],
     ],
   ])("knows what travels wherever it is used, and promises nothing about it: %s", (body, effects, reads = []) => {
-    expect(takeOut(body).leaves).toMatchObject([{ effects, reads, isInjective: false }]);
+    expect(decoupleComponent(body).leaves).toMatchObject([{ effects, reads, isInjective: false }]);
   });
 
   it("takes a loop along as it is", () => {
-    const { leaves } = takeOut("this.epoch += 1; for (const p of this.members) p.tell({ id: p.id, n: this.epoch });");
+    const { leaves } = decoupleComponent(
+      "this.epoch += 1; for (const p of this.members) p.tell({ id: p.id, n: this.epoch });",
+    );
     expect(leaves.map(({ effects }) => effects)).toEqual([
       [`send all: { id: each this.members.ids, n: ${forwarded("epoch", 0)} }`],
     ]);

@@ -2,7 +2,7 @@
  * Handlers between which a detail decides about what leaves, and what travels: without each of them, some condition could be dropped and
  * no test would notice. All of them are roles of one file: to read a file costs more than to cut what is in it.
  */
-import { inferCuts } from "../../../../plugin/analysis/slicing/inferSlices.ts";
+import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import type { Effect } from "../../../../plugin/model/effect.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
@@ -55,9 +55,9 @@ function cutOut(i: number): readonly string[] {
   const role = roleOf(protocol, `Leader${String(i)}`);
   const handler = handlerOf(role, "go");
   const effects = (handler.body?.effects ?? []).filter(leaves).map(({ id }) => id);
-  const { cuts, refused } = inferCuts(protocol, role, handler, effects, OWNED);
+  const { slices, refused } = inferSlices(protocol, role, handler, effects, OWNED);
   return [
-    ...cuts.map(({ region, live, references, hoisted, whole }) => {
+    ...slices.map(({ region, live, references, hoisted, whole }) => {
       const names = [
         ...live.map(({ name, columns = [] }) => [name, ...columns].join(".")),
         ...references.map(({ name }) => `&${name}`),
@@ -66,7 +66,7 @@ function cutOut(i: number): readonly string[] {
       const text = textAt(protocol, region.span).replace(/\s+/g, " ");
       return [whole ? `all: ${text}` : text, ...names, ...ahead].join(" <- ");
     }),
-    ...refused.map(({ obstacle }) => obstacle.kind),
+    ...refused.map(({ blocker }) => blocker.kind),
   ];
 }
 

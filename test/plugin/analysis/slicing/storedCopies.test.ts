@@ -1,5 +1,5 @@
 /** What would be kept as it arrives, frozen: an object that the handler has made, under whatever name and in whatever it gets there. */
-import { inferCuts } from "../../../../plugin/analysis/slicing/inferSlices.ts";
+import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
@@ -82,7 +82,7 @@ test.each(CASES.map(([body, found], i) => [body, found, i] as const))("%s", (_, 
   const effects = (handler.body?.effects ?? []).filter((effect) =>
     OWNED.includes(inferEffectFootprint(effect).writes?.field ?? ""),
   );
-  const { cuts, refused } = inferCuts(
+  const { slices, refused } = inferSlices(
     protocol,
     role,
     handler,
@@ -90,7 +90,7 @@ test.each(CASES.map(([body, found], i) => [body, found, i] as const))("%s", (_, 
     OWNED,
   );
   expect([
-    ...cuts.map(({ region }) => textAt(protocol, region.span)),
-    ...refused.map(({ obstacle }) => obstacle.kind),
+    ...slices.map(({ region }) => textAt(protocol, region.span)),
+    ...refused.map(({ blocker }) => blocker.kind),
   ]).toEqual(found);
 });

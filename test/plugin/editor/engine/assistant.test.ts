@@ -74,16 +74,16 @@ describe.each([
   it("gives TypeScript's errors only in riven check", () => {
     workspace.write("checked/protocol.ts", withLine(countDecisions(VOTING)));
     workspace.write("checked/riven.plan.ts", PLAN);
-    const { findings } = compile(workspace.at("checked"));
-    expect([...new Set(findings.map(({ code }) => code))]).toEqual(["RVN100"]);
+    const { diagnostics } = compile(workspace.at("checked"));
+    expect([...new Set(diagnostics.map(({ code }) => code))]).toEqual(["RVN100"]);
   });
 
   it("leaves the last diagnostics and notes in the editor, at their new places", () => {
     const shown = (text: string): readonly (readonly [string, string])[] => {
       type(text, PLAN);
-      const findings = assistant.check(folder).findings.filter(({ code }) => code !== "RVN100");
+      const diagnostics = assistant.check(folder).diagnostics.filter(({ code }) => code !== "RVN100");
       const notes = [...assistant.lenses(file), ...assistant.hints(file)];
-      return [...findings.map(({ code, span }) => ({ text: code, span })), ...notes].map(({ text: said, span }) => [
+      return [...diagnostics.map(({ code, span }) => ({ text: code, span })), ...notes].map(({ text: said, span }) => [
         said,
         text.split("\n")[span.line - 1]?.slice(span.column - 1) ?? "",
       ]);
@@ -97,11 +97,11 @@ describe.each([
 test("a type error among names that resolve hides no refusal", () => {
   workspace.write("typed/protocol.ts", `${countDecisions(VOTING)}export const wrong: number = "";`);
   workspace.write("typed/riven.plan.ts", PLAN);
-  expect(compile(workspace.at("typed")).findings.map(({ code }) => code)).toEqual(["RVN100", "RVN301"]);
+  expect(compile(workspace.at("typed")).diagnostics.map(({ code }) => code)).toEqual(["RVN100", "RVN301"]);
 });
 
 test("a syntax error in an imported module is reported there", () => {
   workspace.write("lib.ts", "export const n = (;");
   workspace.write("importing/protocol.ts", `${VOTING}export { n } from "../lib.ts";`);
-  expect(compile(workspace.at("importing")).findings).toMatchObject([{ code: "RVN100", span: { file: "lib.ts" } }]);
+  expect(compile(workspace.at("importing")).diagnostics).toMatchObject([{ code: "RVN100", span: { file: "lib.ts" } }]);
 });

@@ -55,7 +55,7 @@ afterEach(() => {
 });
 
 const codes = (engine: Engine, folder: string): readonly string[] =>
-  engine.check(at(folder)).findings.map(({ code }) => code);
+  engine.check(at(folder)).diagnostics.map(({ code }) => code);
 
 describe("Engine", () => {
   it("knows what riven means where it is not installed", () => {
@@ -123,7 +123,7 @@ describe("Engine", () => {
     engine.check(at("echo"));
     write("echo/riven.plan.ts", `import { plan } from "riven";\nexport default plan(Nobody, {});\n`);
     expect(engine.changedOnDisk([{ file: at("echo/riven.plan.ts"), kind: "created" }])).toEqual([at("echo")]);
-    expect(engine.check(at("echo")).findings).toEqual(compile(at("echo")).findings);
+    expect(engine.check(at("echo")).diagnostics).toEqual(compile(at("echo")).diagnostics);
     expect(codes(engine, "echo")).not.toEqual([]);
     rmSync(at("echo/riven.plan.ts"));
     engine.changedOnDisk([{ file: at("echo/riven.plan.ts"), kind: "deleted" }]);

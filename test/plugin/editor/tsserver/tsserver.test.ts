@@ -2,11 +2,11 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Finding } from "../../../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { messageOf } from "../../../../plugin/editor/messageOf.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { installRiven } from "./installRiven.ts";
-import { TypeScriptServer, type Diagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
+import { TypeScriptServer, type ServerDiagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
 
 const root = join(__dirname, "../../../..");
 const FIXTURES = ["acks-without-key", "banned-in-the-half-that-left", "marks-by-label"];
@@ -66,13 +66,13 @@ function applied(text: string, { textChanges }: FileChanges): string {
   );
 }
 
-/** A finding as the server sends it. */
-function sent({ code, span, ...finding }: Finding): object {
+/** A diagnostic as the server sends it. */
+function sent({ code, span, ...diagnostic }: Diagnostic): object {
   return {
     code: Number(code.slice(3)),
     start: { line: span.line, offset: span.column },
     end: { line: span.endLine, offset: span.endColumn },
-    text: expect.stringContaining(messageOf({ code, span, ...finding })) as string,
+    text: expect.stringContaining(messageOf({ code, span, ...diagnostic })) as string,
   };
 }
 
@@ -86,22 +86,22 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
   });
   afterAll(() => server.stop());
 
-  const ours = async (file: string): Promise<readonly Diagnostic[]> => {
+  const ours = async (file: string): Promise<readonly ServerDiagnostic[]> => {
     const parts = ["semanticDiagnosticsSync", "suggestionDiagnosticsSync"].map((command) =>
-      server.ask<readonly Diagnostic[]>(command, { file }),
+      server.ask<readonly ServerDiagnostic[]>(command, { file }),
     );
     return (await Promise.all(parts)).flat().filter(({ source }) => source === "riven");
   };
 
   test.each(FIXTURES)("says of %s what riven check says", async (name) => {
-    const { findings } = compile(join(project, name));
+    const { diagnostics } = compile(join(project, name));
     for (const part of ["protocol.ts", "riven.plan.ts"]) {
       const file = join(project, name, part);
       server.tell("open", { file });
-      const expected = findings.filter(({ span }) => span.file === `${name}/${part}`);
+      const expected = diagnostics.filter(({ span }) => span.file === `${name}/${part}`);
       expect(await ours(file)).toMatchObject(expected.map(sent));
     }
-    expect(findings.length).toBeGreaterThan(0);
+    expect(diagnostics.length).toBeGreaterThan(0);
   });
 
   test("mends what it finds, and sees that it is gone", async () => {
@@ -109,13 +109,13 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     server.tell("open", { file, fileContent: LEDGER });
     const event = server.event("semanticDiag");
     server.tell("geterr", { files: [file], delay: 0 });
-    const { diagnostics } = (await event) as { readonly diagnostics: readonly Diagnostic[] };
-    const [finding] = diagnostics;
+    const { diagnostics } = (await event) as { readonly diagnostics: readonly ServerDiagnostic[] };
+    const [diagnostic] = diagnostics;
     expect(diagnostics.map(({ code }) => code)).toEqual([111]);
 
     const place = {
-      ...{ file, startLine: finding?.start.line, startOffset: finding?.start.offset },
-      ...{ endLine: finding?.end.line, endOffset: finding?.end.offset },
+      ...{ file, startLine: diagnostic?.start.line, startOffset: diagnostic?.start.offset },
+      ...{ endLine: diagnostic?.end.line, endOffset: diagnostic?.end.offset },
     };
     const fixes = await server.ask<
       readonly { readonly description: string; readonly changes: readonly FileChanges[] }[]

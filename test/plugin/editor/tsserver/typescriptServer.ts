@@ -9,7 +9,7 @@ export interface Place {
   readonly offset: number;
 }
 
-export interface Diagnostic {
+export interface ServerDiagnostic {
   readonly start: Place;
   readonly end: Place;
   readonly text: string;

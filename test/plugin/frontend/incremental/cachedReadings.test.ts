@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceFile } from "ts-morph";
-import { KeptReadings } from "../../../../plugin/frontend/incremental/cachedReadings.ts";
+import { CachedReadings } from "../../../../plugin/frontend/incremental/cachedReadings.ts";
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
@@ -30,14 +30,14 @@ const edits: readonly ((text: string, method: string) => string)[] = [
   (text, method) => text.replace(method, `${method} /* `),
 ];
 
-describe("KeptReadings", () => {
+describe("CachedReadings", () => {
   it.each(names)("changes nothing: %s", (name) => {
     const folder = join(FIXTURES, name);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
     const open = openInMemory(
       Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])),
     );
-    const kept = new KeptReadings();
+    const kept = new CachedReadings();
     const check = (): void => {
       expect(readProtocol({ ...open, kept })).toEqual(readProtocol(open));
       expect(validateLanguage({ ...open, kept })).toEqual(validateLanguage(open));
@@ -69,7 +69,7 @@ describe("KeptReadings", () => {
 }
 `,
     });
-    const kept = new KeptReadings();
+    const kept = new CachedReadings();
     const bodies = (): readonly unknown[] =>
       readProtocol({ ...open, kept }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
     const [put, take] = bodies();

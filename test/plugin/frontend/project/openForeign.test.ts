@@ -1,4 +1,4 @@
-/** What is read from somebody else's program is what our own project gives: findings, fixes and components. */
+/** What is read from somebody else's program is what our own project gives: diagnostics, fixes and components. */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Project } from "ts-morph";
@@ -35,6 +35,6 @@ test.each(opened.map((open) => [open.folder.slice(root.length + 1), open] as con
   });
   const fixes = open === opened[0]; // each that is tried is a compilation
   const [theirs, ours] = [foreign, open].map((one) => compileProject(one, { fixes }));
-  expect(theirs?.findings).toEqual(ours?.findings);
+  expect(theirs?.diagnostics).toEqual(ours?.diagnostics);
   expect(theirs?.files).toEqual(ours?.files);
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import type { Finding } from "../../../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { openInMemory, openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../../../../plugin/frontend/syntax/source/spanOf.ts";
@@ -24,10 +24,10 @@ function write(files: { readonly [path: string]: string }): void {
   }
 }
 
-function findingsOf(folder: string): readonly Finding[] {
+function diagnosticsOf(folder: string): readonly Diagnostic[] {
   const result = openProject(folder);
-  if (result.findings === undefined) throw new Error("expected findings");
-  return result.findings;
+  if (result.diagnostics === undefined) throw new Error("expected diagnostics");
+  return result.diagnostics;
 }
 
 const role = (name: string): string => `import { Role } from "riven";\n@Role()\nexport class ${name} {}\n`;
@@ -35,7 +35,7 @@ const role = (name: string): string => `import { Role } from "riven";\n@Role()\n
 describe("openProject", () => {
   it("opens the voting sample with the repository's compiler options", () => {
     const result = openProject(join(repository, "samples/voting"));
-    if (result.findings !== undefined) throw new Error(JSON.stringify(result.findings));
+    if (result.diagnostics !== undefined) throw new Error(JSON.stringify(result.diagnostics));
     const { root, folder, sources, plan } = result.project;
     expect(root).toBe(repository);
     expect(folder).toBe(join(repository, "samples/voting"));
@@ -70,7 +70,7 @@ describe("openProject", () => {
       "p/.cache/f.ts": role("F"),
     });
     const result = openProject(join(scratch, "p"));
-    if (result.findings !== undefined) throw new Error(JSON.stringify(result.findings));
+    if (result.diagnostics !== undefined) throw new Error(JSON.stringify(result.diagnostics));
     expect(result.project.sources.map((source) => source.getFilePath().slice(scratch.length))).toEqual([
       "/p/parts/more.ts",
       "/p/protocol.ts",
@@ -107,32 +107,32 @@ export class Server {
 `,
     });
     const result = openProject(scratch);
-    if (result.findings !== undefined) throw new Error(JSON.stringify(result.findings));
+    if (result.diagnostics !== undefined) throw new Error(JSON.stringify(result.diagnostics));
     expect(validateLanguage(result.project).map(({ code }) => code)).toEqual(codes);
   });
 
   it("says what is missing, with the place", () => {
     write({ "p/protocol.ts": role("A") });
-    expect(findingsOf(join(scratch, "q"))).toMatchObject([{ code: "RVN400" }]);
-    expect(findingsOf(join(scratch, "p/protocol.ts"))).toMatchObject([
+    expect(diagnosticsOf(join(scratch, "q"))).toMatchObject([{ code: "RVN400" }]);
+    expect(diagnosticsOf(join(scratch, "p/protocol.ts"))).toMatchObject([
       { code: "RVN400", message: expect.stringContaining("is a file") as string },
     ]);
-    expect(findingsOf(join(scratch, "p"))).toMatchObject([{ code: "RVN401" }]);
+    expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([{ code: "RVN401" }]);
     write({ "tsconfig.json": `{ "compilerOptions": { "strict": true, "target": "es1066" } }` });
-    expect(findingsOf(join(scratch, "p"))).toMatchObject([
+    expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([
       { code: "RVN402", span: { file: "tsconfig.json", line: 1 } },
     ]);
     write({ "tsconfig.json": `{\n  "compilerOptions": { "strict": true \n` });
-    expect(findingsOf(join(scratch, "p"))).toMatchObject([
+    expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([
       { code: "RVN402", span: { file: "tsconfig.json", line: 3 } },
     ]);
     write({
       "tsconfig.json": `{ "files": [], "compilerOptions": { "lib": ["es2022"] } }`,
       "p/protocol.ts": "export class A {}",
     });
-    expect(findingsOf(join(scratch, "p"))).toMatchObject([{ code: "RVN403", span: { file: "p/protocol.ts" } }]);
+    expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([{ code: "RVN403", span: { file: "p/protocol.ts" } }]);
     mkdirSync(join(scratch, "empty"));
-    expect(findingsOf(join(scratch, "empty"))).toMatchObject([
+    expect(diagnosticsOf(join(scratch, "empty"))).toMatchObject([
       { code: "RVN403", message: expect.stringContaining("no TypeScript source") as string },
     ]);
   });

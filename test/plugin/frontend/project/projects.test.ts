@@ -19,11 +19,11 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 const OPTIONS = { target: "es2022", module: "nodenext" };
-const codes = (): readonly string[] => compile(join(root, "p")).findings.map(({ code }) => code);
+const codes = (): readonly string[] => compile(join(root, "p")).diagnostics.map(({ code }) => code);
 
 function emitted(name: string): string | undefined {
-  const { files, findings } = compile(join(root, "p"));
-  expect(findings).toEqual([]);
+  const { files, diagnostics } = compile(join(root, "p"));
+  expect(diagnostics).toEqual([]);
   return files.find(({ path }) => path === `p/rewritten/${name}`)?.text;
 }
 
@@ -59,7 +59,7 @@ test("the analysis sees null in the types of a project that is not strict", () =
   const keys = `${NORMAL}\nexport declare const name: string | null;`;
   writeFiles(root, { "tsconfig.json": { compilerOptions: { ...OPTIONS, strict: false } }, ...storeProtocol({ keys }) });
   const opened = openProject(join(root, "p"));
-  const source = opened.findings === undefined ? opened.project.sources[0] : undefined;
+  const source = opened.diagnostics === undefined ? opened.project.sources[0] : undefined;
   expect(source?.getVariableDeclaration("name")?.getType().getText()).toBe("string | null");
 });
 

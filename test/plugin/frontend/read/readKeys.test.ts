@@ -31,22 +31,24 @@ export const WIDTH = 3;
 `;
 const checksum = `export function checksum(text: string): number { let n = 0; for (const c of text) n += c.length; return n; }`;
 
-function read(by: string): { readonly keys: unknown; readonly findings: readonly string[] } {
+function read(by: string): { readonly keys: unknown; readonly diagnostics: readonly string[] } {
   const text =
     `import { plan } from "riven";\n` +
     `import { Shop, prefix, bucketOf, entryOf, folded, orderOf, strict, salted, hidden, idOf, WIDTH } from "./protocol.ts";\n` +
     `import { checksum as sum } from "./checksum.ts";\n` +
     `export default plan(Shop, { main: { by: ${by}, into: 3 } });`;
   const open = openInMemory({ "protocol.ts": protocol, "checksum.ts": checksum, "riven.plan.ts": text });
-  const { plans, findings } = readPlans(open, roleDeclarations(open.sources));
+  const { plans, diagnostics } = readPlans(open, roleDeclarations(open.sources));
   const request = plans[0]?.components[0]?.by;
-  const said = findings.map(({ code, message, span }) => `${code} at ${text.slice(span.start, span.end)}: ${message}`);
-  if (request === undefined) return { keys: undefined, findings: said };
+  const said = diagnostics.map(
+    ({ code, message, span }) => `${code} at ${text.slice(span.start, span.end)}: ${message}`,
+  );
+  if (request === undefined) return { keys: undefined, diagnostics: said };
   const keys =
     request.kind === "everywhere"
       ? request.key.map(printTerm)
       : Object.entries(request.keys).map(([handler, key]) => `${handler}: ${key.map(printTerm).join(", ")}`);
-  return { keys, findings: said };
+  return { keys, diagnostics: said };
 }
 
 describe("a key that is a function", () => {
@@ -74,12 +76,12 @@ describe("a key that is a function", () => {
     ["methods", "(m) => m.key.slice(0, WIDTH).toLowerCase()", [".toLowerCase(.slice(m.key, 0, 3))"]],
     ["a part of a text", '(m) => m.key.split("/")[0]', ['.0(.split(m.key, "/"))']],
   ])("may be %s", (_, by, expected) => {
-    expect(read(by)).toEqual({ keys: expected, findings: [] });
+    expect(read(by)).toEqual({ keys: expected, diagnostics: [] });
   });
 
   it("may be given for each handler", () => {
     const by = '{ put: (m) => prefix(m.key), get: "key" }';
-    expect(read(by)).toEqual({ keys: ["put: prefix(m.key)", "get: m.key"], findings: [] });
+    expect(read(by)).toEqual({ keys: ["put: prefix(m.key)", "get: m.key"], diagnostics: [] });
   });
 
   it.each([
@@ -96,9 +98,9 @@ describe("a key that is a function", () => {
     ["throw", "(m) => strict(m.key)", "a sender must not fail"],
     ["prefix", "prefix", "written out"],
   ])("is refused at %s", (_, by, message) => {
-    const { keys, findings } = read(by);
+    const { keys, diagnostics } = read(by);
     expect(keys).toBeUndefined();
-    expect(findings).toHaveLength(1);
-    expect(findings[0]).toContain(message);
+    expect(diagnostics).toHaveLength(1);
+    expect(diagnostics[0]).toContain(message);
   });
 });

@@ -23,13 +23,13 @@ function column(...path: readonly string[]): Term {
 
 describe("readPlans", () => {
   it("has nothing to read without a plan file", () => {
-    expect(read(undefined)).toMatchObject({ plans: [], findings: [] });
+    expect(read(undefined)).toMatchObject({ plans: [], diagnostics: [] });
   });
 
   it("reads the plan of the voting sample, with places", () => {
     const sample = readFileSync(resolve(__dirname, "../../../../samples/voting/riven.plan.ts"), "utf8");
-    const { plans, findings, text } = read(sample.replace(/^import.*$/gm, ""));
-    expect(findings).toEqual([]);
+    const { plans, diagnostics, text } = read(sample.replace(/^import.*$/gm, ""));
+    expect(diagnostics).toEqual([]);
     expect(plans.map(({ role }) => role)).toEqual(["Leader", "Participant"]);
     const [collector, broadcaster] = plans[0]?.components ?? [];
     expect(collector).toMatchObject({
@@ -53,8 +53,10 @@ describe("readPlans", () => {
       { kind: "perHandler", keys: { voted: [column("id")], propose: [column("order", "sku"), column("id")] } },
     ],
   ])("reads %s as a key", (_, by, expected) => {
-    const { plans, findings } = read(`export default plan(Leader, { a: { moves: ["voted"], by: ${by}, into: 1_0 } });`);
-    expect(findings).toEqual([]);
+    const { plans, diagnostics } = read(
+      `export default plan(Leader, { a: { moves: ["voted"], by: ${by}, into: 1_0 } });`,
+    );
+    expect(diagnostics).toEqual([]);
     expect(plans[0]?.components[0]?.by).toMatchObject(expected);
     expect(plans[0]?.components[0]?.into?.partitions).toBe(10);
   });
@@ -67,12 +69,12 @@ describe("readPlans", () => {
         `import { plan as p } from "riven";\nimport * as all from "./protocol.ts";\nimport { Chief } from "./index.ts";\n` +
         `export default ([p(Chief, { a: { moves: ["voted"] as const } } satisfies object), p(all.Participant, ({ b: {} }))] as const);`,
     });
-    const { plans, findings } = readPlans(open, roleDeclarations(open.sources));
-    expect(findings).toEqual([]);
+    const { plans, diagnostics } = readPlans(open, roleDeclarations(open.sources));
+    expect(diagnostics).toEqual([]);
     expect(plans.map(({ role }) => role)).toEqual(["Leader", "Participant"]);
   });
 
-  // [code, what the finding is placed at, the plan file]
+  // [code, what the diagnostic is placed at, the plan file]
   const wrong: readonly (readonly [Code, string, string])[] = [
     ["RVN410", "import", `export const leader = plan(Leader, { a: { moves: ["voted"] } });`],
     ["RVN410", "{ role: Leader }", `export default { role: Leader };`],
@@ -119,22 +121,22 @@ describe("readPlans", () => {
   ];
 
   it.each(wrong)("%s at %s", (code, place, plan) => {
-    const { findings, text } = read(plan);
-    expect(findings.map((finding) => finding.code)).toEqual([code]);
-    const span = findings[0]?.span;
-    if (span === undefined) throw new Error("no finding");
+    const { diagnostics, text } = read(plan);
+    expect(diagnostics.map((diagnostic) => diagnostic.code)).toEqual([code]);
+    const span = diagnostics[0]?.span;
+    if (span === undefined) throw new Error("no diagnostic");
     expect(text.slice(span.start, span.end).startsWith(place)).toBe(true);
     expect(span.file).toBe("riven.plan.ts");
   });
 
   it("suggests what was meant", () => {
-    expect(read(`export default plan(Leader, { a: { move: ["voted"] } });`).findings[0]?.message).toContain(
+    expect(read(`export default plan(Leader, { a: { move: ["voted"] } });`).diagnostics[0]?.message).toContain(
       "Did you mean moves?",
     );
-    expect(read(`class Laeder {}\nexport default plan(Laeder, { a: {} });`).findings[0]?.message).toContain(
+    expect(read(`class Laeder {}\nexport default plan(Laeder, { a: {} });`).diagnostics[0]?.message).toContain(
       "Did you mean Leader?",
     );
-    expect(read(`class Bus {}\nexport default plan(Bus, { a: {} });`).findings[0]?.message).toContain(
+    expect(read(`class Bus {}\nexport default plan(Bus, { a: {} });`).diagnostics[0]?.message).toContain(
       "It has Leader, Participant.",
     );
   });

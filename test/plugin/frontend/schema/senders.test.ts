@@ -31,7 +31,7 @@ test("a handler that no role sends to accepts external roles", () => {
 
 test.each(SENDS)("a send from a role that from does not name is an error: %s", (body) => {
   const errors = (from: string): readonly string[] =>
-    compileGateway(body, `, from: ${from}`).findings.flatMap(({ severity, message }) =>
+    compileGateway(body, `, from: ${from}`).diagnostics.flatMap(({ severity, message }) =>
       severity === "error" ? [message] : [],
     );
   expect(errors("Ref<Monitor>")).toEqual(["Gateway sends Server.put, which accepts messages only from Monitor."]);

@@ -1,11 +1,11 @@
 /**
- * Every file in test/fixtures/language is a protocol. A line ends with `//! RVN104 console.log` for each finding that
+ * Every file in test/fixtures/language is a protocol. A line ends with `//! RVN104 console.log` for each diagnostic that
  * begins on it: the code, and the first line of the text that it is placed at. What is not announced must not be found.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Code } from "../../../../plugin/diagnostics/codes.ts";
-import type { Finding, Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic, Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
 
@@ -16,7 +16,7 @@ function read(name: string): string {
   return readFileSync(join(folder, name), "utf8");
 }
 
-function validate(text: string): readonly Finding[] {
+function validate(text: string): readonly Diagnostic[] {
   return validateLanguage(openInMemory({ "protocol.ts": text }));
 }
 
@@ -27,8 +27,8 @@ function announced(text: string): readonly string[] {
   });
 }
 
-function found(findings: readonly Finding[], text: string): readonly string[] {
-  return findings.map(({ code, span }) => {
+function found(diagnostics: readonly Diagnostic[], text: string): readonly string[] {
+  return diagnostics.map(({ code, span }) => {
     const [first = ""] = text.slice(span.start, span.end).split("\n");
     return `${String(span.line)}: ${code} ${first.replace(/\s*\/\/! .*$/, "")}`;
   });
@@ -49,15 +49,15 @@ function newLines(before: string, after: string): string {
   return changed.map((line) => line.replace(/\s*\/\/! .*$/, "")).join("\n");
 }
 
-function count(findings: readonly Finding[], code: Code): number {
-  return findings.filter((finding) => finding.code === code).length;
+function count(diagnostics: readonly Diagnostic[], code: Code): number {
+  return diagnostics.filter((diagnostic) => diagnostic.code === code).length;
 }
 
 describe("the language", () => {
   it.each(fixtures)("%s", (name) => {
     const text = read(name);
-    const findings = validate(text);
-    expect(found(findings, text).toSorted()).toEqual([...announced(text)].toSorted());
+    const diagnostics = validate(text);
+    expect(found(diagnostics, text).toSorted()).toEqual([...announced(text)].toSorted());
     const says = announced(text).length === 0;
     expect(name.startsWith("ok-")).toBe(says);
   });
@@ -67,15 +67,18 @@ describe("the language", () => {
     (name) => {
       const text = read(name);
       const before = validate(text);
-      for (const finding of before) {
-        for (const fix of finding.fixes) {
+      for (const diagnostic of before) {
+        for (const fix of diagnostic.fixes) {
           const after = validate(applied(fix, text));
-          const title = `${finding.code} at line ${String(finding.span.line)}: ${fix.title}`;
+          const title = `${diagnostic.code} at line ${String(diagnostic.span.line)}: ${fix.title}`;
           expect(newLines(text, applied(fix, text))).toMatchSnapshot(title);
           const codes = new Set([...before, ...after].map(({ code }) => code));
           const more = [...codes].filter((code) => count(after, code) > count(before, code));
           expect({ title, more }).toEqual({ title, more: [] });
-          expect({ title, left: count(after, finding.code) }).toEqual({ title, left: count(before, finding.code) - 1 });
+          expect({ title, left: count(after, diagnostic.code) }).toEqual({
+            title,
+            left: count(before, diagnostic.code) - 1,
+          });
         }
       }
     },

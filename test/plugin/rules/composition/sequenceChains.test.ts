@@ -2,7 +2,7 @@
 import type { Channel, Component, Forward } from "../../../../plugin/model/component.ts";
 import type { SendEffect } from "../../../../plugin/model/effect.ts";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
-import { refuseSequenceChains } from "../../../../plugin/rules/composition/sequenceChains.ts";
+import { checkSequenceChains } from "../../../../plugin/rules/composition/sequenceChains.ts";
 import { handler, protocolOf, role, somewhere } from "../../../support/model.ts";
 
 type Told = readonly [from: string, channel: Channel, to: string];
@@ -36,7 +36,7 @@ function refusalsOf(told: readonly Told[], talking: string): readonly string[] {
       }));
     return { role: "Node", name, handlers: [name], forwards, partitioning: undefined, proofs: [] };
   });
-  return refuseSequenceChains(protocolOf(node, client), node, components).map(({ code }) => code);
+  return checkSequenceChains(protocolOf(node, client), node, components).map(({ code }) => code);
 }
 
 const IN_ORDER: Told = ["sender", "ordered", "receiver"];

@@ -3,27 +3,27 @@ import {
   applySource,
   codesOf,
   componentOf,
-  printFinding,
+  printDiagnostic,
   textAt,
   type Applied,
 } from "../../../support/protocolInMemory.ts";
 
-function only({ findings, protocol }: Applied): {
+function only({ diagnostics, protocol }: Applied): {
   readonly code: string;
   readonly at: string;
   readonly also: readonly string[];
 } {
-  const [finding, ...others] = findings;
-  if (finding === undefined || others.length > 0) {
-    throw new Error(`expected one finding:\n${findings.map((one) => printFinding(protocol, one)).join("\n")}`);
+  const [diagnostic, ...others] = diagnostics;
+  if (diagnostic === undefined || others.length > 0) {
+    throw new Error(`expected one diagnostic:\n${diagnostics.map((one) => printDiagnostic(protocol, one)).join("\n")}`);
   }
-  expect(finding.message).not.toMatch(/undefined|\[object/);
-  expect(finding.scenario.length).toBeGreaterThan(0);
-  expect(finding.advice).toBeDefined();
+  expect(diagnostic.message).not.toMatch(/undefined|\[object/);
+  expect(diagnostic.scenario.length).toBeGreaterThan(0);
+  expect(diagnostic.help).toBeDefined();
   return {
-    code: finding.code,
-    at: textAt(protocol, finding.span),
-    also: finding.related.map(({ span }) => textAt(protocol, span)),
+    code: diagnostic.code,
+    at: textAt(protocol, diagnostic.span),
+    also: diagnostic.related.map(({ span }) => textAt(protocol, span)),
   };
 }
 
@@ -59,7 +59,7 @@ describe("mutually independent decoupling", () => {
       lockServer,
       `plan(Locks, { asking: { moves: ["ask", "answer"] }, echoing: { moves: ["echo"] } })`,
     );
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Locks", "main").handlers).toEqual(["acquire", "release", "check"]);
     expect(componentOf(applied, "Locks", "asking")).toMatchObject({
       handlers: ["ask", "answer"],
@@ -70,13 +70,13 @@ describe("mutually independent decoupling", () => {
 
   it("does so when the plan names the field", () => {
     const applied = applySource(lockServer, `plan(Locks, { asking: { moves: ["asked"] } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Locks", "asking").handlers).toEqual(["ask", "answer"]);
   });
 
   it("does so when the plan names the field and a handler of it", () => {
     const applied = applySource(lockServer, `plan(Locks, { asking: { moves: ["ask", "asked"] } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Locks", "asking").handlers).toEqual(["ask", "answer"]);
   });
 
@@ -93,7 +93,7 @@ describe("mutually independent decoupling", () => {
   it("refuses to separate a reader, and tells how its caller knew better", () => {
     const applied = applySource(lockServer, `plan(Locks, { checking: { moves: ["check"] } })`);
     expect(only(applied)).toMatchObject({ code: "RVN202", at: "this.holders.get(m.id)" });
-    expect(applied.findings[0]?.scenario[1]).toContain("Whoever is told of it goes on");
+    expect(applied.diagnostics[0]?.scenario[1]).toContain("Whoever is told of it goes on");
   });
 
   it("refuses to separate a writer from a reader that stays", () => {
@@ -119,7 +119,7 @@ describe("mutually independent decoupling", () => {
       code: "RVN203",
     });
     const together = applySource(leases, `plan(Leases, { all: { moves: ["expire", "renew"] } })`);
-    expect(together.findings).toEqual([]);
+    expect(together.diagnostics).toEqual([]);
     expect(together.rewrite.roles[0]?.components.map(({ name }) => name)).toEqual(["all"]);
   });
 
@@ -134,7 +134,7 @@ describe("mutually independent decoupling", () => {
   @Every(50) ping(): void { for (const o of this.others) o.beat({ n: 0 }); }
 }`;
     const applied = applySource(beats, `plan(Beats, { beater: { moves: ["tick"] }, pinger: { moves: ["ping"] } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Beats", "pinger").handlers).toEqual(["ping"]);
   });
 
@@ -162,11 +162,11 @@ describe("mutually independent decoupling", () => {
     expect(only(applySource(table, `plan(Table, { rows: { moves: ["put"] } })`)).code).toBe("RVN212");
     expect(only(applySource(table, `plan(Table, { asker: { moves: ["ask"] } })`)).code).toBe("RVN212");
     expect(only(applySource(table, `plan(Table, { setter: { moves: ["set"] } })`)).code).toBe("RVN212");
-    expect(applySource(table, `plan(Table, { echoing: { moves: ["echo"] } })`).findings).toEqual([]);
+    expect(applySource(table, `plan(Table, { echoing: { moves: ["echo"] } })`).diagnostics).toEqual([]);
   });
 
   it("keeps handlers together that are not understood, also when neither names a field, and says so once", () => {
-    const dark = (one: string, other: string): string => `${CLIENT}
+    const opaque = (one: string, other: string): string => `${CLIENT}
 @Role() export class Dark {
   private limit = 3;
   @On() one(m: { id: string }): void { ${one} }
@@ -174,8 +174,8 @@ describe("mutually independent decoupling", () => {
   private run(text: string): void { eval(text); }
 }`;
     const plan = `plan(Dark, { part: { moves: ["one"] } })`;
-    expect(codesOf(applySource(dark("eval(m.id);", "eval(m.id);"), plan))).toEqual(["RVN212", "RVN212"]);
-    expect(only(applySource(dark("this.run(m.id);", "this.run(m.id);"), plan))).toMatchObject({
+    expect(codesOf(applySource(opaque("eval(m.id);", "eval(m.id);"), plan))).toEqual(["RVN212", "RVN212"]);
+    expect(only(applySource(opaque("this.run(m.id);", "this.run(m.id);"), plan))).toMatchObject({
       code: "RVN212",
       at: "eval(text)",
     });
@@ -198,16 +198,16 @@ describe("mutually independent decoupling", () => {
 
   it("keeps the @Fifo handlers of a class together", () => {
     expect(only(applySource(log, `plan(Log, { cutter: { moves: ["truncate"] } })`)).code).toBe("RVN211");
-    expect(applySource(log, `plan(Log, { log: { moves: ["append", "truncate"] } })`).findings).toEqual([]);
-    expect(applySource(log, `plan(Log, { noter: { moves: ["note"] } })`).findings).toEqual([]);
+    expect(applySource(log, `plan(Log, { log: { moves: ["append", "truncate"] } })`).diagnostics).toEqual([]);
+    expect(applySource(log, `plan(Log, { noter: { moves: ["note"] } })`).diagnostics).toEqual([]);
   });
 
   it("lets handlers part that send to @Fifo handlers of two roles, and none that may send to any", () => {
-    const station = (dark: string): string => `
+    const station = (opaque: string): string => `
 @Role() export class Station {
   private readonly tapes = peers(() => Tape);
   @On() note(m: { id: string }, from: Ref<Log>): void { from.append(m); }
-  @On() copy(m: { id: string }, from: Ref<Log>): void { ${dark} }
+  @On() copy(m: { id: string }, from: Ref<Log>): void { ${opaque} }
 }
 @Role() export class Log {
   private last = "";
@@ -217,14 +217,14 @@ describe("mutually independent decoupling", () => {
 }
 @Role() export class Tape { private last = ""; @Fifo() @On() write(m: { id: string }): void { this.last = m.id; } }`;
     const plan = `plan(Station, { notes: { moves: ["note"] } })`;
-    expect(applySource(station("for (const t of this.tapes) t.write(m);"), plan).findings).toEqual([]);
+    expect(applySource(station("for (const t of this.tapes) t.write(m);"), plan).diagnostics).toEqual([]);
     expect(only(applySource(station("eval(m.id);"), plan))).toMatchObject({ code: "RVN210", at: "from.append(m)" });
   });
 
   it("keeps handlers together that send to @Fifo handlers of one role", () => {
     expect(only(applySource(log, `plan(Writer, { cutter: { moves: ["second"] } })`)).code).toBe("RVN210");
-    expect(applySource(log, `plan(Writer, { cutter: { moves: ["first", "second"] } })`).findings).toEqual([]);
-    expect(applySource(log, `plan(Writer, { noter: { moves: ["third"] } })`).findings).toEqual([]);
+    expect(applySource(log, `plan(Writer, { cutter: { moves: ["first", "second"] } })`).diagnostics).toEqual([]);
+    expect(applySource(log, `plan(Writer, { noter: { moves: ["third"] } })`).diagnostics).toEqual([]);
   });
 
   it("counts a read that nothing depends on", () => {
@@ -263,7 +263,7 @@ describe("functional decoupling", () => {
 
   function whatLeaves(body: string, plan = OUT): readonly Left[] {
     const applied = applySource(withGo(body), plan);
-    expect(applied.findings.map((finding) => printFinding(applied.protocol, finding))).toEqual([]);
+    expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
     return componentOf(applied, "Leader", "out").forwards.map((forward) => ({
       region: textAt(applied.protocol, forward.region),
       live: forward.live.flatMap(({ name, columns }) => columns?.map((one) => `${name}.${one}`) ?? [name]),
@@ -455,7 +455,7 @@ describe("functional decoupling", () => {
   it("lets a send leave that uses no field, whatever a neighbour may change", () => {
     const body = `@On() go(m: { id: string }, from: Ref<Client>): void { from.granted({ id: m.id }); } @On() odd(m: { id: string }): void { eval(m.id); }`;
     const applied = applySource(withGo(body), `plan(Leader, { out: { moves: ["go -> Client.granted"] } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
   });
 
   it("refuses sends to @Fifo handlers", () => {
@@ -468,7 +468,7 @@ describe("functional decoupling", () => {
   it("splits a handler where a field takes a part of it along", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; this.seen.delete(m.id); }`;
     const applied = applySource(withGo(body), `plan(Leader, { out: { moves: ["seen"] } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Leader", "out").forwards.map(({ channel }) => channel)).toContain("ordered");
   });
 });

@@ -50,7 +50,7 @@ it.each([
     ferry(bought, boarding, more),
     `plan(Ferry, { ramp: { moves: ["permits", "board"${moves}] } })`,
   );
-  expect(applied.findings.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
+  expect(applied.diagnostics.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
     ["RVN217", `this.permits.has(${boarding})`],
   ]);
 });

@@ -4,7 +4,7 @@ import {
   applySource,
   codesOf,
   componentOf,
-  printFinding,
+  printDiagnostic,
   textAt,
   type Applied,
 } from "../../../support/protocolInMemory.ts";
@@ -24,21 +24,21 @@ function accepted(
   role: string,
   component: string,
 ): { readonly rules: readonly string[]; readonly forwards: readonly Forward[] } {
-  expect(applied.findings.map((finding) => printFinding(applied.protocol, finding))).toEqual([]);
+  expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
   const made = componentOf(applied, role, component);
   return { rules: made.proofs.map(({ rule }) => rule), forwards: made.forwards };
 }
 
 function refused(applied: Applied): { readonly code: string; readonly at: string } {
-  const [finding, ...others] = applied.findings;
+  const [diagnostic, ...others] = applied.diagnostics;
   expect(others).toEqual([]);
-  if (finding === undefined) throw new Error("It is accepted.");
-  expect(printFinding(applied.protocol, finding)).not.toMatch(/undefined|\[object/);
-  expect(finding.scenario.length).toBeGreaterThan(1);
-  expect(finding.advice).toBeDefined();
+  if (diagnostic === undefined) throw new Error("It is accepted.");
+  expect(printDiagnostic(applied.protocol, diagnostic)).not.toMatch(/undefined|\[object/);
+  expect(diagnostic.scenario.length).toBeGreaterThan(1);
+  expect(diagnostic.help).toBeDefined();
   return {
-    code: finding.code,
-    at: textAt(applied.protocol, finding.span),
+    code: diagnostic.code,
+    at: textAt(applied.protocol, diagnostic.span),
   };
 }
 
@@ -387,7 +387,7 @@ describe("fields and handlers that cannot be told apart", () => {
 }`;
     const plan = `plan(League, { fouls: { moves: ["foul", "tell"] }, table: { moves: ["points", "ask"] } })`;
     expect(refused(split(league, plan)).code).toBe("RVN218");
-    const [finding] = split(league, plan).findings;
-    expect(finding?.related.map(({ message }) => message).join(" ")).toContain("no order among themselves");
+    const [diagnostic] = split(league, plan).diagnostics;
+    expect(diagnostic?.related.map(({ message }) => message).join(" ")).toContain("no order among themselves");
   });
 });

@@ -1,5 +1,5 @@
 /** Which key a component gets when the plan names none: one that is legal, and spreads. */
-import { printKeyPart } from "../../../../plugin/model/printKeySegment.ts";
+import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
 import { applySource, componentOf } from "../../../support/protocolInMemory.ts";
 
 const node = (body: string, decorators: string): string => `
@@ -32,8 +32,8 @@ it.each([
 
 function keyOf(body: string, decorators: string): readonly string[] | undefined {
   const applied = applySource(node(body, decorators), "plan(Node, { main: { into: 2 } })");
-  expect(applied.findings.map(({ code, message }) => `${code} ${message}`)).toEqual([]);
-  return componentOf(applied, "Node", "main").partitioning?.keys["see"]?.map((part) => printKeyPart(part));
+  expect(applied.diagnostics.map(({ code, message }) => `${code} ${message}`)).toEqual([]);
+  return componentOf(applied, "Node", "main").partitioning?.keys["see"]?.map((part) => printKeySegment(part));
 }
 
 it("takes the sender for all where the order counts for one", () => {
@@ -41,12 +41,15 @@ it("takes the sender for all where the order counts for one", () => {
     "@Fifo() @On() log(m: { row: number }, from: Ref<Client>): void { this.seen.add(`${m.row}:${from.id}`); }";
   const source = node("this.seen.add(`${m.at.row}:${from.id}`);", `${more} @On()`);
   const applied = applySource(source, "plan(Node, { main: { into: 2 } })");
-  expect(applied.findings).toEqual([]);
+  expect(applied.diagnostics).toEqual([]);
   const keys = componentOf(applied, "Node", "main").partitioning?.keys ?? {};
-  expect(Object.values(keys).map((key) => key.map((part) => printKeyPart(part)))).toEqual([["from.id"], ["from.id"]]);
+  expect(Object.values(keys).map((key) => key.map((part) => printKeySegment(part)))).toEqual([
+    ["from.id"],
+    ["from.id"],
+  ]);
 });
 
 it("refuses what cannot be a key also where there is no state", () => {
   const applied = applySource(node("from.seen({ id: m.id });", "@On()"), 'plan(Node, { main: { by: "at", into: 2 } })');
-  expect(applied.findings.map(({ code }) => code)).toEqual(["RVN310"]);
+  expect(applied.diagnostics.map(({ code }) => code)).toEqual(["RVN310"]);
 });

@@ -1,7 +1,7 @@
 /** Keys through functions: what may be spread by them, how it is routed, and why the rest is refused. */
-import { printKeyPart } from "../../../../plugin/model/printKeySegment.ts";
+import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
 import type { Component } from "../../../../plugin/model/component.ts";
-import { applySource, componentOf, printFinding, textAt } from "../../../support/protocolInMemory.ts";
+import { applySource, componentOf, printDiagnostic, textAt } from "../../../support/protocolInMemory.ts";
 
 const PREAMBLE = `
 @Role({ external: true }) export abstract class Client {
@@ -27,7 +27,8 @@ function spread(body: string, by: string | undefined, others = ""): Component["p
     source(body, others),
     `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3 } })`,
   );
-  if (applied.findings.length > 0) return applied.findings.map((finding) => printFinding(applied.protocol, finding));
+  if (applied.diagnostics.length > 0)
+    return applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic));
   return componentOf(applied, "Node", "node").partitioning;
 }
 
@@ -36,9 +37,10 @@ function routes(body: string, by?: string, others = ""): { readonly [handler: st
     source(body, others),
     `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3 } })`,
   );
-  if (applied.findings.length > 0) return applied.findings.map((finding) => printFinding(applied.protocol, finding));
+  if (applied.diagnostics.length > 0)
+    return applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic));
   const keys = Object.entries(componentOf(applied, "Node", "node").partitioning?.keys ?? {});
-  return Object.fromEntries(keys.map(([name, key]) => [name, key.map((part) => printKeyPart(part)).join(", ")]));
+  return Object.fromEntries(keys.map(([name, key]) => [name, key.map((part) => printKeySegment(part)).join(", ")]));
 }
 
 function codes(body: string, by?: string, others = ""): readonly string[] {
@@ -93,7 +95,7 @@ describe("dependencies", () => {
     const more = body.includes("Door") ? door : "";
     const applied = applySource(source(body, more), `plan(Node, { node: { by: ${by}, into: 3 } })`);
     const found = Object.entries(componentOf(applied, "Node", "node").partitioning?.owners ?? {});
-    const printed = found.map(([field, key]) => [field, key.map((part) => printKeyPart(part)).join(", ")] as const);
+    const printed = found.map(([field, key]) => [field, key.map((part) => printKeySegment(part)).join(", ")] as const);
     expect(Object.fromEntries(printed)).toEqual(owners);
   });
 
@@ -101,10 +103,10 @@ describe("dependencies", () => {
     const body = `@Durable() private readonly kept = new Map<string, string>();
   @On() put(m: { a: string; b: string }): void { this.values.set(m.a, "x"); this.kept.set(JSON.stringify([m.a, m.b]), "x"); }`;
     const applied = applySource(source(body, ""), `plan(Node, { node: { by: "a", into: 3 } })`);
-    expect(applied.findings.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
+    expect(applied.diagnostics.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
       ["RVN325", 'this.kept.set(JSON.stringify([m.a, m.b]), "x")'],
     ]);
-    expect(applied.findings[0]?.message).toContain("nobody can compute `a`");
+    expect(applied.diagnostics[0]?.message).toContain("nobody can compute `a`");
   });
 
   it("routes by a function of the key, where no entry has two values of it", () => {

@@ -1,6 +1,6 @@
 /** Copies beside what is spread: what is accepted, in what form, and why the rest is refused. */
 import type { Component } from "../../../../plugin/model/component.ts";
-import { applySource, componentOf, printFinding, textAt, type Applied } from "../../../support/protocolInMemory.ts";
+import { applySource, componentOf, printDiagnostic, textAt, type Applied } from "../../../support/protocolInMemory.ts";
 
 const CLIENT = `
 @Role({ external: true }) export abstract class Client {
@@ -34,18 +34,18 @@ function apply(source: string): Applied {
 
 function accepted(source: string): Component["partitioning"] {
   const applied = apply(source);
-  expect(applied.findings.map((finding) => printFinding(applied.protocol, finding))).toEqual([]);
+  expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
   return componentOf(applied, "Acceptor", "main").partitioning;
 }
 
 function refused(source: string): readonly string[] {
   const applied = apply(source);
-  for (const finding of applied.findings) {
-    expect(finding.message).not.toMatch(/undefined|\[object/);
-    expect(finding.advice).toBeDefined();
-    expect(finding.scenario.length).toBeGreaterThan(0);
+  for (const diagnostic of applied.diagnostics) {
+    expect(diagnostic.message).not.toMatch(/undefined|\[object/);
+    expect(diagnostic.help).toBeDefined();
+    expect(diagnostic.scenario.length).toBeGreaterThan(0);
   }
-  return applied.findings.map(({ code, span }) => `${code} ${textAt(applied.protocol, span).slice(0, 20)}`);
+  return applied.diagnostics.map(({ code, span }) => `${code} ${textAt(applied.protocol, span).slice(0, 20)}`);
 }
 
 const BY_SLOT = "(a: { readonly slot: number }, b: { readonly slot: number }) => a.slot - b.slot";
@@ -102,9 +102,9 @@ describe("seals", () => {
     ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN334"],
     ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN331"],
   ])("refuses %s", (prepare, code) => {
-    const findings = refused(acceptor(prepare));
-    expect(findings.length).toBeGreaterThan(0);
-    expect(findings[0]).toContain(code);
+    const diagnostics = refused(acceptor(prepare));
+    expect(diagnostics.length).toBeGreaterThan(0);
+    expect(diagnostics[0]).toContain(code);
   });
 });
 
@@ -135,7 +135,7 @@ it("gives the coordinator a name of its own", () => {
     source,
     'plan(Acceptor, { main: { by: "slot", into: 2 }, coordinator: { moves: ["ping"] } })',
   );
-  expect(applied.findings.map((finding) => printFinding(applied.protocol, finding))).toEqual([]);
+  expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
   expect(componentOf(applied, "Acceptor", "main").partitioning?.replication?.coordinator).toBe("mainCoordinator");
 });
 
@@ -155,9 +155,9 @@ it("does not have all partitions do what another component forwards", () => {
   }
 }`;
   const log = 'log: { moves: ["accept", "ballot"]';
-  expect(applySource(source, `plan(Acceptor, { ${log} } })`).findings).toEqual([]);
-  const { findings } = applySource(source, `plan(Acceptor, { ${log}, by: "slot", into: 2 } })`);
-  expect(findings.map(({ code }) => code)).toEqual(["RVN338"]);
+  expect(applySource(source, `plan(Acceptor, { ${log} } })`).diagnostics).toEqual([]);
+  const { diagnostics } = applySource(source, `plan(Acceptor, { ${log}, by: "slot", into: 2 } })`);
+  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN338"]);
 });
 
 it("says once that a list has lost its order, whoever it is sent to", () => {
@@ -212,9 +212,9 @@ it("lets another component forward entries to a component with copies, if it is 
   const source = acceptor("")
     .replace("this.log.set", "this.seen += 1; this.log.set")
     .replace("private ballot", "private seen = 0;\n  private ballot");
-  const { findings } = applySource(
+  const { diagnostics } = applySource(
     source.replace(/if \(m.ballot !== .*/, ""),
     'plan(Acceptor, { log: { moves: ["prepare", "log"], by: "slot", into: 2 } })',
   );
-  expect(findings.map(({ code }) => code)).toEqual(["RVN319"]);
+  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN319"]);
 });

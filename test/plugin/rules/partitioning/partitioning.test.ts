@@ -1,14 +1,14 @@
 /** Every reason for which state may not be spread, on protocols in TypeScript, and what looks risky and may. */
-import { printKeyPart } from "../../../../plugin/model/printKeySegment.ts";
-import { applySource, componentOf, printFinding, textAt, type Applied } from "../../../support/protocolInMemory.ts";
+import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
+import { applySource, componentOf, printDiagnostic, textAt, type Applied } from "../../../support/protocolInMemory.ts";
 import type { Component } from "../../../../plugin/model/component.ts";
 
 function refusedBy(applied: Applied): readonly string[] {
-  for (const finding of applied.findings) {
-    expect(finding.message).not.toMatch(/undefined|\[object/);
-    expect(finding.advice).toBeDefined();
+  for (const diagnostic of applied.diagnostics) {
+    expect(diagnostic.message).not.toMatch(/undefined|\[object/);
+    expect(diagnostic.help).toBeDefined();
   }
-  return applied.findings.map(({ code, span }) => `${code} ${textAt(applied.protocol, span)}`);
+  return applied.diagnostics.map(({ code, span }) => `${code} ${textAt(applied.protocol, span)}`);
 }
 
 const CLIENT = `
@@ -37,10 +37,10 @@ function routes(
   by?: string,
 ): { readonly keys: { readonly [name: string]: string }; readonly positions: Component["partitioning"] } {
   const applied = apply(body, by);
-  expect(applied.findings.map((finding) => printFinding(applied.protocol, finding))).toEqual([]);
+  expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
   const { partitioning } = componentOf(applied, "Node", "node");
   const keys = Object.entries(partitioning?.keys ?? {}).map(
-    ([name, key]) => [name, key.map((part) => printKeyPart(part)).join(", ")] as const,
+    ([name, key]) => [name, key.map((part) => printKeySegment(part)).join(", ")] as const,
   );
   return { keys: Object.fromEntries(keys), positions: partitioning };
 }
@@ -121,7 +121,7 @@ describe("co-hashing", () => {
       `@On() go(m: { id: string; n: number }, from: Ref<Client>): void { this.seq += 1; for (const c of this.clients) c.count({ n: m.n }); }`,
     );
     const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2 } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Node", "out").partitioning?.keys).toEqual({
       goCount: [{ kind: "column", path: ["id"] }],
     });
@@ -137,7 +137,7 @@ describe("co-hashing", () => {
       `@On() go(${parameter}): void { this.seq += 1; for (const c of this.clients) c.count({ n: ${seen} }); }`,
     );
     const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], into: 2, ${by} } })`);
-    expect(applied.findings).toEqual([]);
+    expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Node", "out").partitioning?.keys).toEqual({
       goCount: [{ kind: "column", path: ["n"] }],
     });
@@ -149,7 +149,7 @@ describe("co-hashing", () => {
     const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2 } })`);
     expect(refusedBy(applied)).toEqual(["RVN305 for (const c of this.clients) c.count({ n: n + k });"]);
     const byUsed = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "n", into: 2 } })`);
-    expect(byUsed.findings).toEqual([]);
+    expect(byUsed.diagnostics).toEqual([]);
   });
 
   it.each<readonly [string, string, string, string | undefined]>([
@@ -342,10 +342,12 @@ describe("co-hashing", () => {
 }
 @Role() export class Worker { @On() work(m: { seq: string }, from: Ref<Node>): void { from.done({ seq: m.seq }); } }`;
     const applied = applySource(source, `plan(Node, { node: { by: "key", into: 3 } })`);
-    const [finding] = applied.findings;
-    expect(finding?.code).toBe("RVN305");
-    expect(finding?.advice).toContain("`Worker.work` would have to send it");
-    expect(finding?.related.map(({ span }) => textAt(applied.protocol, span))).toContain("from.done({ seq: m.seq })");
+    const [diagnostic] = applied.diagnostics;
+    expect(diagnostic?.code).toBe("RVN305");
+    expect(diagnostic?.help).toContain("`Worker.work` would have to send it");
+    expect(diagnostic?.related.map(({ span }) => textAt(applied.protocol, span))).toContain(
+      "from.done({ seq: m.seq })",
+    );
   });
 
   it("keeps @Fifo handlers on one partition for each sender", () => {
@@ -361,7 +363,7 @@ describe("co-hashing", () => {
     const more = "@Fifo() @On() echo(m: { id: string }, from: Ref<Client>): void { from.ok({ id: m.id }); }";
     expect(routes(body, '"id"').keys).toEqual({ put: "id", ping: "" });
     expect(refusedBy(apply(body + more, '"id"'))).toEqual(["RVN312 ping", "RVN312 echo"]);
-    expect(apply(body + more, '"id"').findings.map(({ message }) => /routed by [^,]*/.exec(message)?.[0])).toEqual([
+    expect(apply(body + more, '"id"').diagnostics.map(({ message }) => /routed by [^,]*/.exec(message)?.[0])).toEqual([
       "routed by another key than its sender",
       "routed by `id`",
     ]);

@@ -1,7 +1,7 @@
 /** `riven verify` on a rewrite that was forced past the rules: what it says, what it writes, and what it reads again. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { judgeStatically, readFixture } from "../../../support/judges.ts";
+import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 import { repository, riven, type Ended } from "../riven.ts";
 
 let scratch: string;
@@ -11,7 +11,7 @@ beforeAll(() => {
   mkdirSync(join(repository, "test/.tmp"), { recursive: true });
   scratch = mkdtempSync(join(repository, "test/.tmp/counterexample-"));
   const fixture = readFixture("acks-without-key");
-  const emitted = judgeStatically(fixture, true).files.map(({ path, text }) => [path, text] as const);
+  const emitted = checkFixture(fixture, true).files.map(({ path, text }) => [path, text] as const);
   for (const [path, text] of [...Object.entries(fixture.files), ...emitted]) write(join("acks", path), text);
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));

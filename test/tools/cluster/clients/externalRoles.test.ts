@@ -4,7 +4,7 @@ import { Reruns } from "../../../../tools/verify/counterexample/recordedRun.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { instances, RunningSystem, runInMemory, system } from "../../../../tools/cluster/index.ts";
 import { printLogical } from "../../../../runtime/wire/address.ts";
-import { randomChooser } from "../../../../tools/simulator/schedulers/randomScheduler.ts";
+import { randomScheduler } from "../../../../tools/simulator/schedulers/randomScheduler.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";
 import { planProcesses } from "../../../../tools/cluster/supervisor/planProcesses.ts";
 import { Market } from "../../../fixtures/input/market/protocol.ts";
@@ -24,7 +24,7 @@ describe("a system with several external roles", () => {
   });
 
   it("simulates operations of every role that has request", () => {
-    const run = simulate({ deployment: deploy(market, { clients: 2 }), operations: 4, chooser: randomChooser(1) });
+    const run = simulate({ deployment: deploy(market, { clients: 2 }), operations: 4, scheduler: randomScheduler(1) });
     expect(run.problems).toEqual([]);
     expect(run.operations).toEqual({ issued: 12, completed: 12 });
     expect(run.external.some(({ event }) => event.node.role === "Auditor")).toBe(true);

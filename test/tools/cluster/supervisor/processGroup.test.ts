@@ -1,11 +1,11 @@
-import { Crew } from "../../../../tools/cluster/supervisor/processGroup.ts";
+import { ProcessGroup } from "../../../../tools/cluster/supervisor/processGroup.ts";
 
 describe("the failure of a crew", () => {
-  let crew: Crew;
+  let crew: ProcessGroup;
 
   beforeEach(() => {
     jest.useFakeTimers();
-    crew = new Crew();
+    crew = new ProcessGroup();
   });
 
   afterEach(async () => {

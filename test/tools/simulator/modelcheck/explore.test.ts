@@ -367,11 +367,11 @@ describe("an explored system", () => {
       let state = explored.initial;
       const rests: boolean[] = [];
       for (let i = 0; i < 3; i++) {
-        rests.push(explored.isAtRest(state));
+        rests.push(explored.isQuiescent(state));
         const next = explored.successors(state).find(({ describe }) => !describe().endsWith("fires forgetHalf"));
         state = next?.to ?? state;
       }
-      expect([...rests, explored.isAtRest(state)]).toEqual([false, false, false, true]);
+      expect([...rests, explored.isQuiescent(state)]).toEqual([false, false, false, true]);
     });
     expect(explored.size).toBeGreaterThan(3);
     expect(explored.bytes).toBeGreaterThan(0);

@@ -2,7 +2,7 @@
 import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
 import {
   exploredSystem,
-  randomChooser,
+  randomScheduler,
   simulate,
   withoutHostCalls,
   type ExploredSystem,
@@ -54,7 +54,7 @@ describe.each(CASES)("%s", (_, { system, rewritten, operations = 1, clients = 2,
 });
 
 function expectExplored(explored: ExploredSystem, deployment: Deployment, operations: number, seed: number): void {
-  const run = simulate({ deployment, operations, chooser: randomChooser(seed) });
+  const run = simulate({ deployment, operations, scheduler: randomScheduler(seed) });
   const events = run.external.map(({ event }) => printEvent(event));
   const possible = withoutHostCalls(() => follow(explored, events));
   if (possible < events.length)

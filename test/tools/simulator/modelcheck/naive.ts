@@ -5,7 +5,7 @@
 import type { Deployment } from "../../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../../runtime/wire/message.ts";
 import { printLogical, type DeployedInstance } from "../../../../runtime/wire/address.ts";
-import { Stage, withoutHostCalls, type Order } from "../../../../tools/simulator/index.ts";
+import { SimulatedCluster, withoutHostCalls, type Order } from "../../../../tools/simulator/index.ts";
 import { canonicalText } from "../../../../tools/simulator/modelcheck/canonicalText.ts";
 
 export interface NaiveOptions {
@@ -63,7 +63,7 @@ function replay(
 class Run {
   readonly #deployment: Deployment;
   readonly #options: NaiveOptions;
-  readonly #stage: Stage<string>;
+  readonly #stage: SimulatedCluster<string>;
   readonly #clients = new Map<DeployedInstance, { issued: number; readonly open: Set<string> }>();
   readonly #fired = new Map<string, number>();
   readonly #history: string[] = [];
@@ -72,7 +72,7 @@ class Run {
   constructor(deployment: Deployment, options: NaiveOptions) {
     this.#deployment = deployment;
     this.#options = options;
-    this.#stage = new Stage(deployment, deployment.instances);
+    this.#stage = new SimulatedCluster(deployment, deployment.instances);
     for (const instance of deployment.instances) {
       if (this.#isClient(instance)) this.#clients.set(instance, { issued: 0, open: new Set() });
       for (const handler of this.#stage.startHandlers(instance)) this.#perform(instance, { kind: "fire", handler });

@@ -1,17 +1,17 @@
-/** What holds of every chooser, and what each one promises. */
+/** What holds of every scheduler, and what each one promises. */
 import fc from "fast-check";
-import { CHOOSERS, createChooser } from "../../../../tools/verify/portfolio.ts";
+import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
 import {
-  bytesChooser,
+  bytesScheduler,
   exhaust,
   fuzz,
-  pctChooser,
-  posChooser,
+  pctScheduler,
+  posScheduler,
   recordChoices,
-  replayChooser,
-  swarmChooser,
+  replayScheduler,
+  swarmScheduler,
   type Alternative,
-  type Chooser,
+  type Scheduler,
   type Concern,
 } from "../../../../tools/simulator/index.ts";
 import { chain, play, type ToyEvent } from "./toy.ts";
@@ -30,7 +30,7 @@ const EVENTS: fc.Arbitrary<readonly Alternative[]> = fc.uniqueArray(
   { selector: ({ id }) => id, minLength: 1, maxLength: 12 },
 );
 
-/** A question to a chooser. */
+/** A question to a scheduler. */
 type Ask = { readonly concern: Concern; readonly n: number } | readonly Alternative[];
 
 const ASKS: fc.Arbitrary<readonly Ask[]> = fc.array(
@@ -40,14 +40,14 @@ const ASKS: fc.Arbitrary<readonly Ask[]> = fc.array(
 
 const isEvents = (ask: Ask): ask is readonly Alternative[] => Array.isArray(ask);
 
-function answers(chooser: Chooser, asks: readonly Ask[]): readonly number[] {
+function answers(scheduler: Scheduler, asks: readonly Ask[]): readonly number[] {
   return asks.map((ask) =>
-    isEvents(ask) ? chooser.choose(ask.length, "schedule", ask) : chooser.choose(ask.n, ask.concern),
+    isEvents(ask) ? scheduler.choose(ask.length, "schedule", ask) : scheduler.choose(ask.n, ask.concern),
   );
 }
 
-describe.each(CHOOSERS)("%s", (name) => {
-  const create = (seed: number): Chooser => createChooser(name, seed);
+describe.each(SCHEDULERS)("%s", (name) => {
+  const create = (seed: number): Scheduler => createScheduler(name, seed);
 
   it("answers in range, and as its seed says", () => {
     fc.assert(
@@ -91,15 +91,15 @@ describe.each(CHOOSERS)("%s", (name) => {
   it("is repeated by a recording", () => {
     const recording = recordChoices(create(5));
     const system = [chain("a", 4), chain("b", 4), chain("c", 4)];
-    const played = play(recording.chooser, system);
-    expect(play(replayChooser(recording.choices), system)).toEqual(played);
+    const played = play(recording.scheduler, system);
+    expect(play(replayScheduler(recording.choices), system)).toEqual(played);
   });
 });
 
 /** How many of so many seeds satisfy what is asked of the order of events. */
 function share(
   seeds: number,
-  create: (seed: number) => Chooser,
+  create: (seed: number) => Scheduler,
   is: (order: readonly string[]) => boolean,
   system: readonly ToyEvent[],
 ): number {
@@ -126,7 +126,7 @@ describe("PCT", () => {
     const seeds = Math.min(8_000, Math.ceil(40 / guaranteed));
     const found = share(
       seeds,
-      (seed) => pctChooser(seed, { depth, events }),
+      (seed) => pctScheduler(seed, { depth, events }),
       (order) => before(order, ...names),
       system,
     );
@@ -136,11 +136,11 @@ describe("PCT", () => {
   it("puts what was caused by an event on the chain of that, and goes on by chance when a run is longer than was said", () => {
     const forked: ToyEvent = { name: "root", causes: [chain("x", 5), chain("y", 5)] };
     for (let seed = 1; seed <= 50; seed++) {
-      const order = play(pctChooser(seed, { depth: 1, events: 11 }), [forked]).join(" ");
+      const order = play(pctScheduler(seed, { depth: 1, events: 11 }), [forked]).join(" ");
       expect(["root x1 x2 x3 x4 x5 y1 y2 y3 y4 y5", "root y1 y2 y3 y4 y5 x1 x2 x3 x4 x5"]).toContain(order);
     }
     const starving = (seed: number): readonly string[] =>
-      play(pctChooser(seed, { depth: 1, events: 5 }), [chain("x", 200), chain("y", 1)]);
+      play(pctScheduler(seed, { depth: 1, events: 5 }), [chain("x", 200), chain("y", 1)]);
     for (let seed = 1; seed <= 20; seed++) expect(starving(seed).indexOf("y1")).toBeLessThan(40);
   });
 });
@@ -152,7 +152,7 @@ describe("POS", () => {
     const counts = new Map<string, number>();
     const seeds = 4800;
     for (let seed = 1; seed <= seeds; seed++) {
-      const order = play(posChooser(seed), [...racing, ...beside]).filter((name) => /^[p-s]$/.test(name));
+      const order = play(posScheduler(seed), [...racing, ...beside]).filter((name) => /^[p-s]$/.test(name));
       counts.set(order.join(""), (counts.get(order.join("")) ?? 0) + 1);
     }
     expect(counts.size).toBe(24);
@@ -164,14 +164,14 @@ describe("POS", () => {
       { name: "late", place: 1 },
       ...Array.from({ length: 9 }, (_, i) => ({ name: `${i}`, place: 1 })),
     ];
-    const last = share(2000, posChooser, (order) => order.at(-1) === "late", system);
+    const last = share(2000, posScheduler, (order) => order.at(-1) === "late", system);
     expect(last).toBeGreaterThan(0.07);
   });
 });
 
 it("a swarm starves some handlers in some of its runs", () => {
   const system = [...Array.from({ length: 30 }, (_, i) => ({ name: `many${i}` })), { name: "rare" }];
-  const last = share(1000, swarmChooser, (order) => order.at(-1) === "rare", system);
+  const last = share(1000, swarmScheduler, (order) => order.at(-1) === "rare", system);
   expect(last).toBeGreaterThan(2 / system.length);
 });
 
@@ -179,24 +179,24 @@ describe("bytes", () => {
   it("are a run, whatever they are, and the first alternatives where they have ended", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
-        expect(play(bytesChooser(bytes), [chain("a", 10), chain("b", 10)])).toHaveLength(20);
+        expect(play(bytesScheduler(bytes), [chain("a", 10), chain("b", 10)])).toHaveLength(20);
       }),
     );
-    expect(play(bytesChooser(new Uint8Array()), [chain("a", 3), chain("b", 1)])).toEqual(["a1", "b1", "a2", "a3"]);
+    expect(play(bytesScheduler(new Uint8Array()), [chain("a", 3), chain("b", 1)])).toEqual(["a1", "b1", "a2", "a3"]);
   });
 
   it("reach more alternatives than a byte can count", () => {
     const bytes = Uint8Array.from({ length: 16 }, (_, i) => (i === 0 || i === 2 ? 3 : 0));
-    expect(bytesChooser(bytes).choose(1000, "schedule")).toBe(3 * 256 + 3);
+    expect(bytesScheduler(bytes).choose(1000, "schedule")).toBe(3 * 256 + 3);
   });
 });
 
 describe("fuzzing", () => {
   /** Fails when the first eight choices of a schedule count up, which takes chance a million times a million runs. */
   const countUp = (bytes: Uint8Array): { readonly coverage: readonly string[]; readonly isFailure: boolean } => {
-    const chooser = bytesChooser(bytes);
+    const scheduler = bytesScheduler(bytes);
     let right = 0;
-    while (right < 8 && chooser.choose(16, "schedule") === right + 1) right++;
+    while (right < 8 && scheduler.choose(16, "schedule") === right + 1) right++;
     return { coverage: [`${right}`], isFailure: right === 8 };
   };
 
@@ -217,13 +217,13 @@ describe("exhaustion", () => {
   it.each([1, 2, 3, 4, 5, 6])("shows each order of %s events once", (n) => {
     const orders = new Set<string>();
     const names = Array.from({ length: n }, (_, i) => ({ name: `${i}` }));
-    const seen = exhaust((chooser) => orders.add(play(chooser, names).join(" ")));
+    const seen = exhaust((scheduler) => orders.add(play(scheduler, names).join(" ")));
     expect(seen).toEqual({ runs: factorial(n), pruned: 0, isComplete: true });
     expect(orders.size).toBe(factorial(n));
   });
 
   it("counts the interleavings of chains", () => {
-    const runs = exhaust((chooser) => play(chooser, [chain("a", 4), chain("b", 4)])).runs;
+    const runs = exhaust((scheduler) => play(scheduler, [chain("a", 4), chain("b", 4)])).runs;
     expect(runs).toBe(70);
   });
 
@@ -233,12 +233,12 @@ describe("exhaustion", () => {
     let state: string[] = [];
     let isNew = true;
     const { runs, pruned, isComplete } = exhaust(
-      (chooser) => {
+      (scheduler) => {
         state = [];
         isNew = true;
-        const tracked: Chooser = {
+        const tracked: Scheduler = {
           choose(n, concern, among) {
-            const chosen = chooser.choose(n, concern, among);
+            const chosen = scheduler.choose(n, concern, among);
             state.push(among?.[chosen]?.handler ?? "");
             states.add([...state].sort().join(" "));
             isNew = false;
@@ -264,16 +264,16 @@ describe("exhaustion", () => {
   });
 
   it("keeps to its bounds, and tries what it was told to", () => {
-    const ask = (concern: Concern) => (chooser: Chooser) => void chooser.choose(3, concern);
+    const ask = (concern: Concern) => (scheduler: Scheduler) => void scheduler.choose(3, concern);
     expect(exhaust(ask("faults"))).toEqual({ runs: 1, pruned: 0, isComplete: true });
     expect(exhaust(ask("faults"), { concerns: ["faults"] }).runs).toBe(3);
     const many = Array.from({ length: 8 }, (_, i) => ({ name: `${i}` }));
-    expect(exhaust((chooser) => play(chooser, many), { runs: 100 })).toEqual({
+    expect(exhaust((scheduler) => play(scheduler, many), { runs: 100 })).toEqual({
       runs: 100,
       pruned: 0,
       isComplete: false,
     });
-    expect(exhaust((chooser) => play(chooser, many), { choices: 2 }).runs).toBe(56);
+    expect(exhaust((scheduler) => play(scheduler, many), { choices: 2 }).runs).toBe(56);
   });
 
   it("does not claim to have tried everything when it met states where few choices were left", () => {
@@ -281,13 +281,13 @@ describe("exhaustion", () => {
     const outcomes = new Set<number>();
     let state = "";
     const { isComplete, pruned } = exhaust(
-      (chooser) => {
+      (scheduler) => {
         state = "fork";
-        const isShort = chooser.choose(2, "schedule") === 1;
+        const isShort = scheduler.choose(2, "schedule") === 1;
         state = "detour";
-        if (!isShort) chooser.choose(2, "schedule");
+        if (!isShort) scheduler.choose(2, "schedule");
         state = "end"; // with one choice left, or none
-        outcomes.add(chooser.choose(2, "schedule"));
+        outcomes.add(scheduler.choose(2, "schedule"));
       },
       { choices: 2, wasSeen: () => met.size === met.add(state).size },
     );
@@ -297,7 +297,7 @@ describe("exhaustion", () => {
 
   it("notices a run that is no function of its choices", () => {
     let n = 3;
-    expect(() => exhaust((chooser) => [chooser.choose(2, "schedule"), chooser.choose(n++, "schedule")])).toThrow(
+    expect(() => exhaust((scheduler) => [scheduler.choose(2, "schedule"), scheduler.choose(n++, "schedule")])).toThrow(
       "The same choices lead to",
     );
   });

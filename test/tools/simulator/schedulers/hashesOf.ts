@@ -1,5 +1,5 @@
-/** What happens in runs of several systems, under every chooser, as digests. */
-import { CHOOSERS, createChooser } from "../../../../tools/verify/portfolio.ts";
+/** What happens in runs of several systems, under every scheduler, as digests. */
+import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";
 import { loadSample } from "../../../samples/sampleNames.ts";
@@ -17,18 +17,18 @@ export async function hashesOf(order: "forwards" | "backwards"): Promise<readonl
   const loaded = await Promise.all(SAMPLES.map(async (name) => ({ name, ...(await loadSample(name)) })));
   const runs = loaded.flatMap(({ name, system, rewritten }) =>
     [false, true].flatMap((faults) =>
-      CHOOSERS.flatMap((chooser) => SEEDS.map((seed) => ({ name, system, rewritten, faults, chooser, seed }))),
+      SCHEDULERS.flatMap((scheduler) => SEEDS.map((seed) => ({ name, system, rewritten, faults, scheduler, seed }))),
     ),
   );
   if (order === "backwards") runs.reverse();
-  return runs.map(({ name, system, rewritten, faults, chooser, seed }) => {
+  return runs.map(({ name, system, rewritten, faults, scheduler, seed }) => {
     const deployment = deploy(system, { rewritten, clients: 2 });
     const { hash } = simulate({
       deployment,
       operations: 3,
-      chooser: createChooser(chooser, seed),
+      scheduler: createScheduler(scheduler, seed),
       faults,
     });
-    return { run: `${name}, ${chooser}, seed ${String(seed)}${faults ? ", faults" : ""}`, hash };
+    return { run: `${name}, ${scheduler}, seed ${String(seed)}${faults ? ", faults" : ""}`, hash };
   });
 }

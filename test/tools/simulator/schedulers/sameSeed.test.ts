@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { hashesOf, type Digest } from "./hashesOf.ts";
 
-it("has the same trace hash, under every chooser, whenever and wherever it runs", async () => {
+it("has the same trace hash, under every scheduler, whenever and wherever it runs", async () => {
   const digests = await hashesOf("forwards");
   expect(await hashesOf("forwards")).toEqual(digests);
   const printed = execFileSync(

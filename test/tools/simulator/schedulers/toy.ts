@@ -1,5 +1,5 @@
-/** A system that is nothing but events, for choosers to choose from. */
-import type { Alternative, Chooser } from "../../../../tools/simulator/index.ts";
+/** A system that is nothing but events, for schedulers to choose from. */
+import type { Alternative, Scheduler } from "../../../../tools/simulator/index.ts";
 
 export interface ToyEvent {
   readonly name: string;
@@ -9,8 +9,8 @@ export interface ToyEvent {
   readonly causes?: readonly ToyEvent[];
 }
 
-/** The names of the events in the order that the chooser chooses, until nothing is left to happen. */
-export function play(chooser: Chooser, initial: readonly ToyEvent[], onStep?: () => void): readonly string[] {
+/** The names of the events in the order that the scheduler chooses, until nothing is left to happen. */
+export function play(scheduler: Scheduler, initial: readonly ToyEvent[], onStep?: () => void): readonly string[] {
   const happened: string[] = [];
   let ids = 0;
   const number = (events: readonly ToyEvent[]): { readonly event: ToyEvent; readonly alternative: Alternative }[] =>
@@ -21,7 +21,7 @@ export function play(chooser: Chooser, initial: readonly ToyEvent[], onStep?: ()
   const enabled = number(initial);
   while (enabled.length > 0) {
     const alternatives = enabled.map(({ alternative }) => alternative);
-    const [chosen] = enabled.splice(chooser.choose(enabled.length, "schedule", alternatives), 1);
+    const [chosen] = enabled.splice(scheduler.choose(enabled.length, "schedule", alternatives), 1);
     if (chosen === undefined) throw new Error("The choice is out of range.");
     happened.push(chosen.event.name);
     enabled.push(...number(chosen.event.causes ?? []));

@@ -11,7 +11,7 @@ import { renderDiagramAsSvg } from "../../../../tools/verify/counterexample/rend
 import { renderDiagramAsText } from "../../../../tools/verify/counterexample/render/renderText.ts";
 import { replay, showAgain, shrinkViolation, verifySystem } from "../../../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
-import { clearWorkshop, judgeStatically, loadBoth, readFixture } from "../../../support/judges.ts";
+import { clearWorkshop, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
 import { golden } from "./golden.ts";
 
 afterAll(clearWorkshop);
@@ -23,7 +23,7 @@ interface Systems {
 
 function load(name: string): Promise<Systems> {
   const fixture = readFixture(name);
-  return loadBoth(fixture, judgeStatically(fixture, true));
+  return loadBoth(fixture, checkFixture(fixture, true));
 }
 
 function shrink(systems: Systems, budget = 1000): ReturnType<typeof shrinkViolation> & { readonly seed: number } {

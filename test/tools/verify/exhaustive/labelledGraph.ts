@@ -13,7 +13,7 @@ export function graphSystem({ edges, atRest = [] }: LabelledGraph): TransitionSy
       edges
         .filter(([from]) => from === state)
         .map(([from, event, to]) => ({ to, event, describe: () => `${from} ${event ?? "-"} ${to}` })),
-    isAtRest: (state) => atRest.includes(state),
+    isQuiescent: (state) => atRest.includes(state),
   };
 }
 

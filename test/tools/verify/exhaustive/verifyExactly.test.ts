@@ -1,7 +1,7 @@
 /** Small configurations of real protocols, all schedules of them. `npm run verify:exact` asks all fixtures. */
 import type { ContainmentBounds } from "../../../../tools/verify/exhaustive/bounds.ts";
 import { verifyExactly, type ExactVerification } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
-import { clearWorkshop, judgeStatically, loadBoth, readFixture } from "../../../support/judges.ts";
+import { clearWorkshop, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
 
 afterAll(clearWorkshop);
 
@@ -43,7 +43,7 @@ it("says where it had to stop", async () => {
 
 async function verify(name: string, operations = 1, bounds: ContainmentBounds = {}): Promise<ExactVerification> {
   const fixture = readFixture(name);
-  const judged = judgeStatically(fixture, fixture.expectation.kind === "refused");
+  const judged = checkFixture(fixture, fixture.expectation.kind === "refused");
   const both = await loadBoth(fixture, judged);
   return verifyExactly({ ...both, operations, bounds: { milliseconds: Infinity, ...bounds } });
 }

@@ -1,5 +1,5 @@
 /** A diagram for terminals. */
-import type { Colours } from "../../../../plugin/diagnostics/index.ts";
+import type { Colors as Colours } from "picocolors/types.js";
 import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
 import { fit, fold } from "./fit.ts";
 

@@ -6,7 +6,7 @@
 import type {
   Access,
   Activation,
-  Comeback,
+  Restart,
   ExternalStep,
   LogicalMessage,
   SimulatedRun,
@@ -46,7 +46,7 @@ export type Vertex =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
   /** A node loses its volatile state, and comes back with what is stable. */
-  | { readonly kind: "comeback"; readonly comeback: Comeback };
+  | { readonly kind: "comeback"; readonly comeback: Restart };
 
 export class ActivationGraph {
   /** The activations, in the order in which they began, then external steps and comebacks in real time. */

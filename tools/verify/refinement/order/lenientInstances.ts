@@ -4,7 +4,7 @@
  */
 import type { DeployedInstance, Deployment } from "../../../../runtime/index.ts";
 
-export function lenientParts({ table, instances }: Deployment): ReadonlySet<DeployedInstance> {
+export function lenientInstances({ table, instances }: Deployment): ReadonlySet<DeployedInstance> {
   return new Set(
     instances.filter(({ role, component }) =>
       Object.values(table.roles[role]?.handlers ?? {}).some(

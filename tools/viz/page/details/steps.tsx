@@ -52,7 +52,7 @@ export function Reasons({ reasons }: { readonly reasons: readonly Reason[] }): J
   );
 }
 
-function ReasonText({ code, message, place, scenario, advice }: Reason): JSX.Element {
+function ReasonText({ code, message, place, scenario, help }: Reason): JSX.Element {
   return (
     <div class="reason">
       <p>
@@ -70,9 +70,9 @@ function ReasonText({ code, message, place, scenario, advice }: Reason): JSX.Ele
           </ol>
         </>
       )}
-      {advice !== null && (
+      {help !== null && (
         <p>
-          <b>What to do:</b> <Prose text={advice} />
+          <b>What to do:</b> <Prose text={help} />
         </p>
       )}
       <p class="place">

@@ -51,10 +51,10 @@ it("refuses to take away what stays depends on, and names who goes and changes i
 
 function check(put: string, refused: readonly (readonly string[])[], ...moves: readonly string[]): void {
   const source = shop(`${SEE} ${ADD} @On() put(m: { id: string }): void { ${put} }`);
-  const { findings, protocol } = applySource(source, `plan(Shop, { office: { moves: ${JSON.stringify(moves)} } })`);
-  expect(findings.map(({ code }) => code)).toEqual(refused.map(() => "RVN216"));
+  const { diagnostics, protocol } = applySource(source, `plan(Shop, { office: { moves: ${JSON.stringify(moves)} } })`);
+  expect(diagnostics.map(({ code }) => code)).toEqual(refused.map(() => "RVN216"));
   expect(
-    findings.map(({ span, related: [first] }) => [
+    diagnostics.map(({ span, related: [first] }) => [
       textAt(protocol, span),
       first === undefined ? "" : textAt(protocol, first.span),
     ]),

@@ -33,9 +33,9 @@ it.each([
     "Suppose that this expression changes `n`.",
     "keep all of `go` in one component.",
   ],
-])("the state %s", (_whose, moved, body, message, scenario, advice) => {
-  const [finding] = applySource(node(body), `plan(Node, { out: { moves: ["${moved}"] } })`).findings;
-  expect(finding?.message).toContain(message);
-  expect(finding?.scenario[0]).toBe(scenario);
-  expect(finding?.advice).toContain(advice);
+])("the state %s", (_whose, moved, body, message, scenario, help) => {
+  const [diagnostic] = applySource(node(body), `plan(Node, { out: { moves: ["${moved}"] } })`).diagnostics;
+  expect(diagnostic?.message).toContain(message);
+  expect(diagnostic?.scenario[0]).toBe(scenario);
+  expect(diagnostic?.help).toContain(help);
 });

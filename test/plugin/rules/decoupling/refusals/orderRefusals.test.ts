@@ -1,5 +1,5 @@
 /** Of all that makes a component sensitive to the order, one thing is told: what the rest follows from. */
-import type { OrderObstacle } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
+import type { OrderBlocker } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { SendEffect } from "../../../../../plugin/model/effect.ts";
 import { refuseOrders } from "../../../../../plugin/rules/decoupling/refusals/orderRefusals.ts";
 import { cell, column, handler, role, somewhere } from "../../../../support/model.ts";
@@ -20,10 +20,10 @@ const SENT: SendEffect = {
 
 const at = { handler: "put", span: somewhere(), other: somewhere() };
 const votes = cell("votes", [column("id")]);
-const once: OrderObstacle = { ...at, kind: "not-once" };
-const ofKey: OrderObstacle = { ...at, kind: "not-of-key", key: [column("id")], term: column("by"), in: "payload" };
-const tested: OrderObstacle = { ...at, kind: "edge-triggered", by: "put", cell: votes };
-const marked = (marks: "something else" | "nothing"): OrderObstacle => ({
+const once: OrderBlocker = { ...at, kind: "not-once" };
+const ofKey: OrderBlocker = { ...at, kind: "not-of-key", key: [column("id")], term: column("by"), in: "payload" };
+const tested: OrderBlocker = { ...at, kind: "edge-triggered", by: "put", cell: votes };
+const marked = (marks: "something else" | "nothing"): OrderBlocker => ({
   ...at,
   kind: "not-a-join",
   cell: votes,
@@ -31,17 +31,17 @@ const marked = (marks: "something else" | "nothing"): OrderObstacle => ({
   marks,
 });
 
-function refuse(...obstacles: readonly OrderObstacle[]): ReturnType<typeof refuseOrders>["refusals"][number] {
+function refuse(...blockers: readonly OrderBlocker[]): ReturnType<typeof refuseOrders>["refusals"][number] {
   const put = handler("put", { columns: ["id", "by"] });
   if (put.body === undefined) throw new Error("It has one.");
   const node = role([], [{ ...put, body: { ...put.body, effects: [SENT] } }]);
-  const split = { cuts: [], senders: [], receiver: { component: "office", role: node } };
-  const [refusal, ...others] = refuseOrders(decoupling(node), split, obstacles).refusals;
+  const split = { slices: [], senders: [], receiver: { component: "office", role: node } };
+  const [refusal, ...others] = refuseOrders(decoupling(node), split, blockers).refusals;
   if (refusal === undefined || others.length > 0) throw new Error("One thing is told.");
   return refusal;
 }
 
-it.each<[string, string, OrderObstacle, OrderObstacle]>([
+it.each<[string, string, OrderBlocker, OrderBlocker]>([
   ["what differs before marks that differ with it", "RVN224", marked("something else"), ofKey],
   ["marks of two things before a condition that one of them makes true", "RVN219", tested, marked("something else")],
   ["a condition before marks that follow from it", "RVN217", marked("nothing"), tested],

@@ -1,13 +1,13 @@
 /** Who has no order among themselves, and where. */
 import { refuseTwoSequences } from "../../../../../plugin/rules/decoupling/refusals/sequenceRefusals.ts";
-import type { SplitCut } from "../../../../../plugin/rules/split.ts";
+import type { SplitSlice } from "../../../../../plugin/rules/split.ts";
 import { region, role } from "../../../../support/model.ts";
 import { decoupling } from "../../refusals/steps.ts";
 
-const cutOf = (handler: string): SplitCut => ({
+const cutOf = (handler: string): SplitSlice => ({
   name: `${handler}Book`,
   handler,
-  cut: { region: region("statement", [0]), whole: false, effects: [0], live: [], references: [], hoisted: [] },
+  slice: { region: region("statement", [0]), whole: false, effects: [0], live: [], references: [], hoisted: [] },
   part: { handler, request: undefined, effects: [0], field: "book" },
   whole: false,
 });
@@ -15,7 +15,7 @@ const cutOf = (handler: string): SplitCut => ({
 it("names the handlers once each, and the components that they are in", () => {
   const node = role([], []);
   const split = {
-    cuts: ["buy", "dine", "buy"].map(cutOf),
+    slices: ["buy", "dine", "buy"].map(cutOf),
     senders: [],
     receiver: { component: "office", role: node },
   };

@@ -1,5 +1,5 @@
 /** What refusals tell of handlers that would have the same state, or the same timer, in two components. */
-import type { Finding } from "../../../../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../../../../plugin/diagnostics/diagnostic.ts";
 import { applySource } from "../../../../support/protocolInMemory.ts";
 
 const TIMERS = `
@@ -17,14 +17,14 @@ const WRITERS = `
 @On() trim(m: { id: string }): void { if (this.total > 3) this.kept.delete(m.id); this.total += 1; }`;
 
 interface Refused {
-  readonly finding: Finding;
+  readonly diagnostic: Diagnostic;
   /** The entry of the plan that it points to last. */
   readonly asked: string;
-  readonly others: readonly Finding[];
+  readonly others: readonly Diagnostic[];
 }
 
 function refuse(body: string, moves: readonly string[]): Refused {
-  const { findings, plans } = applySource(
+  const { diagnostics, plans } = applySource(
     `@Role() export class Node {
   private total = 0;
   private readonly timers = timers<"due" | "tick" | "again">();
@@ -33,10 +33,10 @@ function refuse(body: string, moves: readonly string[]): Refused {
 }`,
     `plan(Node, { part: { moves: ${JSON.stringify(moves)} } })`,
   );
-  const [finding, ...others] = findings;
-  if (finding === undefined) throw new Error("It is accepted.");
-  const at = plans[0]?.components[0]?.moves?.findIndex(({ span }) => span === finding.related.at(-1)?.span) ?? -1;
-  return { finding, asked: moves[at] ?? "nothing", others };
+  const [diagnostic, ...others] = diagnostics;
+  if (diagnostic === undefined) throw new Error("It is accepted.");
+  const at = plans[0]?.components[0]?.moves?.findIndex(({ span }) => span === diagnostic.related.at(-1)?.span) ?? -1;
+  return { diagnostic, asked: moves[at] ?? "nothing", others };
 }
 
 it.each([
@@ -46,18 +46,18 @@ it.each([
   ["tick", '`tick` disarms it in `this.timers.due.clear("x")`, and `put` in `main` arms it in'],
   ["again", "`again` arms it in `this.timers.again.set(9, id)`, and `begin` in `main` arms it in"],
 ])("tells what `%s` does to a timer, and what the others do", (moved, text) => {
-  expect(refuse(TIMERS, [moved]).finding.message).toContain(text);
+  expect(refuse(TIMERS, [moved]).diagnostic.message).toContain(text);
 });
 
 it("tells of a lost update where nobody looks before he writes, and of a stale one where somebody does", () => {
-  const { finding, asked } = refuse(WRITERS, ["look", "trim", "put"]);
-  expect([finding.code, finding.scenario[2], asked]).toEqual([
+  const { diagnostic, asked } = refuse(WRITERS, ["look", "trim", "put"]);
+  expect([diagnostic.code, diagnostic.scenario[2], asked]).toEqual([
     "RVN201",
     "In one node the later of the two would have started from what the earlier one wrote. Here an update is lost.",
     "put",
   ]);
   const stale = refuse(WRITERS, ["trim", "drop"]);
-  expect([stale.finding.code, stale.finding.scenario[2], stale.asked]).toEqual([
+  expect([stale.diagnostic.code, stale.diagnostic.scenario[2], stale.asked]).toEqual([
     "RVN201",
     "`part` has its own `kept`, without the write: `drop` acts on stale state. What it writes, `put` never sees.",
     "drop",
@@ -66,8 +66,8 @@ it("tells of a lost update where nobody looks before he writes, and of a stale o
 
 it("does not take a look at something else for one at what is written", () => {
   const sum = "@On() sum(m: { id: string }): void { this.total += 1; if (this.total > 4) this.kept.delete(m.id); }";
-  const { finding, others } = refuse(`${WRITERS} ${sum}`, ["trim"]);
-  expect([finding, ...others].map(({ scenario }) => scenario[2])).toEqual([
+  const { diagnostic, others } = refuse(`${WRITERS} ${sum}`, ["trim"]);
+  expect([diagnostic, ...others].map(({ scenario }) => scenario[2])).toEqual([
     "`part` has its own `total`, without the write: `trim` acts on stale state. What it writes, `sum` never sees.",
     "In one node the later of the two would have started from what the earlier one wrote. Here an update is lost.",
   ]);

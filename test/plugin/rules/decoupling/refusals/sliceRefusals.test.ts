@@ -40,8 +40,8 @@ it.each([
     "`out` is another process: it receives copies of data, and neither functions nor iterators nor references.",
     "Let the statement use plain data: the id of a node instead of a reference, a list instead of an iterator.",
   ],
-])("%s", (_what, body, message, scenario, advice) => {
-  const { findings } = applySource(leader(body), `plan(Leader, { out: { moves: ["go -> Member.vote"] } })`);
-  expect(findings.map((finding) => [finding.scenario[0], finding.advice])).toEqual([[scenario, advice]]);
-  expect(findings[0]?.message).toContain(message);
+])("%s", (_what, body, message, scenario, help) => {
+  const { diagnostics } = applySource(leader(body), `plan(Leader, { out: { moves: ["go -> Member.vote"] } })`);
+  expect(diagnostics.map((diagnostic) => [diagnostic.scenario[0], diagnostic.help])).toEqual([[scenario, help]]);
+  expect(diagnostics[0]?.message).toContain(message);
 });

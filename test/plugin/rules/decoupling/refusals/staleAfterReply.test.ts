@@ -45,7 +45,7 @@ it.each([
     ],
   ],
 ])("speaks of the one %s", (_who, body, scenario) => {
-  const { findings } = applySource(ledger(body), `plan(Ledger, { office: { moves: ["book", "read"] } })`);
-  expect(findings.map(({ code }) => code)).toEqual(["RVN215"]);
-  expect(findings[0]?.scenario.slice(0, 2)).toEqual(scenario);
+  const { diagnostics } = applySource(ledger(body), `plan(Ledger, { office: { moves: ["book", "read"] } })`);
+  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN215"]);
+  expect(diagnostics[0]?.scenario.slice(0, 2)).toEqual(scenario);
 });

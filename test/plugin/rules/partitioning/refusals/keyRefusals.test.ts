@@ -1,5 +1,5 @@
 /** Why a component cannot be spread by a key, in words: what is wrong, what would happen, and what would help. */
-import type { Finding } from "../../../../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../../../../plugin/diagnostics/diagnostic.ts";
 import { applySource } from "../../../../support/protocolInMemory.ts";
 
 const node = (body: string): string => `import { injective } from "riven";
@@ -18,10 +18,10 @@ export const tag = injective((text: string): string => "x" + text);
   ${body}
 }`;
 
-function refuse(body: string, by: string): Finding {
-  const [finding] = applySource(node(body), `plan(Node, { node: { by: ${by}, into: 3 } })`).findings;
-  if (finding === undefined) throw new Error("It is accepted.");
-  return finding;
+function refuse(body: string, by: string): Diagnostic {
+  const [diagnostic] = applySource(node(body), `plan(Node, { node: { by: ${by}, into: 3 } })`).diagnostics;
+  if (diagnostic === undefined) throw new Error("It is accepted.");
+  return diagnostic;
 }
 
 const PUT = "@On() put(m: { id: string }): void { this.store.set(m.id, 1); }";
@@ -83,11 +83,11 @@ it.each([
     "if every access allows that.",
   ],
 ])("tells why a part cannot be told from %s", (_what, body, why, example, mend) => {
-  const { code, message, scenario, advice } = refuse(body, '"a"');
+  const { code, message, scenario, help } = refuse(body, '"a"');
   expect(code).toBe("RVN321");
   expect(message).toContain(why);
   expect(scenario[0]).toContain(example);
-  expect(advice?.endsWith(mend)).toBe(true);
+  expect(help?.endsWith(mend)).toBe(true);
 });
 
 it("does not make up two messages with one key where a function keeps them apart", () => {
@@ -109,8 +109,8 @@ it("names the handler that finds the key before it forwards", () => {
     this.steps.set(job, 1);
   }
 }`;
-  const { findings } = applySource(source, `plan(Foreman, { ledger: { moves: ["steps"], into: 2 } })`);
-  const forwarded = findings.find(({ code }) => code === "RVN307");
+  const { diagnostics } = applySource(source, `plan(Foreman, { ledger: { moves: ["steps"], into: 2 } })`);
+  const forwarded = diagnostics.find(({ code }) => code === "RVN307");
   expect(forwarded?.message).toMatch(
     /^`ledger` cannot be partitioned: `this.steps.set\(job, 1\)` is keyed by what `report` reads from state/,
   );

@@ -1,6 +1,6 @@
 /** What is said where all partitions would have to do something together, and cannot. */
 import type { Division } from "../../../../../plugin/analysis/replication/divideState.ts";
-import type { DivisionObstacle } from "../../../../../plugin/analysis/replication/divisionBlockers.ts";
+import type { DivisionBlocker } from "../../../../../plugin/analysis/replication/divisionBlockers.ts";
 import type { ReplicationFlaw } from "../../../../../plugin/analysis/replication/replicatedHandler.ts";
 import type { Effect, SendEffect } from "../../../../../plugin/model/effect.ts";
 import {
@@ -54,14 +54,14 @@ it.each<[string, ReplicationFlaw, string, string]>([
   expect(refusal.message).toContain(text);
 });
 
-it.each<[DivisionObstacle, Division, string, string]>([
+it.each<[DivisionBlocker, Division, string, string]>([
   [{ kind: "starts-with", field: "rows", span }, division(trim), "RVN340", "and `trim` goes through"],
   [{ kind: "starts-with", field: "rows", span }, division(raise, trim), "RVN340", "and `raise` and `trim` go through"],
   [{ kind: "recovery", handler: trim, effect: SEND, span }, division(raise), "RVN318", "belongs to no entry"],
   [{ kind: "one-shot", handler: raise, span }, division(raise), "RVN338", "its timer fires on one of them"],
   [{ kind: "start", handler: raise, span }, division(raise), "RVN338", "one node runs it before anything else"],
-])("tells why state cannot be divided: %j", (obstacle, divided, code, text) => {
-  const refusal = refuseDivision(spreading(node), divided, obstacle);
+])("tells why state cannot be divided: %j", (blocker, divided, code, text) => {
+  const refusal = refuseDivision(spreading(node), divided, blocker);
   expect(refusal.code).toBe(code);
   expect(refusal.message).toContain(text);
 });

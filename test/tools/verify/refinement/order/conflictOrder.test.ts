@@ -100,7 +100,7 @@ function stage(list: readonly Sketch[]): Scene {
   });
   const run: SimulatedRun = {
     deployment,
-    isAtRest: true,
+    isQuiescent: true,
     steps: 0,
     activations,
     parked: [],

@@ -5,26 +5,26 @@
  *
  *     // expect: accepted
  *
- *     // expect: refused RVN301 at "this.seq++"     (one such line for each finding that is an error, no others)
+ *     // expect: refused RVN301 at "this.seq++"     (one such line for each diagnostic that is an error, no others)
  *     // class: the reason why it is wrong, if it is one of REFUSED_FOR
  *     // not shown: why no schedule gives the forced rewrite away, or why it cannot be built
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
-import type { ExpectedFinding } from "./surprises.ts";
+import type { ExpectedDiagnostic } from "./surprises.ts";
 
 const PROTOCOLS = join(process.cwd(), "test/fixtures/protocols");
 const PLAN = "riven.plan.ts";
 
-export { describeFinding, surprises } from "./surprises.ts";
+export { describeDiagnostic, surprises } from "./surprises.ts";
 
 /** Why rewrites that look fine are wrong; there are several protocols for each. */
 export const REFUSED_FOR = [
@@ -57,7 +57,7 @@ export type Expectation =
   | { readonly kind: "accepted" }
   | {
       readonly kind: "refused";
-      readonly findings: readonly ExpectedFinding[];
+      readonly diagnostics: readonly ExpectedDiagnostic[];
       /** Which of the reasons why tempting rewrites are wrong is to blame; undefined: none of them, or several. */
       readonly reason: Reason | undefined;
       /** Why the verifier finds nothing against the forced rewrite; undefined: it finds a counterexample. */
@@ -92,17 +92,17 @@ function readExpectation(name: string, protocol: string): Expectation {
   }));
   const expected = said.filter(({ what }) => what === "expect").map(({ text }) => text);
   if (expected.length === 1 && expected[0] === "accepted") return { kind: "accepted" };
-  const findings = expected.flatMap((text) => {
+  const diagnostics = expected.flatMap((text) => {
     const [, code, at] = /^refused (RVN\d+) at "(.*)"$/.exec(text) ?? [];
     return code === undefined || at === undefined ? [] : [{ code, at }];
   });
-  if (findings.length === 0 || findings.length !== expected.length) {
+  if (diagnostics.length === 0 || diagnostics.length !== expected.length) {
     throw new Error(
       `${name}/protocol.ts does not say what is expected: // expect: accepted, or // expect: refused RVN301 at "this.seq++"`,
     );
   }
   const lineOf = (wanted: string): string | undefined => said.find(({ what }) => what === wanted)?.text;
-  return { kind: "refused", findings, reason: readReason(name, lineOf("class")), notShown: lineOf("not shown") };
+  return { kind: "refused", diagnostics, reason: readReason(name, lineOf("class")), notShown: lineOf("not shown") };
 }
 
 function readReason(name: string, text: string | undefined): Reason | undefined {
@@ -116,16 +116,21 @@ function readReason(name: string, text: string | undefined): Reason | undefined 
 /** What the compiler makes of a fixture. */
 export interface Judged {
   readonly protocol: Protocol;
-  readonly errors: readonly Finding[];
+  readonly errors: readonly Diagnostic[];
   readonly files: readonly EmittedFile[];
   readonly schema: ProtocolSchema | undefined;
 }
 
 /** The first judge. `force`: what is refused is built all the same. */
-export function judgeStatically({ files }: Pick<Fixture, "files">, force = false): Judged {
+export function checkFixture({ files }: Pick<Fixture, "files">, force = false): Judged {
   const sources = Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
-  const { protocol, findings, schema, files: emitted } = compileProject(openInMemory(sources), { forceUnsafe: force });
-  return { protocol, schema, errors: findings.filter(({ severity }) => severity === "error"), files: emitted };
+  const {
+    protocol,
+    diagnostics,
+    schema,
+    files: emitted,
+  } = compileProject(openInMemory(sources), { forceUnsafe: force });
+  return { protocol, schema, errors: diagnostics.filter(({ severity }) => severity === "error"), files: emitted };
 }
 
 /** Where rewritten systems are written while they are judged, so that they can be loaded; ignored by git. */
@@ -136,13 +141,13 @@ export function clearWorkshop(): void {
 }
 
 /** The second judge: runs what was emitted beside what was written. */
-export async function judgeDynamically(
+export async function verifyFixture(
   fixture: Fixture,
   judged: Judged,
   seeds: number,
-  chooser?: VerifyOptions["chooser"],
+  scheduler?: VerifyOptions["scheduler"],
 ): Promise<Verification> {
-  return verifySystem({ ...(await loadBoth(fixture, judged)), seeds, chooser });
+  return verifySystem({ ...(await loadBoth(fixture, judged)), seeds, scheduler });
 }
 
 /** What was written, and what was made of it, to be run. */

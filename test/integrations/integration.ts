@@ -1,17 +1,17 @@
 /** What all doors have in common: they say something of a protocol, in a form of their own. */
-import type { Finding } from "../../plugin/diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { messageOf } from "../../plugin/editor/messageOf.ts";
 
-export interface Door {
+export interface Integration {
   readonly name: string;
-  /** What this door would say of findings if it kept nothing back and added nothing. */
-  readonly expected: (findings: readonly Finding[]) => readonly string[];
+  /** What this door would say of diagnostics if it kept nothing back and added nothing. */
+  readonly expected: (diagnostics: readonly Diagnostic[]) => readonly string[];
   /** What it says of protocols; their folders are relative to the project. */
   readonly ask: (folders: readonly string[]) => Promise<readonly (readonly string[])[]>;
   readonly stop: () => Promise<void>;
 }
 
-/** What editors show of a finding. Lines and columns begin at 1. */
+/** What editors show of a diagnostic. Lines and columns begin at 1. */
 export interface Shown {
   readonly file: string;
   readonly severity: string;
@@ -31,14 +31,14 @@ export function printShown(all: readonly Shown[]): readonly string[] {
     .sort();
 }
 
-export function shownOf(finding: Finding): Shown {
-  const { code, severity, span } = finding;
+export function shownOf(diagnostic: Diagnostic): Shown {
+  const { code, severity, span } = diagnostic;
   return {
     file: span.file,
     severity,
     code,
     from: [span.line, span.column],
     to: [span.endLine, span.endColumn],
-    text: messageOf(finding),
+    text: messageOf(diagnostic),
   };
 }

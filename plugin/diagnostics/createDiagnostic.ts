@@ -8,6 +8,7 @@ export function createDiagnostic(
   message: string,
   span: Span,
   more: {
+    readonly label?: string;
     readonly related?: readonly Related[];
     readonly scenario?: readonly string[];
     readonly help?: string;
@@ -20,6 +21,7 @@ export function createDiagnostic(
     severity: entry.severity,
     message,
     span,
+    label: more.label,
     related: more.related ?? [],
     scenario: more.scenario ?? [],
     help: more.help,

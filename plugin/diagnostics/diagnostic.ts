@@ -29,9 +29,13 @@ export interface Fix {
 export interface Diagnostic {
   readonly code: Code;
   readonly severity: Severity;
-  /** One or two sentences, in the names of the protocol at hand. */
+  /** The headline: at most 100 characters. It quotes identifiers, never truncated code. */
   readonly message: string;
   readonly span: Span;
+  /** The text beside the underlined span. The catalog supplies a default. */
+  readonly label?: string | undefined;
+  /** The reasons why other rules refused the same step. Only `--verbose` shows them. */
+  readonly otherRefusals?: readonly Related[] | undefined;
   /** The other places that matter: what the offending expression conflicts with. */
   readonly related: readonly Related[];
   /** What would go wrong, as a short story in the protocol's own names; empty when there is none to tell. */

@@ -6,7 +6,7 @@ import type { Diagram, Problem } from "../../tools/verify/index.ts";
 export function tellRun({ rewritten, original }: Diagram, { kind }: Problem): Scenario {
   const names = namesOf(rewritten.lifelines);
   const nameOf = (lifeline: number): string => names[lifeline] ?? "";
-  const coordinator = rewritten.lifelines.findIndex(({ part }) => part === "coordinator");
+  const coordinator = rewritten.lifelines.findIndex(({ instance: part }) => part === "coordinator");
   const steps = untilItIsWrong(rewritten).flatMap((row): readonly ScenarioStep[] => {
     const from = row.text.endsWith(HERE_TOO) && coordinator >= 0 ? coordinator : row.arrow?.lifeline;
     const isOwn = from === undefined || from === row.at;
@@ -30,11 +30,11 @@ const HERE_TOO = ", here too";
 
 /** `bank, spending`, and `office, partition 1` where all parts of a node are partitions of one component. */
 function namesOf(lifelines: readonly Lifeline[]): readonly string[] {
-  return lifelines.map(({ node, part }) => {
+  return lifelines.map(({ node, instance: part }) => {
     if (part === undefined) return node;
     const [component = "", partition] = part.split(".");
     if (partition === undefined) return `${node}, ${component}`;
-    const others = lifelines.filter((one) => one.node === node).map((one) => one.part?.split(".")[0]);
+    const others = lifelines.filter((one) => one.node === node).map((one) => one.instance?.split(".")[0]);
     const isOnly = others.every((other) => other === component || other === "coordinator");
     return `${node}, ${isOnly ? "partition" : component} ${partition}`;
   });

@@ -24,7 +24,7 @@ import type { ExampleRun } from "../../plugin/diagnostics/examples/example.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import type { Scenario } from "../../plugin/diagnostics/scenario.ts";
 import { scenarios } from "../../plugin/diagnostics/scenarios.ts";
-import { showAgain, shrinkViolation, verifySystem } from "../../tools/verify/index.ts";
+import { explainCounterexample, shrinkViolation, verifySystem } from "../../tools/verify/index.ts";
 import { clearWorkshop } from "../support/fixtures.ts";
 import { checkExample, printDiagnostic } from "./checkExample.ts";
 import { renderIndex, renderPage } from "./renderPage.ts";
@@ -83,7 +83,7 @@ async function scenarioOf(code: Code, run: ExampleRun | undefined): Promise<Scen
   const [violation] = forced === undefined ? [] : verifySystem({ ...forced, seeds: RUNS }).violations;
   if (forced === undefined || violation === undefined) throw new Error(`Nothing shows that ${code} is wrong.`);
   const { counterexample } = shrinkViolation({ ...forced, budget: RUNS }, violation);
-  const shown = showAgain(forced, counterexample);
+  const shown = explainCounterexample(forced, counterexample);
   if (shown?.diagram === undefined) throw new Error(`The run that shows ${code} cannot be shown again.`);
   return tellRun(shown.diagram, shown.problem);
 }

@@ -57,7 +57,7 @@ describe.each(samples)("samples/%s", (name, { diagnostics, files, root }) => {
     });
     expect(violations).toEqual([]);
     expect(verdict).toBe("refines");
-    expect(coverage.instancesTouched).toBe(coverage.parts);
+    expect(coverage.instancesTouched).toBe(coverage.instances);
     expect(coverage.crashes > 0).toBe(faults);
   });
 });

@@ -35,7 +35,7 @@ it.each(accepted.map((fixture) => [fixture.name, fixture] as const))("%s", async
   const verification = await verifyFixture(fixture, judged, SEEDS);
   const told = printVerification(verification);
   expect(told).toMatch(/^refines/);
-  const { instancesTouched, parts, completedOperations, coordination, conflictingActivations } = verification.coverage;
+  const { instancesTouched, instances: parts, completedOperations, coordination, conflictingActivations } = verification.coverage;
   expect(`${told}\nparts: ${String(instancesTouched)}`).toContain(`parts: ${String(parts)}`);
   expect(completedOperations).toBeGreaterThan(0);
   // What all partitions do, and nothing else notices, shows nothing.

@@ -54,7 +54,7 @@ async function judge(fixture: Fixture, kind: Kind): Promise<{ readonly verdict: 
       ...(await loadBoth(fixture, judged)),
       clients: Number(values.clients),
       operations: Number(values.operations),
-      spreads: Number(values.spreads),
+      salts: Number(values.spreads),
       crashes: Number(values.crashes),
       bounds: { milliseconds: 1000 * Number(values.seconds) },
     });
@@ -74,7 +74,7 @@ function tell({ checks }: ExactVerification): string {
   const { pairs, subsumed, rewrittenStates, originalStates, sets, largestSet, depth } = coverage;
   return [
     `${complete.length} of ${checks.length} complete`,
-    `${configuration.clients} x ${configuration.operations} spread ${configuration.spread}`,
+    `${configuration.clients} x ${configuration.operations} spread ${configuration.salt}`,
     `${pairs} pairs (${subsumed} subsumed)`,
     `${rewrittenStates} and ${originalStates} states`,
     `${sets} sets up to ${largestSet}`,

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 
-export { MOST_CLIENTS, MOST_OPERATIONS, MOST_PARTITIONS } from "../verify/campaign/limits.ts";
+export { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../verify/campaign/limits.ts";
 
 /** A parser for commander: whole numbers within bounds. What is refused is named in the message that commander prints. */
 export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (text: string) => number {

@@ -6,12 +6,12 @@ export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadN
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
   replay,
-  showAgain,
+  explainCounterexample,
   shrinkViolation,
   type Counterexample,
   type ReplayOptions,
   type ReplayVerdict,
-  type Shown,
+  type ExplainedCounterexample,
   type ShrinkEffort,
 } from "./counterexample/counterexample.ts";
 export type { RunSetup } from "./counterexample/recordedRun.ts";

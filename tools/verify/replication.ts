@@ -30,13 +30,13 @@ export function sealedColumns(
 }
 
 /** Whether an access is to state of which the partitions of a component have a part each, apart from what has copies. */
-export function isSpread(deployment: Deployment, { cell, instance }: Access): boolean {
+export function isPartitionedState(deployment: Deployment, { cell, instance }: Access): boolean {
   const route = routeOf(deployment, instance);
   return route?.coordinator !== undefined && route.replicates?.includes(cell.field) !== true;
 }
 
 /** Whether every partition of the component has a copy of the field. */
-export function isCopied(deployment: Deployment, instance: DeployedInstance, field: string): boolean {
+export function isReplicatedField(deployment: Deployment, instance: DeployedInstance, field: string): boolean {
   return routeOf(deployment, instance)?.replicates?.includes(field) === true;
 }
 

@@ -94,13 +94,13 @@ export interface Coverage {
   readonly crashes: number;
   readonly losses: number;
   /** Nodes that came back with their durable state, and single processes that were replaced while their node went on. */
-  readonly comebacks: number;
+  readonly restarts: number;
   readonly replacements: number;
   /** Crashes that tore what was being written, and syncs that a slow disk held up. */
   readonly tornWrites: number;
   readonly slowSyncs: number;
   /** How often nodes or parts of them were cut off, and how often one failed to send or to receive for a while. */
-  readonly partitions: number;
+  readonly networkPartitions: number;
   readonly omissions: number;
   /** Runs that differ from all others. */
   readonly distinctTraces: number;
@@ -108,7 +108,7 @@ export interface Coverage {
   readonly distinctStates: number | undefined;
   /** Instances of rewritten roles that handled something in some run, and how many there are. */
   readonly instancesTouched: number;
-  readonly parts: number;
+  readonly instances: number;
   /** Ways in which rewritten nodes ran activations: a handler, and the components that ran its fragments, in order. */
   readonly pathsTaken: number;
 }
@@ -121,7 +121,7 @@ export interface Verification {
   readonly coverage: Coverage;
   readonly reach: Reach;
   /** Whether the time limit or runaway activations ended the runs before the seeds and the budget did. */
-  readonly isCutShort: boolean;
+  readonly endedEarly: boolean;
   /** The verdict of each seed, in order. */
   readonly seeds: readonly { readonly seed: number; readonly verdict: SeedVerdict }[];
 }

@@ -88,7 +88,7 @@ test("both verifiers report rejected messages", () => {
   const { reach } = verifySystem({ ...options, seeds: 3 });
   expect(reach.rejected).toEqual({ messages: 3, example });
   expect(hasGaps({ ...reach, unreachedHandlers: [], unreachedPartitions: [] })).toBe(true);
-  expect(verifyExactly({ ...options, spreads: 1 }).rejected).toMatchObject({ example });
+  expect(verifyExactly({ ...options, salts: 1 }).rejected).toMatchObject({ example });
 });
 
 test("constructor arguments are validated at start", () => {

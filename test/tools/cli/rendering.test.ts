@@ -93,15 +93,15 @@ const coverage: Coverage = {
   distinctTraces: 3,
   distinctStates: 40,
   instancesTouched: 2,
-  parts: 4,
+  instances: 4,
   pathsTaken: 3,
   losses: 0,
   crashes: 0,
-  comebacks: 0,
+  restarts: 0,
   replacements: 0,
   tornWrites: 0,
   slowSyncs: 0,
-  partitions: 0,
+  networkPartitions: 0,
   omissions: 0,
 };
 

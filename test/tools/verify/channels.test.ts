@@ -113,7 +113,7 @@ describe("right rewrites with state on both sides are accepted", () => {
   it.each(right)("$what, under all faults", ({ system, rewritten }) => {
     const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, faults: true });
     expectRefinement(result);
-    const { crashes, losses, comebacks } = result.coverage;
+    const { crashes, losses, restarts: comebacks } = result.coverage;
     expect(Math.min(crashes, losses, comebacks)).toBeGreaterThan(10);
   });
 

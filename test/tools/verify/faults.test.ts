@@ -74,7 +74,7 @@ describe("right rewrites are right under all faults", () => {
   it.each(right)("%s", (_name, system, rewritten) => {
     const result = verifySystem({ system, rewritten, seeds: 50, clients: 3, faults: true });
     expectRefinement(result);
-    const { crashes, losses, comebacks } = result.coverage;
+    const { crashes, losses, restarts: comebacks } = result.coverage;
     expect(Math.min(crashes, losses, comebacks)).toBeGreaterThan(10);
   });
 
@@ -82,7 +82,7 @@ describe("right rewrites are right under all faults", () => {
     const result = verifySystem({ system: counters, rewritten: countersByName, seeds: 100, faults: true });
     expectRefinement(result);
     expect(result.coverage.replacements).toBeGreaterThan(30);
-    expect(result.coverage.comebacks).toBe(0);
+    expect(result.coverage.restarts).toBe(0);
   });
 });
 

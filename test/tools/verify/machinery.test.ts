@@ -113,6 +113,6 @@ describe.each(wrong)("$what", ({ flaws, systems, said }) => {
 it("faults of all kinds happen, and what is right stays right", () => {
   const result = verifySystem({ system: vault, rewritten: boxesByBox, clients: 3, seeds: 200, faults: true });
   expect(print(result)).toMatch(/^refines/);
-  const { crashes, losses, tornWrites, slowSyncs, partitions, omissions } = result.coverage;
+  const { crashes, losses, tornWrites, slowSyncs, networkPartitions: partitions, omissions } = result.coverage;
   expect(Math.min(crashes, losses, tornWrites, slowSyncs, partitions, omissions)).toBeGreaterThan(10);
 });

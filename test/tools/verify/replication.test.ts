@@ -40,7 +40,7 @@ describe("components with copies of some state are right", () => {
     expectRefinement(result);
     const { coverage } = result;
     expect(coverage.coordination.decided).toBeLessThan(coverage.coordination.begun);
-    expect(Math.min(coverage.comebacks, coverage.coordination.merged)).toBeGreaterThan(25);
+    expect(Math.min(coverage.restarts, coverage.coordination.merged)).toBeGreaterThan(25);
     if (system === durableKeeper) expect(coverage.coordination.repeated).toBeGreaterThan(20);
   });
 });

@@ -10,7 +10,7 @@ import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { benchFile, loadBenchSystem, loadRewritten, rewrittenFile } from "../loadModules.ts";
 import { UsageError, theUsersErrors } from "../../usageError.ts";
-import { MOST_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
+import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
 interface BenchOptions {
@@ -34,7 +34,7 @@ export function declareBench(program: Command, run: Run): void {
     .description(
       "Runs the protocol as written and rewritten, in turns, each instance as a process of its own over TCP with the same small " +
         "part of a core, and raises the load until throughput stops rising. Besides it measures the CPU that the busiest process " +
-        "needs for a command. Writes a result file, a table and plots, also when it is stopped. docs/reference/benchmarks.md " +
+        "needs for a command. Writes a result file, a table and plots, also when it is stopped. docs/internals/benchmarks.md " +
         "says how to read them.",
     )
     .argument("[folder]", "the folder of the protocol", ".")
@@ -139,7 +139,7 @@ function describeCommand(folder: string, { partitions, cpu, pairs, together, dat
 }
 
 function partitionCounts(text: string): readonly number[] {
-  return text.split(",").map(wholeNumber(1, MOST_PARTITIONS));
+  return text.split(",").map(wholeNumber(1, MAX_PARTITIONS));
 }
 
 /** Not undefined where there is no limit: the parser of arguments takes that for an empty text. */

@@ -8,7 +8,7 @@ import { existingFolder, shown } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { loadDefault, loadRewritten, loadSystem } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
-import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
+import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { maintainData } from "../repartition/maintainData.ts";
 
@@ -35,7 +35,7 @@ export function declareMigrate(program: Command, run: Run): void {
     .requiredOption("--data <dir>", "the data directory, as given to riven run")
     .option("--with <file>", "the migration; without one, stored values are kept, and must have the new types")
     .option("--base", "for a system that runs as written")
-    .option("--partitions <n>", "as given to riven run", wholeNumber(1, MOST_PARTITIONS))
+    .option("--partitions <n>", "as given to riven run", wholeNumber(1, MAX_PARTITIONS))
     .option("--dry-run", "convert and check everything, and change nothing")
     .addHelpText(
       "after",

@@ -6,7 +6,7 @@ import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadRewritten, loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
 import { theUsersErrors } from "../../usageError.ts";
-import { MOST_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
+import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
 interface RelayCommandOptions {
@@ -30,7 +30,7 @@ export function declareRelay(program: Command, run: Run): void {
     .option("--port <port>", "where the relay takes clients; 0 for any free port", wholeNumber(0, 65_535), 0)
     .option("--clients <n>", "how many clients there may be", wholeNumber(1, 10_000), 16)
     .option("--base", "run the protocol as written instead")
-    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MOST_PARTITIONS))
+    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MAX_PARTITIONS))
     .option(
       "--base-port <port>",
       "the first of the TCP ports that instances listen on; any free ones unless said",

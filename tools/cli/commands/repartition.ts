@@ -5,7 +5,7 @@ import { repartition } from "../../repartition/repartition.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadRewritten, loadSystem } from "../loadModules.ts";
-import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
+import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { maintainData } from "../repartition/maintainData.ts";
 import { renderRepartition } from "../repartition/renderRepartition.ts";
@@ -30,7 +30,7 @@ export function declareRepartition(program: Command, run: Run): void {
     .option(
       "--partitions <n>",
       "partitions of every partitioned component; those that rewritten/ says unless said",
-      wholeNumber(1, MOST_PARTITIONS),
+      wholeNumber(1, MAX_PARTITIONS),
     )
     .option("--component <name>", "only the components of this name")
     .option("--dry-run", "read and check everything, and change nothing")

@@ -7,7 +7,7 @@ import { nearestConfig } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { loadRewritten, loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
-import { MOST_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
+import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import { theUsersErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderRun } from "../run/renderRun.ts";
@@ -43,7 +43,7 @@ export function declareRun(program: Command, run: Run): void {
     .argument("[folder]", "the folder of the protocol", ".")
     .addOption(new Option("--transport <kind>", "how messages travel").choices(["memory", "tcp"]).default("memory"))
     .option("--base", "run the protocol as written instead")
-    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MOST_PARTITIONS))
+    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MAX_PARTITIONS))
     .option("--clients <n>", "clients", wholeNumber(1, 10_000))
     .option("--inflight <n>", "operations that each client has in flight", wholeNumber(1, 10_000))
     .option("--seconds <s>", "how long to measure", seconds, 5)

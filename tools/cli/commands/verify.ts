@@ -20,13 +20,13 @@ import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import { loadRewritten, loadWorkloads, type ProtocolSource } from "../loadModules.ts";
 import { UsageError, theUsersErrors } from "../../usageError.ts";
-import { MOST_CLIENTS, MOST_OPERATIONS, MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
+import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
 import { renderUnstableRoute, renderVerification } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
 import { reportCounterexample, type Report } from "../verify/reportCounterexample.ts";
-import { exactly } from "../verify/verifyExactly.ts";
+import { runExactVerification } from "../verify/verifyExactly.ts";
 
 interface VerifyCommandOptions extends OutputOptions {
   readonly seeds: number;
@@ -92,13 +92,13 @@ export function declareVerify(program: Command, run: Run): void {
         .argParser(wholeNumber(0))
         .conflicts("seeds"),
     )
-    .option("--clients <n>", "how many clients; what run.ts says unless said", wholeNumber(1, MOST_CLIENTS))
+    .option("--clients <n>", "how many clients; what run.ts says unless said", wholeNumber(1, MAX_CLIENTS))
     .option(
       "--operations <n>",
       "operations of each client; what run.ts says unless said",
-      wholeNumber(1, MOST_OPERATIONS),
+      wholeNumber(1, MAX_OPERATIONS),
     )
-    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MOST_PARTITIONS))
+    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MAX_PARTITIONS))
     .option(
       "--faults",
       "lose messages, and crash nodes, or parts of them, which then come back; what run.ts says unless said",
@@ -128,7 +128,7 @@ export function declareVerify(program: Command, run: Run): void {
         return options.replay !== undefined
           ? replayFile(options.replay, folder, options, context)
           : options.exact === true
-            ? exactly(folder ?? ".", options, context)
+            ? runExactVerification(folder ?? ".", options, context)
             : verify(folder ?? ".", options, context);
       }),
     );

@@ -4,7 +4,7 @@ import { countDiagnostics, sourceFiles } from "../../../plugin/diagnostics/index
 import { compile } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { shown } from "../folder.ts";
-import { MOST_PARTITIONS, wholeNumber } from "../numbers.ts";
+import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkTarget, writeFiles } from "../verify/outputs.ts";
@@ -56,7 +56,7 @@ export function declareViz(program: Command, run: Run): void {
     .option("--seed <n>", "of the run", wholeNumber(0), 1)
     .option("--clients <n>", "in the run", wholeNumber(1, 16), 2)
     .option("--operations <n>", "of each client in the run", wholeNumber(1, 16), 1)
-    .option("--partitions <n>", "of every partitioned component in the run", wholeNumber(1, MOST_PARTITIONS))
+    .option("--partitions <n>", "of every partitioned component in the run", wholeNumber(1, MAX_PARTITIONS))
     .option("--faults", "messages are lost in the run, and nodes crash and come back")
     .addHelpText("after", EXAMPLES)
     .action((folder: string | undefined, options: VizOptions, command: Command) =>

@@ -2,7 +2,7 @@
 import { describer, renderHistoryAsSvg, type Checked, type Model } from "../../linearizability/index.ts";
 
 /** More than this nobody looks at, and browsers do not like it either. */
-const MOST_OPERATIONS = 400;
+const MAX_OPERATIONS = 400;
 
 /** An SVG document; undefined when there is too much to draw. */
 export function drawing(
@@ -13,8 +13,8 @@ export function drawing(
   switch (checked.verdict) {
     case "violated": {
       const { contradiction, open } = checked.violation.witness;
-      const operations = [...contradiction, ...open.slice(0, Math.max(0, MOST_OPERATIONS - contradiction.length))];
-      if (operations.length > MOST_OPERATIONS) return undefined;
+      const operations = [...contradiction, ...open.slice(0, Math.max(0, MAX_OPERATIONS - contradiction.length))];
+      if (operations.length > MAX_OPERATIONS) return undefined;
       return renderHistoryAsSvg(operations, {
         describe,
         marked: contradiction,
@@ -23,7 +23,7 @@ export function drawing(
     }
     case "linearizable": {
       const [first] = checked.linearizations;
-      if (first === undefined || checked.linearizations.length > 1 || first.order.length > MOST_OPERATIONS)
+      if (first === undefined || checked.linearizations.length > 1 || first.order.length > MAX_OPERATIONS)
         return undefined;
       return renderHistoryAsSvg(first.order, { describe, order: first.order, title: `A linearizable ${model.name}` });
     }

@@ -24,7 +24,7 @@ export function describeVerification(
   }
   const { reach, runs, unfinishedRuns, workloads, caveats } = report;
   const verdict =
-    hasGaps(reach) || unfinishedRuns > 0 || caveats.length > 0 || report.isCutShort === true
+    hasGaps(reach) || unfinishedRuns > 0 || caveats.length > 0 || report.endedEarly === true
       ? "partly verified"
       : "verified";
   const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
@@ -35,7 +35,7 @@ export function describeVerification(
     ...(unfinishedRuns === 0
       ? []
       : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
-    ...(report.isCutShort === true
+    ...(report.endedEarly === true
       ? ["  Slow or runaway activations ended the runs before the budget was spent."]
       : []),
     // The other caveats are diagnostics.

@@ -19,7 +19,7 @@ export interface OutputOptions {
   readonly svg?: string;
 }
 
-export interface Written {
+export interface WrittenFile {
   readonly what: "counterexample" | "test" | "picture";
   /** Relative to the working directory. */
   readonly file: string;
@@ -43,7 +43,7 @@ export function checkTarget(file: string, cwd: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`${file} is a folder.`);
 }
 
-export interface Reported {
+export interface ReportedCounterexample {
   /** Of the protocol. Absolute. */
   readonly folder: string;
   readonly workload: WorkloadName;
@@ -53,12 +53,12 @@ export interface Reported {
 }
 
 /** Writes all that was asked for, or nothing. */
-export function writeOutputs(options: OutputOptions, reported: Reported, { cwd }: Io): readonly Written[] {
+export function writeOutputs(options: OutputOptions, reported: ReportedCounterexample, { cwd }: Io): readonly WrittenFile[] {
   const { save, saveTest, svg } = options;
   const { folder, workload, counterexample, diagram, system } = reported;
   if (svg !== undefined && diagram === undefined)
     throw new UsageError("There is no picture of a run that was cut short.", "Leave out --svg.");
-  const files: { readonly what: Written["what"]; readonly file: string; readonly text: string }[] = [];
+  const files: { readonly what: WrittenFile["what"]; readonly file: string; readonly text: string }[] = [];
   if (save !== undefined) {
     const protocol = withSlashes(relative(dirname(resolve(cwd, save)), folder)) || ".";
     files.push({
@@ -103,7 +103,7 @@ function withSlashes(path: string): string {
 }
 
 /** The counterexample in a file, and the folder of its protocol. */
-export function readableFile(file: string, cwd: string): string {
+export function readTextFile(file: string, cwd: string): string {
   const path = resolve(cwd, file);
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new UsageError(`There is no file ${file}.`, "riven verify --save FILE writes one.");

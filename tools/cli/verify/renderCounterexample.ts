@@ -3,7 +3,7 @@ import { codeFrameColumns } from "@babel/code-frame";
 import { count, indented, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Diagram, RunSetup, ShrinkEffort } from "../../verify/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
-import type { InvolvedFragment, InvolvedHandler, SourcePlace } from "./sourcePlaces.ts";
+import type { InvolvedFragment, InvolvedHandler, SourceLocation } from "./sourceLocations.ts";
 
 export interface CounterexampleView {
   readonly setup: RunSetup;
@@ -66,7 +66,7 @@ function renderFragment({ place, from }: InvolvedFragment, style: Counterexample
 }
 
 function renderPlace(
-  { name, file, line, endLine }: SourcePlace,
+  { name, file, line, endLine }: SourceLocation,
   { colours, text, name: nameOf }: CounterexampleStyle,
   before = "",
   after = "",

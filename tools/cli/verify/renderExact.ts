@@ -47,7 +47,7 @@ function renderCheck({ configuration, containment: { coverage, bound } }: ExactC
   return `  ${nameOf(configuration)}: ${extent}; ${much}`;
 }
 
-function nameOf({ clients, operations, spread }: ExactCheck["configuration"]): string {
+function nameOf({ clients, operations, salt: spread }: ExactCheck["configuration"]): string {
   return `${count(clients, "client")} with ${count(operations, "operation")}, keys spread in way ${spread + 1}`;
 }
 

@@ -83,7 +83,7 @@ function renderCoverage(coverage: Coverage): readonly string[] {
     `${count(forwards, "message")} between components of one node`,
     ...renderChannels(coverage),
     ...renderCoordination(coverage),
-    `${coverage.instancesTouched} of ${count(coverage.parts, "part")} of rewritten nodes took part`,
+    `${coverage.instancesTouched} of ${count(coverage.instances, "part")} of rewritten nodes took part`,
     `${count(distinctTraces, "run")} differed from all others${distinctStates === undefined ? "" : `; all nodes together were in ${count(distinctStates, "state")}`}`,
     ...renderFaults(coverage),
     ...(coverage.idleRuns === 0 ? [] : [`not counted: ${runs(coverage.idleRuns)} that showed nothing`]),
@@ -117,7 +117,7 @@ function renderCoordination({ coordination }: Coverage): readonly string[] {
 }
 
 function renderFaults(coverage: Coverage): readonly string[] {
-  const { crashes, comebacks, replacements, losses, tornWrites, slowSyncs, partitions, omissions } = coverage;
+  const { crashes, restarts: comebacks, replacements, losses, tornWrites, slowSyncs, networkPartitions: partitions, omissions } = coverage;
   if (crashes + losses + slowSyncs + partitions === 0) return [];
   return [
     `${count(crashes, "process", "processes")} died and ${count(losses, "message")} got lost; ` +

@@ -8,7 +8,7 @@ import { existingFolder, shown } from "../folder.ts";
 import { loadRewritten, loadWorkloads } from "../loadModules.ts";
 import { UsageError, theUsersErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
-import { checkOutputs, readableFile, type OutputOptions } from "./outputs.ts";
+import { checkOutputs, readTextFile, type OutputOptions } from "./outputs.ts";
 import { renderProblem } from "./renderVerification.ts";
 import { reportCounterexample } from "./reportCounterexample.ts";
 
@@ -65,7 +65,7 @@ export async function replayFile(
 
 /** @throws Mistake when there is no such file, or it holds something else. */
 export function readCounterexample(file: string, cwd: string): CounterexampleFile {
-  const text = readableFile(file, cwd);
+  const text = readTextFile(file, cwd);
   try {
     return parseCounterexampleFile(text);
   } catch (error) {

@@ -3,15 +3,15 @@ import type { Context } from "../context.ts";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import {
-  showAgain,
+  explainCounterexample,
   type Counterexample,
   type Problem,
   type ShrinkEffort,
   type WorkloadName,
 } from "../../verify/index.ts";
-import { writeOutputs, type OutputOptions, type Written } from "./outputs.ts";
+import { writeOutputs, type OutputOptions, type WrittenFile } from "./outputs.ts";
 import { renderCounterexample } from "./renderCounterexample.ts";
-import { involvedHandlers, type SourcePlace } from "./sourcePlaces.ts";
+import { involvedHandlers, type SourceLocation } from "./sourceLocations.ts";
 
 export interface ReportOptions extends OutputOptions {
   /** Of the protocol. Absolute. */
@@ -34,7 +34,7 @@ export interface Report {
 /** Undefined when nothing is wrong with that run any more. Nothing is written then. */
 export function reportCounterexample(options: ReportOptions, { io, colours }: Context): Report | undefined {
   const { folder, system, rewritten, counterexample, effort } = options;
-  const again = showAgain({ system, rewritten }, counterexample);
+  const again = explainCounterexample({ system, rewritten }, counterexample);
   if (again === undefined) return undefined;
   const { problem, diagram, involved, run } = again;
   const handlers = run === undefined ? [] : involvedHandlers(folder, involved, run);
@@ -45,7 +45,7 @@ export function reportCounterexample(options: ReportOptions, { io, colours }: Co
   );
   const written = writeOutputs(options, { folder, workload: options.workload, system, counterexample, diagram }, io);
   const { setup, choices } = counterexample;
-  const place = ({ name, file, line, endLine }: SourcePlace): object => ({
+  const place = ({ name, file, line, endLine }: SourceLocation): object => ({
     name,
     file: sources.name(file),
     line,
@@ -72,6 +72,6 @@ export function reportCounterexample(options: ReportOptions, { io, colours }: Co
 
 const DEFAULT_WIDTH = 100;
 
-function printWritten(written: readonly Written[]): readonly string[] {
+function printWritten(written: readonly WrittenFile[]): readonly string[] {
   return written.length === 0 ? [] : [written.map(({ what, file }) => `wrote the ${what} to ${file}`).join("\n")];
 }

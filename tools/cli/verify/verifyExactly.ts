@@ -16,7 +16,7 @@ export interface ExactCommandOptions {
 }
 
 /** `riven verify --exact`: all schedules of small configurations, instead of many of large ones. */
-export async function exactly(folder: string, options: ExactCommandOptions, context: Context): Promise<Outcome> {
+export async function runExactVerification(folder: string, options: ExactCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
   const [{ system }] = (await loadWorkloads(path, io, options.workload)).workloads;

@@ -1,6 +1,6 @@
 /** The run that the command line asks for: one of a seed, or one that was kept in a file. */
 import { dirname, resolve } from "node:path";
-import { Reruns } from "../../verify/counterexample/recordedRun.ts";
+import { RunReplayer } from "../../verify/counterexample/recordedRun.ts";
 import { existingFolder } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { loadRewritten, loadWorkloads } from "../loadModules.ts";
@@ -36,6 +36,6 @@ export async function recordAsked(folder: string, options: RunOptions, io: Io): 
   return theUsersErrors(() => {
     if (kept !== undefined) return recordRun({ system, rewritten, ...kept });
     const asked = { system, rewritten, clients, operations, partitions, faults };
-    return recordRun({ system, rewritten, setup: new Reruns({ system, rewritten }).setupOf(asked, seed) });
+    return recordRun({ system, rewritten, setup: new RunReplayer({ system, rewritten }).setupOf(asked, seed) });
   });
 }

@@ -6,7 +6,7 @@ import type { SchedulerName } from "../portfolio.ts";
 import type { Coverage } from "../verdict.ts";
 
 /** What judging a run has told about it. */
-interface Judged {
+interface VerdictCounts {
   readonly conflictingActivations: number;
   readonly neededWitness: boolean;
 }
@@ -80,7 +80,7 @@ export class CoverageCounter {
   add(
     run: SimulatedRun,
     scheduler: SchedulerName,
-    { conflictingActivations, neededWitness }: Judged,
+    { conflictingActivations, neededWitness }: VerdictCounts,
     idle: boolean,
   ): void {
     this.#runs++;
@@ -145,16 +145,16 @@ export class CoverageCounter {
       witnessRuns: this.#witnessRuns,
       crashes: this.#crashes,
       losses: this.#losses,
-      comebacks: this.#comebacks,
+      restarts: this.#comebacks,
       replacements: this.#replacements,
       tornWrites: this.#tornWrites,
       slowSyncs: this.#slowSyncs,
-      partitions: this.#partitions,
+      networkPartitions: this.#partitions,
       omissions: this.#omissions,
       distinctTraces: this.#traces.size,
       distinctStates: this.states?.count,
       instancesTouched: this.#touched.size,
-      parts: this.#parts.size,
+      instances: this.#parts.size,
       pathsTaken: this.#paths.size,
     };
   }

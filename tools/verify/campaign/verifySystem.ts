@@ -45,7 +45,7 @@ export interface VerifyOptions {
   /** No further seed is tried after this time. @defaultValue Infinity */
   readonly milliseconds?: number | undefined;
   /** No further seed is tried after this many runs with a runaway activation. @defaultValue 3 */
-  readonly mostRunaways?: number | undefined;
+  readonly maxRunaways?: number | undefined;
   /** Called after each seed. */
   readonly onProgress?: ((progress: VerifyProgress) => void) | undefined;
 }
@@ -102,11 +102,11 @@ export function verifySystem(options: VerifyOptions): Verification {
     return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };
 
-  const { stopAfter = 1, budget = Infinity, milliseconds = Infinity, mostRunaways = MOST_RUNAWAYS } = options;
+  const { stopAfter = 1, budget = Infinity, milliseconds = Infinity, maxRunaways = MOST_RUNAWAYS } = options;
   const deadline = performance.now() + milliseconds;
   const wantsMore = (): boolean => seeds.length < count && violations.length < stopAfter && steps < budget;
   withHostTraps(() => {
-    while (wantsMore() && runaways < mostRunaways && performance.now() < deadline) {
+    while (wantsMore() && runaways < maxRunaways && performance.now() < deadline) {
       const seed = firstSeed + seeds.length;
       seeds.push({ seed, verdict: verifySeed(seed) });
       options.onProgress?.({ done: seeds.length, seeds: count, violations: violations.length });
@@ -119,7 +119,7 @@ export function verifySystem(options: VerifyOptions): Verification {
     caveats,
     coverage,
     reach: reached.reach,
-    isCutShort: wantsMore(),
+    endedEarly: wantsMore(),
     seeds,
   };
 }

@@ -5,14 +5,14 @@ import type { VerifyOptions } from "../campaign/verifySystem.ts";
 import type { Diagram } from "./diagram/diagram.ts";
 import { drawRun } from "./diagram/drawRun.ts";
 import { EvidenceCollector } from "./evidence.ts";
-import { Reruns, type RecordedRun, type RunSetup, type Verified } from "./recordedRun.ts";
+import { RunReplayer, type RecordedRun, type RunSetup, type SystemUnderTest } from "./recordedRun.ts";
 import { shrinkRun, stepsOf, type ShrinkProgress } from "./shrinkRun.ts";
 
 export interface Counterexample extends RecordedRun {
   readonly problem: Problem;
 }
 
-export interface Shrunk {
+export interface ShrunkCounterexample {
   readonly counterexample: Counterexample;
   readonly effort: ShrinkEffort;
 }
@@ -35,9 +35,9 @@ export interface ShrinkViolationOptions extends VerifyOptions {
  * @param options Those that the violation was found with.
  * @throws Error when the run of the seed is not violated.
  */
-export function shrinkViolation(options: ShrinkViolationOptions, { seed }: Pick<Violation, "seed">): Shrunk {
-  const reruns = new Reruns(options);
-  const failing = reruns.judge(reruns.setupOf(options, seed));
+export function shrinkViolation(options: ShrinkViolationOptions, { seed }: Pick<Violation, "seed">): ShrunkCounterexample {
+  const reruns = new RunReplayer(options);
+  const failing = reruns.verify(reruns.setupOf(options, seed));
   if (failing.problem === undefined) throw new Error(`Nothing is wrong with the run of seed ${String(seed)}.`);
   const { smallest, tried } = shrinkRun(reruns, failing, { budget: options.budget, onProgress: options.onShrink });
   const { setup, choices, problem, run } = smallest;
@@ -48,7 +48,7 @@ export function shrinkViolation(options: ShrinkViolationOptions, { seed }: Pick<
 }
 
 /** A counterexample that has been run again. */
-export interface Shown {
+export interface ExplainedCounterexample {
   readonly problem: Problem;
   /** What the run consisted of; undefined when it was cut short, by code that asked the host for time or chance. */
   readonly run: SimulatedRun | undefined;
@@ -62,10 +62,10 @@ export interface Shown {
  *
  * @throws Error when its setup does not fit the system.
  */
-export function showAgain(verified: Verified, { setup, choices }: RecordedRun): Shown | undefined {
-  const reruns = new Reruns(verified);
+export function explainCounterexample(verified: SystemUnderTest, { setup, choices }: RecordedRun): ExplainedCounterexample | undefined {
+  const reruns = new RunReplayer(verified);
   const observer = new EvidenceCollector();
-  const { problem, run } = reruns.judge(setup, choices, { observer });
+  const { problem, run } = reruns.verify(setup, choices, { observer });
   if (problem === undefined) return undefined;
   if (run === undefined) return { problem, run, diagram: undefined, involved: new Map() };
   const { diagram, involved } = drawRun({
@@ -95,7 +95,7 @@ export type ReplayVerdict =
  * @throws Error when the setup does not fit the system.
  */
 export function replay({ system, rewritten, choices, ...setup }: ReplayOptions): ReplayVerdict {
-  const { problem, run } = new Reruns({ system, rewritten }).judge(setup, choices);
+  const { problem, run } = new RunReplayer({ system, rewritten }).verify(setup, choices);
   if (problem === undefined) return { verdict: run?.isQuiescent === false ? "bound reached" : "refines" };
   const { kind, summary, trace } = problem;
   return { verdict: "counterexample", kind, summary, trace };

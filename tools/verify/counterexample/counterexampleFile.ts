@@ -1,6 +1,6 @@
 /** Counterexamples as files: JSON, small, with a version. */
 import type { Choices, Concern, FaultOptions } from "../../simulator/index.ts";
-import { MOST_CLIENTS, MOST_OPERATIONS, MOST_PARTITIONS } from "../campaign/limits.ts";
+import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
 import type { Problem, ViolationKind } from "../verdict.ts";
 import { WORKLOADS, type WorkloadName } from "../campaign/workloads.ts";
 import type { Counterexample } from "./counterexample.ts";
@@ -46,7 +46,7 @@ export function printCounterexampleFile({ protocol, workload, setup, choices, pr
 
 /** @throws Error when the text is no counterexample, or one of another version. The message says what is wrong, and where. */
 export function parseCounterexampleFile(text: string): CounterexampleFile {
-  const file = new Part(parseJson(text), "");
+  const file = new JsonCursor(parseJson(text), "");
   if (file.at("format").value !== FORMAT) throw new Error(`it has no "format": "${FORMAT}".`);
   const version = file.at("version").value;
   if (version !== VERSION)
@@ -74,24 +74,24 @@ function parseJson(text: string): unknown {
   }
 }
 
-function parseSetup(setup: Part): RunSetup {
+function parseSetup(setup: JsonCursor): RunSetup {
   const partitions = setup.at("partitions");
   return {
     seed: setup.at("seed").wholeNumber(0),
-    clients: setup.at("clients").wholeNumber(1, MOST_CLIENTS),
-    operations: setup.at("operations").wholeNumber(1, MOST_OPERATIONS),
-    partitions: partitions.value === null ? undefined : partitions.wholeNumber(1, MOST_PARTITIONS),
+    clients: setup.at("clients").wholeNumber(1, MAX_CLIENTS),
+    operations: setup.at("operations").wholeNumber(1, MAX_OPERATIONS),
+    partitions: partitions.value === null ? undefined : partitions.wholeNumber(1, MAX_PARTITIONS),
     faults: parseFaults(setup.at("faults")),
   };
 }
 
 /** All, none, or those that are named. */
-function parseFaults(faults: Part): FaultOptions {
+function parseFaults(faults: JsonCursor): FaultOptions {
   if (typeof faults.value === "boolean") return faults.value;
-  return Object.fromEntries(faults.entries().map(([name, part]) => [name, part.truth()]));
+  return Object.fromEntries(faults.entries().map(([name, part]) => [name, part.boolean()]));
 }
 
-function parseChoices(choices: Part): Choices {
+function parseChoices(choices: JsonCursor): Choices {
   const [schedule, network, workload, faults] = CONCERNS.map((concern) =>
     choices
       .at(concern)
@@ -101,10 +101,10 @@ function parseChoices(choices: Part): Choices {
   return { schedule: schedule ?? [], network: network ?? [], workload: workload ?? [], faults: faults ?? [] };
 }
 
-function parseProblem(verdict: Part): Problem {
+function parseProblem(verdict: JsonCursor): Problem {
   const kind = verdict.at("kind");
   const known = (Object.keys(KINDS) as ViolationKind[]).find((one) => one === kind.value);
-  if (known === undefined) throw kind.not(`one of ${Object.keys(KINDS).join(", ")}`);
+  if (known === undefined) throw kind.mismatch(`one of ${Object.keys(KINDS).join(", ")}`);
   return {
     kind: known,
     summary: verdict.at("summary").text(),
@@ -116,33 +116,33 @@ function parseProblem(verdict: Part): Problem {
 }
 
 /** A part of a JSON document, and where in it that is. */
-class Part {
+class JsonCursor {
   constructor(
     readonly value: unknown,
     readonly path: string,
   ) {}
 
-  at(name: string): Part {
+  at(name: string): JsonCursor {
     const path = this.path === "" ? name : `${this.path}.${name}`;
-    return new Part(this.#record()[name], path);
+    return new JsonCursor(this.#record()[name], path);
   }
 
-  entries(): readonly (readonly [string, Part])[] {
+  entries(): readonly (readonly [string, JsonCursor])[] {
     return Object.keys(this.#record()).map((name) => [name, this.at(name)]);
   }
 
-  items(): readonly Part[] {
-    if (!Array.isArray(this.value)) throw this.not("a list");
-    return this.value.map((item: unknown, i) => new Part(item, `${this.path}[${String(i)}]`));
+  items(): readonly JsonCursor[] {
+    if (!Array.isArray(this.value)) throw this.mismatch("a list");
+    return this.value.map((item: unknown, i) => new JsonCursor(item, `${this.path}[${String(i)}]`));
   }
 
   text(): string {
-    if (typeof this.value !== "string") throw this.not("text");
+    if (typeof this.value !== "string") throw this.mismatch("text");
     return this.value;
   }
 
-  truth(): boolean {
-    if (typeof this.value !== "boolean") throw this.not("true or false");
+  boolean(): boolean {
+    if (typeof this.value !== "boolean") throw this.mismatch("true or false");
     return this.value;
   }
 
@@ -150,17 +150,17 @@ class Part {
     const { value } = this;
     if (typeof value === "number" && Number.isSafeInteger(value) && value >= least && value <= most) return value;
     const isBounded = most < Number.MAX_SAFE_INTEGER;
-    throw this.not(
+    throw this.mismatch(
       `a whole number${isBounded ? ` from ${String(least)} to ${String(most)}` : `, ${String(least)} or more`}`,
     );
   }
 
-  not(expected: string): Error {
+  mismatch(expected: string): Error {
     return new Error(`${this.path === "" ? "it" : this.path} is not ${expected}.`);
   }
 
   #record(): { readonly [name: string]: unknown } {
-    if (typeof this.value !== "object" || this.value === null || Array.isArray(this.value)) throw this.not("an object");
+    if (typeof this.value !== "object" || this.value === null || Array.isArray(this.value)) throw this.mismatch("an object");
     return this.value as { readonly [name: string]: unknown };
   }
 }

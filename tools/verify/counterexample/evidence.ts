@@ -3,13 +3,13 @@ import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "../refinement/compareActivation.ts";
 import type { CycleEdge } from "../refinement/explainCycle.ts";
 import type { VerifierObserver } from "../refinement/verifierObserver.ts";
-import type { Act } from "../refinement/replayOriginal.ts";
+import type { ReplayAction } from "../refinement/replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
 /** The original, as far as it was run. */
 export interface ReplayEvidence {
   readonly kind: "replay";
-  readonly acts: readonly Act[];
+  readonly acts: readonly ReplayAction[];
   /** What the original did, for each activation that it came to. */
   readonly steps: ReadonlyMap<Activation, Step>;
   /** Of the last of these, when that is where it stopped. */
@@ -28,7 +28,7 @@ export type Evidence = ReplayEvidence | CycleEvidence;
 /** Keeps everything that the judge tries, since only in the end is it known what counted. */
 export class EvidenceCollector implements VerifierObserver {
   readonly #found: { readonly problem: Problem | undefined; readonly evidence: Evidence }[] = [];
-  #acts: readonly Act[] = [];
+  #acts: readonly ReplayAction[] = [];
   #steps = new Map<Activation, Step>();
   #difference: Difference | undefined;
   #ended = false;
@@ -37,7 +37,7 @@ export class EvidenceCollector implements VerifierObserver {
     this.#found.push({ problem, evidence: { kind: "cycle", edges } });
   }
 
-  onReplay(acts: readonly Act[]): void {
+  onReplay(acts: readonly ReplayAction[]): void {
     this.#acts = acts;
     this.#steps = new Map();
     this.#difference = undefined;

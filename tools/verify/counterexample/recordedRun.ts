@@ -45,7 +45,7 @@ export interface VerifiedRun extends RecordedRun {
 }
 
 /** The system under verification: what of the options does not change from run to run. */
-export type Verified = Pick<VerifyOptions, "system" | "rewritten" | "flaws" | "scheduler">;
+export type SystemUnderTest = Pick<VerifyOptions, "system" | "rewritten" | "flaws" | "scheduler">;
 
 export interface VerifyRunOptions {
   readonly observer?: VerifierObserver | undefined;
@@ -55,11 +55,11 @@ export interface VerifyRunOptions {
 }
 
 /** Runs and judges a system in any setup. Remembers what it has laid out. */
-export class Reruns {
-  readonly #verified: Verified;
+export class RunReplayer {
+  readonly #verified: SystemUnderTest;
   readonly #plans = new Map<string, PlannedRuns>();
 
-  constructor(verified: Verified) {
+  constructor(verified: SystemUnderTest) {
     this.#verified = verified;
   }
 
@@ -76,7 +76,7 @@ export class Reruns {
   }
 
   /** How many partitions the largest component has, unless said otherwise. */
-  mostPartitions(setup: RunSetup): number {
+  maxPartitions(setup: RunSetup): number {
     const roles = [...this.#planFor(setup).deployment.roles.values()];
     return Math.max(...roles.flatMap(({ components }) => components.map(({ partitions }) => partitions)));
   }
@@ -90,7 +90,7 @@ export class Reruns {
    * @param choices Those that the seed stands for unless said.
    * @throws Error when the setup does not fit the system.
    */
-  judge(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
+  verify(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#planFor(setup);
     const { operations, faults } = setup;
     let made: Choices = { schedule: [], network: [], workload: [], faults: [] };

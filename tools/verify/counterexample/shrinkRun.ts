@@ -1,7 +1,7 @@
 /** From a run that violates refinement to one that a person can follow. */
 import type { Choices, SimulatedRun } from "../../simulator/index.ts";
 import type { ViolationKind } from "../verdict.ts";
-import type { VerifiedRun, Reruns, RunSetup } from "./recordedRun.ts";
+import type { VerifiedRun, RunReplayer, RunSetup } from "./recordedRun.ts";
 import { shrinkChoices, type Trial } from "./shrinkChoices.ts";
 
 export interface ShrinkOptions {
@@ -17,7 +17,7 @@ export interface ShrinkProgress {
   readonly steps: number;
 }
 
-export interface Shrunk {
+export interface ShrunkRun {
   readonly smallest: VerifiedRun;
   readonly tried: number;
 }
@@ -37,7 +37,7 @@ const MOST_RUNAWAYS = 2;
  *
  * @param failing A run that is violated.
  */
-export function shrinkRun(reruns: Reruns, failing: VerifiedRun, { budget, onProgress }: ShrinkOptions): Shrunk {
+export function shrinkRun(reruns: RunReplayer, failing: VerifiedRun, { budget, onProgress }: ShrinkOptions): ShrunkRun {
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
   let [tried, runaways] = [0, 0];
@@ -48,7 +48,7 @@ export function shrinkRun(reruns: Reruns, failing: VerifiedRun, { budget, onProg
   const tryOut = (setup: RunSetup, choices?: Choices): VerifiedRun | undefined => {
     if (runaways >= MOST_RUNAWAYS) return undefined;
     tried++;
-    const judged = reruns.judge(setup, choices, { maxSteps });
+    const judged = reruns.verify(setup, choices, { maxSteps });
     if (judged.ranAway) runaways++;
     const fails = judged.problem !== undefined && familyOf(judged.problem.kind) === family;
     if (tried % 16 === 0) onProgress?.({ tried, budget, steps: stepsOf(smallest.run) });
@@ -115,7 +115,7 @@ export function stepsOf(run: SimulatedRun | undefined): number {
   return run.activations.reduce((sum, { fragments }) => sum + fragments.length, run.external.length);
 }
 
-type SmallerSetups = (setup: RunSetup, reruns: Reruns) => readonly RunSetup[];
+type SmallerSetups = (setup: RunSetup, reruns: RunReplayer) => readonly RunSetup[];
 
 /** The smallest first. */
 const withoutFaults: SmallerSetups = (setup) => (setup.faults === false ? [] : [{ ...setup, faults: false }]);
@@ -123,7 +123,7 @@ const fewerClients: SmallerSetups = (setup) => below(setup.clients).map((clients
 const fewerOperations: SmallerSetups = (setup) =>
   below(setup.operations).map((operations) => ({ ...setup, operations }));
 const fewerPartitions: SmallerSetups = (setup, reruns) =>
-  below(reruns.mostPartitions(setup)).map((partitions) => ({ ...setup, partitions }));
+  below(reruns.maxPartitions(setup)).map((partitions) => ({ ...setup, partitions }));
 
 function below(n: number): readonly number[] {
   return Array.from({ length: n - 1 }, (_, i) => i + 1);

@@ -8,7 +8,7 @@ import type { DeployedNode, Deployment } from "../../../runtime/index.ts";
 import type { DurableFields, SimulatedRun, StoredByInstance } from "../../simulator/index.ts";
 import { describeInstance } from "../describe.ts";
 import { printPayload } from "../printPayload.ts";
-import { isCopied } from "../replication.ts";
+import { isReplicatedField } from "../replication.ts";
 import type { Problem } from "../verdict.ts";
 
 /** What a node of the original has stored in the end, and what it had in the beginning. */
@@ -30,7 +30,7 @@ export function compareDurableAtQuiescence(
       const initial = treeOf(initially.get(field));
       const stored = parts.filter(({ fields }) => fields.has(field));
       const copies = stored.map(({ fields }) => treeOf(fields.get(field)));
-      const whole = stored.filter(({ instance }) => isCopied(run.deployment, instance, field));
+      const whole = stored.filter(({ instance }) => isReplicatedField(run.deployment, instance, field));
       const difference =
         findOddCopy(run, field, whole, treeOf(value)) ?? findDifference(field, merge(initial, copies), treeOf(value));
       if (difference !== undefined)
@@ -90,7 +90,7 @@ function branch(kind: string, content: readonly (readonly [string, unknown])[]):
 function merge(initial: Tree, copies: readonly Tree[]): Tree {
   const [first, ...others] = copies.filter((copy) => copy?.text !== initial?.text);
   if (others.every((other) => other?.text === first?.text))
-    return copies.length === 0 ? initial : (first ?? rest(initial, copies));
+    return copies.length === 0 ? initial : (first ?? unchangedOrRemoved(initial, copies));
   if (copies.some((copy) => copy !== undefined && copy.entries === undefined))
     return {
       text: `different things in different places (${copies.map((copy) => copy?.text ?? "nothing").join("; ")})`,
@@ -109,7 +109,7 @@ function merge(initial: Tree, copies: readonly Tree[]): Tree {
 }
 
 /** Nobody has changed it, or all that have removed it. */
-function rest(initial: Tree, copies: readonly Tree[]): Tree {
+function unchangedOrRemoved(initial: Tree, copies: readonly Tree[]): Tree {
   return copies.every((copy) => copy?.text === initial?.text) ? initial : undefined;
 }
 

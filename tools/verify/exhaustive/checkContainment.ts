@@ -45,8 +45,8 @@ import type {
   ContainmentStep,
 } from "./containmentVerdict.ts";
 import { SILENT } from "./eventNames.ts";
-import { KnownGraph } from "./knownGraph.ts";
-import { PairsMet, type Pair } from "./pairsMet.ts";
+import { ExploredGraph } from "./exploredGraph.ts";
+import { VisitedPairs, type Pair } from "./visitedPairs.ts";
 import type { PossibleStates } from "./possibleStates.ts";
 import type { Specification } from "./specification.ts";
 import { trappedStates } from "./trappedStates.ts";
@@ -78,11 +78,11 @@ const PROGRESS_STEP = 1000;
 
 class Search {
   readonly #options: ContainmentOptions;
-  readonly #rewritten: KnownGraph;
+  readonly #rewritten: ExploredGraph;
   readonly #original: Specification;
   readonly #limits: Limits;
   readonly #comparesEnds: boolean;
-  readonly #met = new PairsMet();
+  readonly #met = new VisitedPairs();
   #possible: PossibleStates | undefined;
   /** How many pairs have been looked at. */
   #done = 0;
@@ -91,7 +91,7 @@ class Search {
     this.#options = options;
     this.#original = options.original;
     this.#comparesEnds = options.comparesEnds ?? true;
-    this.#rewritten = new KnownGraph(options.rewritten, this.#original.events);
+    this.#rewritten = new ExploredGraph(options.rewritten, this.#original.events);
     this.#limits = new Limits(options.bounds ?? {}, () => ({
       rewrittenStates: this.#rewritten.known,
       originalStates: this.#original.graph.known,

@@ -6,7 +6,7 @@
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
 import type { Limits } from "./bounds.ts";
 import { SILENT } from "./eventNames.ts";
-import type { KnownGraph } from "./knownGraph.ts";
+import type { ExploredGraph } from "./exploredGraph.ts";
 import { NumberList } from "./numberList.ts";
 import { StateSets } from "./stateSets.ts";
 import { trappedStates } from "./trappedStates.ts";
@@ -24,7 +24,7 @@ export class PossibleStates {
   readonly sets = new StateSets();
   /** What watches over the search that goes on. */
   limits: Limits | undefined;
-  readonly #graph: KnownGraph;
+  readonly #graph: ExploredGraph;
   readonly #start: StateNumber;
   readonly #following = new Map<StateSet, Following>();
   readonly #ending = new Map<StateSet, boolean>();
@@ -34,7 +34,7 @@ export class PossibleStates {
   #largest = 0;
   #initial: StateSet | undefined;
 
-  constructor(graph: KnownGraph, start: StateNumber) {
+  constructor(graph: ExploredGraph, start: StateNumber) {
     this.#graph = graph;
     this.#start = start;
   }

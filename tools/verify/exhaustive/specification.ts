@@ -1,19 +1,19 @@
 import type { TransitionSystem } from "../../simulator/modelcheck/transitionSystem.ts";
 import type { Limits } from "./bounds.ts";
 import { EventNames } from "./eventNames.ts";
-import { KnownGraph } from "./knownGraph.ts";
+import { ExploredGraph } from "./exploredGraph.ts";
 import { PossibleStates } from "./possibleStates.ts";
 
 /** An original that any number of systems are compared with, one after the other. What one of them has made known stays known. */
 export class Specification {
   readonly events = new EventNames();
-  readonly graph: KnownGraph;
+  readonly graph: ExploredGraph;
   readonly #system: TransitionSystem;
   #possible: PossibleStates | undefined;
 
   constructor(system: TransitionSystem) {
     this.#system = system;
-    this.graph = new KnownGraph(system, this.events);
+    this.graph = new ExploredGraph(system, this.events);
   }
 
   /**

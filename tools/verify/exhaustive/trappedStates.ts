@@ -1,6 +1,6 @@
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
 import { SILENT } from "./eventNames.ts";
-import type { KnownGraph } from "./knownGraph.ts";
+import type { ExploredGraph } from "./exploredGraph.ts";
 
 /**
  * The states from which the system goes on for ever without showing anything or coming to rest, whatever happens: those
@@ -8,7 +8,7 @@ import type { KnownGraph } from "./knownGraph.ts";
  *
  * @param states Closed under silent steps.
  */
-export function trappedStates(graph: KnownGraph, states: Iterable<StateNumber>): ReadonlySet<StateNumber> {
+export function trappedStates(graph: ExploredGraph, states: Iterable<StateNumber>): ReadonlySet<StateNumber> {
   const trapped = new Set(states);
   const before = new Map<StateNumber, StateNumber[]>();
   const free: StateNumber[] = [];

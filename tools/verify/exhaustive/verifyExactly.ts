@@ -33,7 +33,7 @@ export interface ExactOptions {
   /** Of every partitioned component; what the routing table says unless said. */
   readonly partitions?: number | undefined;
   /** In how many ways keys are spread over the partitions; 3 unless said. */
-  readonly spreads?: number | undefined;
+  readonly salts?: number | undefined;
   /** How often each timer may fire; once unless said. */
   readonly firings?: number | undefined;
   /** How often a node may crash, and come back with what is stable; never unless said. If so, only histories are compared. */
@@ -48,7 +48,7 @@ export interface ExactConfiguration {
   readonly clients: number;
   readonly operations: number;
   /** Which way of spreading keys over the partitions. */
-  readonly spread: number;
+  readonly salt: number;
 }
 
 export interface ExactProgress {
@@ -86,7 +86,7 @@ const now = performance.now.bind(performance);
  */
 export function verifyExactly(options: ExactOptions): ExactVerification {
   const { bounds, onProgress } = options;
-  const configurations = ladder(options);
+  const configurations = listConfigurations(options);
   const deadline = now() + (bounds?.milliseconds ?? DEFAULT_MILLISECONDS);
   const checks: ExactCheck[] = [];
   let systems: Systems | undefined;
@@ -119,7 +119,7 @@ function verdictOf(checks: readonly ExactCheck[], isExercised: boolean): Contain
 }
 
 /** One client with more and more operations, then more and more clients; each with all ways of spreading keys. */
-function ladder({ clients = 2, operations = 2, spreads = 3, rewritten }: ExactOptions): readonly ExactConfiguration[] {
+function listConfigurations({ clients = 2, operations = 2, salts: spreads = 3, rewritten }: ExactOptions): readonly ExactConfiguration[] {
   const sizes = upTo(clients).flatMap((n) => upTo(operations).map((m) => ({ clients: n, operations: m })));
   sizes.sort((a, b) => a.clients * a.operations - b.clients * b.operations);
   return sizes.flatMap((size) => upTo(rewritten === undefined ? 1 : spreads).map((n) => ({ ...size, spread: n - 1 })));
@@ -142,7 +142,7 @@ function deploySystems(
   configuration: ExactConfiguration,
   before: Systems | undefined,
 ): Systems {
-  const { clients, operations, spread } = configuration;
+  const { clients, operations, salt: spread } = configuration;
   const deployed = deploy(system, { clients, partitions, rewritten: rewritten && saltRouting(rewritten, spread) });
   const stateSpace = { operations, window: window ?? operations, firings, faults: { crashes } };
   const isKnown = before?.configuration.clients === clients && before.configuration.operations === operations;

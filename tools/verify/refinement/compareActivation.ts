@@ -1,10 +1,10 @@
 /** Whether an activation of the rewritten system and the original's run of it are the same. */
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import type { Access, Activation, Cell, Step } from "../../simulator/index.ts";
-import { withoutOrder, type LooseOrders } from "./looseOrders.ts";
-import { isCopied, isPartition, replicationOf } from "../replication.ts";
+import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
+import { isReplicatedField, isPartition, replicationOf } from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
-import { isSilenced } from "./visibleRun.ts";
+import { mayHaveLostSends } from "./visibleRun.ts";
 
 /** How they differ. */
 export type Difference =
@@ -25,14 +25,14 @@ export function compareActivation(
   activation: Activation,
   original: Step,
   sealed: SealedMessages,
-  loose: LooseOrders,
+  loose: UnspecifiedOrders,
 ): Difference | undefined {
   const failed = activation.fragments.find(({ failure }) => failure !== undefined);
   if ((failed === undefined) !== (original.failure === undefined)) {
     return { kind: "crash", at: failed?.instance, error: (failed?.failure ?? original.failure)?.error };
   }
   const difference = compareMessages(activation, original, sealed);
-  const isExplained = difference?.kind === "missing" && isSilenced(activation);
+  const isExplained = difference?.kind === "missing" && mayHaveLostSends(activation);
   return (
     (isExplained ? undefined : difference) ??
     compareReads(deployment, activation, original, (cell) => loose.has(activation, cell))
@@ -112,7 +112,7 @@ function compareParts(
   isLoose: IsLoose,
 ): Difference | undefined {
   for (const { instance, accesses } of fragments) {
-    const isCopy = ({ cell }: Access): boolean => isCopied(deployment, instance, cell.field);
+    const isCopy = ({ cell }: Access): boolean => isReplicatedField(deployment, instance, cell.field);
     const own = accesses.filter((access) => access.cell.aspect === "value" && !isCopy(access));
     const difference =
       firstVersionDifference(accesses.filter(isCopy), original.accesses.filter(isCopy), isLoose) ??

@@ -1,6 +1,6 @@
 /** A cycle as sentences in the names of the protocol. */
 import type { Access, LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
-import type { ActivationGraph, Reason, Touch, Vertex } from "./order/activationGraph.ts";
+import type { ActivationGraph, Reason, ActivationAccess, Vertex } from "./order/activationGraph.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { findShortestCycle } from "./order/findCycle.ts";
 import type { VerifierObserver } from "./verifierObserver.ts";
@@ -73,7 +73,7 @@ function explainEdge(run: SimulatedRun, reason: Reason, first: Vertex, second: V
   }
 }
 
-function explainConflict(run: SimulatedRun, first: Touch, second: Touch, seen: boolean): string {
+function explainConflict(run: SimulatedRun, first: ActivationAccess, second: ActivationAccess, seen: boolean): string {
   const [a, b] = [first.access, second.access];
   const before = `${describeActivation(run, first.activation, a.instance)} and ${describeAccess(a)}`;
   const other = describeActivation(run, second.activation, b.instance);

@@ -26,24 +26,23 @@
  * lenient parts among themselves. Where there is no lenient part no other order can be expected, and none is tried:
  * that a difference in what was read has had no consequence within one run is luck.
  */
-import type { DeployedInstance, Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
-import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../simulator/index.ts";
-import { describeActivation, describeMessage } from "../describe.ts";
-import { compareJournals, DurableHistory, hasWritten } from "../durability/durableHistory.ts";
+import type { DeployedInstance,Deployment,ExternalEvent,SnapshotInvariant } from "../../../runtime/index.ts";
+import type { Activation,LogicalMessage,SimulatedRun,Step } from "../../simulator/index.ts";
+import { describeActivation,describeMessage } from "../describe.ts";
+import { compareJournals,DurableHistory,hasWritten } from "../durability/durableHistory.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
-import { actsInOrder, impliedOrder, type Moment } from "./order/impliedOrder.ts";
-import { InFlight, printMessage, type Message } from "./inFlight.ts";
+import { actionsInOrder,impliedOrder,type Moment } from "./order/impliedOrder.ts";
+import { InFlight,printMessage,type Message } from "./inFlight.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
-import { lenientInstances } from "./order/lenientInstances.ts";
-import { watched, type VerifierObserver } from "./verifierObserver.ts";
+import { withObserver,type VerifierObserver } from "./verifierObserver.ts";
 import { isFifo } from "./order/messageOrder.ts";
-import { replayOriginal, type Act, type ReplayObserver } from "./replayOriginal.ts";
-import { compareAtQuiescence, findForgotten } from "./quiescence.ts";
+import { replayOriginal,type ReplayAction,type ReplayObserver } from "./replayOriginal.ts";
+import { compareAtQuiescence,findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
-import { isSilenced } from "./visibleRun.ts";
+import { mayHaveLostSends } from "./visibleRun.ts";
 
-export type Search =
+export type WitnessSearch =
   /** There is no reason to expect one. */
   | { readonly kind: "not tried" }
   | {
@@ -60,15 +59,15 @@ export function findWitness(
   original: Deployment,
   invariants: readonly SnapshotInvariant[],
   observer?: VerifierObserver,
-): Search {
-  const lenient = lenientInstances(run.deployment);
+): WitnessSearch {
+  const lenient = orderInsensitiveInstances(run.deployment);
   if (lenient.size === 0) return { kind: "not tried" };
   const { graph } = impliedOrder(run, lenient);
   const cycle = explainShortestCycle(run, graph, observer);
   if (cycle !== undefined) return { kind: "none", why: cycle.summary, inAnyOrder: cycle };
-  let best: Search = { kind: "not tried" };
+  let best: WitnessSearch = { kind: "not tried" };
   for (const moment of MOMENTS) {
-    const found = new Witness(run, original, invariants, lenient).replay(actsInOrder(run, graph, moment), observer);
+    const found = new WitnessReplay(run, original, invariants, lenient).replay(actionsInOrder(run, graph, moment), observer);
     if (found.kind === "found") return found;
     if (best.kind !== "none" || best.inAnyOrder === undefined) best = found;
   }
@@ -76,7 +75,7 @@ export function findWitness(
 }
 
 /** One attempt. */
-class Witness {
+class WitnessReplay {
   readonly #run: SimulatedRun;
   readonly #original: Deployment;
   readonly #network = new InFlight();
@@ -104,10 +103,10 @@ class Witness {
     this.#sealed = new SealedMessages(run.deployment);
     this.#durable = new DurableHistory(original, run.deployment, false);
     this.#watch = new InvariantWatch(run, original, invariants, this.#history);
-    this.#silenced = run.activations.filter(isSilenced);
+    this.#silenced = run.activations.filter(mayHaveLostSends);
   }
 
-  replay(acts: readonly Act[], observer: VerifierObserver | undefined): Search {
+  replay(acts: readonly ReplayAction[], observer: VerifierObserver | undefined): WitnessSearch {
     observer?.onReplay(acts);
     const replay: ReplayObserver = {
       watch: this.#watch,
@@ -123,7 +122,7 @@ class Witness {
         return true;
       },
       onParked: (activation, step) => {
-        this.#inAnyOrder ??= findForgotten(this.#run, activation, step);
+        this.#inAnyOrder ??= findLostWakeUp(this.#run, activation, step);
         return true;
       },
       onCrash: ({ node }, writers) => {
@@ -137,7 +136,7 @@ class Witness {
           this.#compareSent() ?? compareAtQuiescence(this.#run, this.#original, rest) ?? this.#compareJournals();
       },
     };
-    replayOriginal(this.#original, acts, watched(replay, observer));
+    replayOriginal(this.#original, acts, withObserver(replay, observer));
     observer?.onReplayed(this.#inAnyOrder);
     if (this.#inAnyOrder !== undefined)
       return { kind: "none", why: this.#inAnyOrder.summary, inAnyOrder: this.#inAnyOrder };
@@ -187,7 +186,7 @@ class Witness {
    * has done there what it does in any order, and has sent what it sends.
    */
   #isExcused(activation: Activation): boolean {
-    if (isSilenced(activation)) return true;
+    if (mayHaveLostSends(activation)) return true;
     const { node, incarnation, fragments } = activation;
     if (!fragments.some(({ instance }) => this.#lenient.has(instance))) return false;
     return this.#silenced.some((other) => other.node === node && other.incarnation === incarnation);
@@ -225,4 +224,15 @@ class Witness {
 
 function tooEarly(what: string): string {
   return `${what}, which the original had not sent by then.`;
+}
+
+
+export function orderInsensitiveInstances({ table, instances }: Deployment): ReadonlySet<DeployedInstance> {
+  return new Set(
+    instances.filter(({ role, component }) =>
+      Object.values(table.roles[role]?.handlers ?? {}).some(
+        (route) => route.component === component && route.channel === "repeatable",
+      ),
+    ),
+  );
 }

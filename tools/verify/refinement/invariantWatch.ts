@@ -23,10 +23,10 @@
  */
 import type { DeployedInstance, Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
 import { ClusterSnapshot, type SimulatedRun } from "../../simulator/index.ts";
-import { reasonAgainst } from "./brokenInvariant.ts";
+import { evaluateInvariant } from "./historyInvariants.ts";
 import { describeActivation } from "../describe.ts";
 import { printPayload } from "../printPayload.ts";
-import type { Act, NodeWatch } from "./replayOriginal.ts";
+import type { ReplayAction, NodeWatch } from "./replayOriginal.ts";
 import { stateOf } from "../stateOf.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -40,7 +40,7 @@ export class InvariantWatch implements NodeWatch {
   readonly #original: Deployment;
   readonly #invariants: readonly SnapshotInvariant[];
   readonly #history: readonly ExternalEvent[];
-  readonly #steps: Act[] = [];
+  readonly #steps: ReplayAction[] = [];
   #snapshot: ClusterSnapshot | undefined;
   #look: ((instance: DeployedInstance) => object) | undefined;
   #seen = 0;
@@ -65,7 +65,7 @@ export class InvariantWatch implements NodeWatch {
     this.#check(this.#snapshot);
   }
 
-  after(act: Act, changed: DeployedInstance | undefined): void {
+  after(act: ReplayAction, changed: DeployedInstance | undefined): void {
     if (this.#snapshot === undefined || this.broken !== undefined) return;
     this.#steps.push(act);
     const events = this.#history.length;
@@ -77,7 +77,7 @@ export class InvariantWatch implements NodeWatch {
 
   #check(snapshot: ClusterSnapshot): void {
     for (const { name, always } of this.#invariants) {
-      const reason = reasonAgainst(() => always(snapshot));
+      const reason = evaluateInvariant(() => always(snapshot));
       if (reason === undefined) continue;
       const when = this.#steps.length === 0 ? "before anything has happened" : "after the last of these steps";
       this.broken = {

@@ -21,13 +21,13 @@ export function compareAtQuiescence(
   );
 }
 
-function compareStarts({ starts: { missing, uncalledFor } }: QuiescentOriginal): Problem | undefined {
+function compareStarts({ starts: { missing, unexpected } }: QuiescentOriginal): Problem | undefined {
   if (missing !== undefined) {
     const summary = `${missing.instance.id} has never run ${missing.handler}, which comes before all else, since it started or came back.`;
     return { kind: "lost wake-up", summary, trace: [] };
   }
-  if (uncalledFor !== undefined) {
-    const summary = `${uncalledFor.instance.id} ran ${uncalledFor.handler} when it started or came back; the original has no cause to.`;
+  if (unexpected !== undefined) {
+    const summary = `${unexpected.instance.id} ran ${unexpected.handler} when it started or came back; the original has no cause to.`;
     return { kind: "replay mismatch", summary, trace: [] };
   }
   return undefined;
@@ -59,7 +59,7 @@ function compareTimersAtQuiescence(
  * A message that waits to the end in the rewritten system is a message that is slow, unless the original does something
  * with it once everything else has happened: then what it waits for is there, and nobody woke it.
  */
-export function findForgotten(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
+export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
   const sent = step.sent.map((message) => printMessage({ ...message, to: message.destination }));
   const changed = step.accesses.filter(({ kind }) => kind !== "read").map(({ cell }) => `changes ${cell.name}`);
   const effects = [...sent.map((message) => `sends ${message}`), ...changed];

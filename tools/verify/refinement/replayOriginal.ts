@@ -64,10 +64,10 @@ import {
 } from "../../simulator/index.ts";
 import type { StoredByOriginal } from "../durability/durableAtQuiescence.ts";
 import type { SealedMessages } from "./sealedMessages.ts";
-import { Starts } from "./starts.ts";
+import { StartHandlers } from "./startHandlers.ts";
 
 /** What happens in a run of the original. */
-export type Act =
+export type ReplayAction =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
   | { readonly kind: "comeback"; readonly comeback: Restart }
@@ -79,7 +79,7 @@ export interface NodeWatch {
   /** Nothing has happened yet. */
   begin(look: (instance: DeployedInstance) => object): void;
   /** Something has. @param changed the node that may have changed, undefined when only external nodes did something */
-  after(act: Act, changed: DeployedInstance | undefined): void;
+  after(act: ReplayAction, changed: DeployedInstance | undefined): void;
 }
 
 export interface ReplayObserver {
@@ -105,17 +105,17 @@ export interface ReplayObserver {
 export interface QuiescentOriginal {
   readonly timersOf: (node: DeployedNode) => readonly PendingTimer[];
   readonly storedBy: (node: DeployedNode) => StoredByOriginal;
-  readonly starts: Starts;
+  readonly starts: StartHandlers;
 }
 
 /** Has the original do all of this, in the order given, on fresh nodes. Stops early when the observer has seen enough. */
-export function replayOriginal(original: Deployment, acts: readonly Act[], observer: ReplayObserver): void {
+export function replayOriginal(original: Deployment, acts: readonly ReplayAction[], observer: ReplayObserver): void {
   withoutHostCalls(() => {
     const inside = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
     // What the original sends is compared at once; what it would have had to wait for is judged elsewhere.
     const stage = new SimulatedCluster<Activation>(original, inside, { hasty: true });
     const initially = new Map(inside.map((instance) => [instance, stage.durableFields(instance)]));
-    const starts = new Starts();
+    const starts = new StartHandlers();
     for (const instance of inside) starts.begin(instance, stage.startHandlers(instance));
     observer.watch?.begin((instance) => stage.look(instance));
     for (const act of acts) if (!perform(act, stage, starts, original, observer)) return;
@@ -131,9 +131,9 @@ export function replayOriginal(original: Deployment, acts: readonly Act[], obser
 }
 
 function perform(
-  act: Act,
+  act: ReplayAction,
   stage: SimulatedCluster<Activation>,
-  starts: Starts,
+  starts: StartHandlers,
   original: Deployment,
   observer: ReplayObserver,
 ): boolean {
@@ -144,7 +144,7 @@ function perform(
       const { activation } = act;
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
-      if (cause.kind === "start" || cause.kind === "recover") starts.note(instance, handler);
+      if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
       const step = stage.perform(instance, orderOf(activation, observer), activation);
       const goesOn =
         act.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);

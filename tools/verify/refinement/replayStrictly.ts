@@ -8,11 +8,11 @@ import { compareActivation, type Difference } from "./compareActivation.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import type { DistinctStates } from "./distinctStates.ts";
 import { DurableHistory } from "../durability/durableHistory.ts";
-import { watched, type VerifierObserver } from "./verifierObserver.ts";
+import { withObserver, type VerifierObserver } from "./verifierObserver.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
-import { LooseOrders } from "./looseOrders.ts";
-import { ReplayedHistory, replayOriginal, type Act, type NodeWatch, type ReplayObserver } from "./replayOriginal.ts";
-import { compareAtQuiescence, findForgotten } from "./quiescence.ts";
+import { UnspecifiedOrders } from "./unspecifiedOrders.ts";
+import { ReplayedHistory, replayOriginal, type ReplayAction, type NodeWatch, type ReplayObserver } from "./replayOriginal.ts";
+import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -27,13 +27,13 @@ export interface StrictReplay {
 export function replayStrictly(
   run: SimulatedRun,
   original: Deployment,
-  acts: readonly Act[],
+  acts: readonly ReplayAction[],
   invariants: readonly SnapshotInvariant[],
   observer?: VerifierObserver,
   states?: DistinctStates,
 ): StrictReplay {
   const sealed = new SealedMessages(run.deployment);
-  const loose = new LooseOrders(sealed);
+  const loose = new UnspecifiedOrders(sealed);
   const history = new ReplayedHistory(original, run, sealed);
   const durable = new DurableHistory(original, run.deployment, true);
   const watch = new InvariantWatch(run, original, invariants, history.events);
@@ -54,7 +54,7 @@ export function replayStrictly(
       return problem === undefined;
     },
     onParked(activation, step) {
-      problem = findForgotten(run, activation, step);
+      problem = findLostWakeUp(run, activation, step);
       return problem === undefined;
     },
     onCrash({ node }, writers) {
@@ -67,7 +67,7 @@ export function replayStrictly(
       problem = compareAtQuiescence(run, original, rest);
     },
   };
-  replayOriginal(original, acts, watched(replay, observer));
+  replayOriginal(original, acts, withObserver(replay, observer));
   observer?.onReplayed(problem);
   return { problem, events: history.events, broken: watch.broken };
 }

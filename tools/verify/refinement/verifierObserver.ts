@@ -2,14 +2,14 @@
 import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "./compareActivation.ts";
 import type { CycleEdge } from "./explainCycle.ts";
-import type { Act, ReplayObserver } from "./replayOriginal.ts";
+import type { ReplayAction, ReplayObserver } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
 export interface VerifierObserver {
   /** No order exists: each of these would have to come before the next, and the last before the first. */
   onCycle(problem: Problem, edges: readonly CycleEdge[]): void;
   /** The original is about to do this, in this order. */
-  onReplay(acts: readonly Act[]): void;
+  onReplay(acts: readonly ReplayAction[]): void;
   /** What the original did for the activation that came next. */
   onStep(activation: Activation, step: Step): void;
   /** In what the last step was different. */
@@ -21,7 +21,7 @@ export interface VerifierObserver {
 }
 
 /** The same replay, looked at. */
-export function watched(replay: ReplayObserver, observer: VerifierObserver | undefined): ReplayObserver {
+export function withObserver(replay: ReplayObserver, observer: VerifierObserver | undefined): ReplayObserver {
   if (observer === undefined) return replay;
   return {
     ...replay,

@@ -8,18 +8,18 @@ import {
 } from "../../../runtime/index.ts";
 import type { SimulatedRun } from "../../simulator/index.ts";
 import type { ActivationGraph } from "./order/activationGraph.ts";
-import { blameProtocol, findBroken } from "./brokenInvariant.ts";
-import { findConsumedTwice } from "./consumedTwice.ts";
+import { blameProtocol, findViolatedInvariant } from "./historyInvariants.ts";
+import { findDuplicateDelivery } from "./duplicateDelivery.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import type { DistinctStates } from "./distinctStates.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
 import { findWitness } from "./findWitness.ts";
-import { actsInOrder, impliedOrder } from "./order/impliedOrder.ts";
+import { actionsInOrder, impliedOrder } from "./order/impliedOrder.ts";
 import type { VerifierObserver } from "./verifierObserver.ts";
 import { findViolatedAssumption } from "./assumptions.ts";
 import { replayStrictly, type StrictReplay } from "./replayStrictly.ts";
 import type { Problem } from "../verdict.ts";
-import { findSeenThoughLost, visibleRun } from "./visibleRun.ts";
+import { findLeakedLostWrite, visibleRun } from "./visibleRun.ts";
 
 export interface RunVerdict {
   readonly problem: Problem | undefined;
@@ -41,18 +41,18 @@ export function verifyRun(
   observer?: VerifierObserver,
   states?: DistinctStates,
 ): RunVerdict {
-  const broken = findBroken(
+  const broken = findViolatedInvariant(
     invariants.filter((one) => "holds" in one),
     run.external.map(({ event }) => event),
   );
-  const verdict = judge(run, original, invariants, observer, states);
+  const verdict = checkRefinement(run, original, invariants, observer, states);
   const { problem } = verdict;
   if (problem === undefined) return { ...verdict, problem: blameProtocol(broken) };
   if (problem.kind === "invariant" || broken === undefined) return verdict;
   return { ...verdict, problem: { ...problem, trace: [...problem.trace, `What the clients saw: ${broken.summary}`] } };
 }
 
-function judge(
+function checkRefinement(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly (Invariant | SnapshotInvariant)[],
@@ -61,14 +61,14 @@ function judge(
 ): RunVerdict {
   const ofNodes = invariants.filter((one) => "always" in one);
   const early =
-    problemOutside(run) ?? findConsumedTwice(run) ?? findViolatedAssumption(run) ?? explainSeenThoughLost(run);
+    problemOutside(run) ?? findDuplicateDelivery(run) ?? findViolatedAssumption(run) ?? explainLeakedLostWrite(run);
   if (early !== undefined) return { problem: early, conflictingActivations: 0, neededWitness: false };
   const visible = visibleRun(run);
   const { graph, conflictingActivations } = impliedOrder(visible);
   const strict = verifyStrictly(visible, graph, original, ofNodes, observer, states);
   if (strict.problem === undefined) {
     const ofHistory = invariants.filter((one) => "holds" in one);
-    const problem = blameProtocol(findBroken(ofHistory, strict.events) ?? strict.broken);
+    const problem = blameProtocol(findViolatedInvariant(ofHistory, strict.events) ?? strict.broken);
     return { problem, conflictingActivations, neededWitness: false };
   }
   const search = findWitness(visible, original, ofNodes, observer);
@@ -88,7 +88,7 @@ function verifyStrictly(
 ): StrictReplay {
   const problem = explainShortestCycle(run, graph, observer);
   if (problem !== undefined) return { problem, events: [], broken: undefined };
-  return replayStrictly(run, original, actsInOrder(run, graph, "first fragment"), invariants, observer, states);
+  return replayStrictly(run, original, actionsInOrder(run, graph, "first fragment"), invariants, observer, states);
 }
 
 /**
@@ -102,8 +102,8 @@ function preferred(
   return inAnyOrder ?? { ...strict, trace: [...strict.trace, `Nor does it help to reorder what may commute: ${why}`] };
 }
 
-function explainSeenThoughLost(run: SimulatedRun): Problem | undefined {
-  const found = findSeenThoughLost(run);
+function explainLeakedLostWrite(run: SimulatedRun): Problem | undefined {
+  const found = findLeakedLostWrite(run);
   if (found === undefined) return undefined;
   const what = describeActivation(run, found.activation, found.fragment.instance);
   const { sent } = found.fragment;

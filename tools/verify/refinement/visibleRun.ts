@@ -34,7 +34,7 @@ function hasNoEffect({ accesses, sent, failure, durability: { wroteRecord, held 
 }
 
 /** Whether messages of an activation may have been lost before they left. */
-export function isSilenced({ fragments, undone, redone, lostForwards }: Activation): boolean {
+export function mayHaveLostSends({ fragments, undone, redone, lostForwards }: Activation): boolean {
   return (
     lostForwards > 0 || undone.length + redone.length > 0 || fragments.some(({ durability }) => durability.held > 0)
   );
@@ -44,7 +44,7 @@ export function isSilenced({ fragments, undone, redone, lostForwards }: Activati
  * A fragment that a crash has made forget what it wrote down, or what it read of that, although something that it sent
  * had left. Nobody may ever have heard of it.
  */
-export function findSeenThoughLost({
+export function findLeakedLostWrite({
   activations,
 }: SimulatedRun): { readonly activation: Activation; readonly fragment: Fragment } | undefined {
   for (const activation of activations) {

@@ -32,7 +32,7 @@ export interface VerificationReport {
   /** The runs that did not become quiescent, and so could not be compared. */
   readonly unfinishedRuns: number;
   /** Present when slow or runaway activations left some of the budget unspent. */
-  readonly isCutShort?: true;
+  readonly endedEarly?: true;
   /** Absent when no run was made. */
   readonly reach?: Reach;
   readonly caveats: readonly (Caveat & { readonly workload: WorkloadName })[];

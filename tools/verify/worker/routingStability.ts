@@ -18,7 +18,7 @@ const ENVIRONMENTS = [
 ] as const;
 
 /** Calls `load` once in each of several environments, with another clock, random sequence and process id. */
-export async function loadElsewhere<T>(load: (copy: number) => Promise<T>): Promise<readonly T[]> {
+export async function loadInOtherEnvironments<T>(load: (copy: number) => Promise<T>): Promise<readonly T[]> {
   const real = { Date, random: Math.random, pid: process.pid };
   const loaded: T[] = [];
   try {
@@ -43,7 +43,7 @@ export async function loadElsewhere<T>(load: (copy: number) => Promise<T>): Prom
 }
 
 /** Returns a table that routes like `table`, and reports each message that one of `others` gives another key. */
-export function comparingRoutes(
+export function withKeyComparison(
   table: RoutingTable,
   others: readonly RoutingTable[],
   report: (unstable: UnstableRoute) => void,

@@ -5,7 +5,7 @@ import { bundleModules } from "../../cluster/supervisor/bundleModules.ts";
 import { defaultOf } from "../../cluster/supervisor/childProgram.ts";
 import { findStartFailure, messageOf, workloadsOf, type Workload } from "../campaign/workloads.ts";
 import type { VerificationJob, VerificationReport } from "./job.ts";
-import { comparingRoutes, loadElsewhere, type UnstableRoute } from "./routingStability.ts";
+import { withKeyComparison, loadInOtherEnvironments, type UnstableRoute } from "./routingStability.ts";
 import { verifyWithinBudget } from "./verifyWithinBudget.ts";
 
 /** Gives the namespace of a module by its path. Each copy evaluates the author's modules anew. */
@@ -65,12 +65,12 @@ export async function runJob(job: VerificationJob, outfile: string): Promise<Ver
   try {
     const first = await loadRewritten(load);
     const reload = (): Promise<readonly RoutingTable[]> =>
-      loadElsewhere(async () => (await loadRewritten(await open())).routing);
+      loadInOtherEnvironments(async () => (await loadRewritten(await open())).routing);
     // Node evaluates an installed package once, so packages are bundled too, unless they do not survive that.
     const others = await bundle([rewrittenModule], true)
       .then(reload)
       .catch(() => bundle([rewrittenModule]).then(reload));
-    rewritten = { ...first, routing: comparingRoutes(first.routing, others, (route) => unstable.push(route)) };
+    rewritten = { ...first, routing: withKeyComparison(first.routing, others, (route) => unstable.push(route)) };
   } catch (error) {
     return { ...nothing, brokenOutput: messageOf(error) };
   }

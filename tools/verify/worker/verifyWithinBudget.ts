@@ -1,7 +1,7 @@
 /** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
 import { type ExternalEvent, printPayload, type RewrittenSystem } from "../../../runtime/index.ts";
 import { withHostTraps } from "../../simulator/index.ts";
-import { showAgain, shrinkViolation, type Counterexample } from "../counterexample/counterexample.ts";
+import { explainCounterexample, shrinkViolation, type Counterexample } from "../counterexample/counterexample.ts";
 import { mergeReach } from "../reach.ts";
 import type { Violation } from "../verdict.ts";
 import { verifySystem, type VerifyOptions } from "../campaign/verifySystem.ts";
@@ -56,16 +56,16 @@ export function verifyWithinBudget(
         seeds: Infinity,
         budget: budget * share,
         milliseconds: MILLISECONDS * share,
-        ...(fatal.length > 0 && { mostRunaways: 1 }),
+        ...(fatal.length > 0 && { maxRunaways: 1 }),
       };
       if (share === 0) continue;
-      const { violations, caveats, coverage, reach, isCutShort } = verifySystem(options);
+      const { violations, caveats, coverage, reach, endedEarly: isCutShort } = verifySystem(options);
       const isNew = (caveat: (typeof caveats)[number]): boolean =>
         !report.caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler);
       report = {
         ...report,
         runs: report.runs + coverage.runs - coverage.idleRuns - coverage.unfinishedRuns,
-        ...(isCutShort && { isCutShort }),
+        ...(isCutShort && { endedEarly: isCutShort }),
         steps: report.steps + coverage.steps,
         unfinishedRuns: report.unfinishedRuns + coverage.unfinishedRuns,
         reach: report.reach === undefined ? reach : mergeReach(report.reach, reach),
@@ -91,7 +91,7 @@ function explain(
     const summary = `${violation.summary} The run could not be repeated, so some state outlives the nodes.`;
     return { ...found, problem: { ...violation, summary }, handlers: [], history: [] };
   }
-  const shown = showAgain(options, counterexample);
+  const shown = explainCounterexample(options, counterexample);
   const involved = [...(shown?.involved.values() ?? [])].map(({ node, handler }) => `${node.role}.${handler}`);
   return {
     ...found,

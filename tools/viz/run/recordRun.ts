@@ -6,7 +6,7 @@ import { drawRun } from "../../verify/counterexample/diagram/drawRun.ts";
 import { rewrittenPanel } from "../../verify/counterexample/diagram/rewrittenPanel.ts";
 import { NOTHING_UNMATCHED } from "../../verify/counterexample/diagram/unmatched.ts";
 import { EvidenceCollector } from "../../verify/counterexample/evidence.ts";
-import { Reruns, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
+import { RunReplayer, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Recording } from "./recording.ts";
 import { StateRecorder } from "./stateRecorder.ts";
@@ -23,9 +23,9 @@ export interface RecordRunOptions {
 const MOST_STEPS = 3000;
 
 export function recordRun({ system, rewritten, setup, choices }: RecordRunOptions): Recording {
-  const reruns = new Reruns({ system, rewritten });
+  const reruns = new RunReplayer({ system, rewritten });
   const [observer, states] = [new EvidenceCollector(), new StateRecorder()];
-  const { run, problem } = reruns.judge(setup, choices, { observer, maxSteps: MOST_STEPS, watch: states.watch });
+  const { run, problem } = reruns.verify(setup, choices, { observer, maxSteps: MOST_STEPS, watch: states.watch });
   if (run === undefined) throw new UsageError(`There is no run to look at: ${problem?.summary ?? "it was cut short"}`);
   const title = [
     `seed ${String(setup.seed)}`,

@@ -1,7 +1,7 @@
 /** Follows what every part of every node holds, step by step. */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 import type { Watch } from "../../simulator/index.ts";
-import { partOf } from "../../verify/counterexample/diagram/lifelines.ts";
+import { instanceLabel } from "../../verify/counterexample/diagram/lifelines.ts";
 import { printPayload } from "../../verify/printPayload.ts";
 import { isCoordinator } from "../../verify/replication.ts";
 import { stateOf } from "../../verify/stateOf.ts";
@@ -21,7 +21,7 @@ export class StateRecorder {
       const values = differences(before, after);
       this.#known.set(instance, after);
       if (values.length === 0) continue;
-      const part = partOf(deployment, instance) ?? null;
+      const part = instanceLabel(deployment, instance) ?? null;
       this.changes.push({ step: step - 1, node: instance.id, part, values });
     }
   };

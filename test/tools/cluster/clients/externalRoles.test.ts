@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { verifyExactly } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
-import { Reruns } from "../../../../tools/verify/counterexample/recordedRun.ts";
+import { RunReplayer } from "../../../../tools/verify/counterexample/recordedRun.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { instances, RunningSystem, runInMemory, system } from "../../../../tools/cluster/index.ts";
 import { printLogical } from "../../../../runtime/wire/address.ts";
@@ -32,11 +32,11 @@ describe("a system with several external roles", () => {
 
   it("reruns a seed with the same number of clients", () => {
     const options = { system: market, clients: 2 };
-    expect(new Reruns(options).setupOf(options, 1).clients).toBe(2);
+    expect(new RunReplayer(options).setupOf(options, 1).clients).toBe(2);
   });
 
   it("is verified exactly", () => {
-    expect(verifyExactly({ system: market, rewritten, clients: 1, operations: 2, spreads: 2 }).verdict).toBe("refines");
+    expect(verifyExactly({ system: market, rewritten, clients: 1, operations: 2, salts: 2 }).verdict).toBe("refines");
   });
 
   it("runs in memory", async () => {

@@ -38,7 +38,7 @@ describe("right rewrites are accepted", () => {
   it.each(right)("%s", (_name, system, rewritten) => {
     const result = verifySystem({ system, rewritten, seeds: 300, clients: 3 });
     expectRefinement(result);
-    expect(result.coverage.instancesTouched).toBe(result.coverage.parts);
+    expect(result.coverage.instancesTouched).toBe(result.coverage.instances);
     expect(result.coverage.completedOperations).toBe(result.coverage.issuedOperations);
     expect(result.coverage.distinctTraces).toBeGreaterThan(250);
   });

@@ -62,7 +62,7 @@ it("shows a run of the rewritten system, and what the original can show instead"
 
 it("says the same of a system and itself, and of one that can do less", () => {
   fc.assert(
-    fc.property(graphs, graphs, ({ edges, atRest = [] }, extra) => {
+    fc.property(graphs, graphs, ({ edges, quiescent: atRest = [] }, extra) => {
       const more = { edges: [...edges, ...extra.edges], atRest };
       // The same ends: nothing that stops in the smaller one must go on in the larger.
       const rested = { edges, atRest: [0, 1, 2, 3, 4] };
@@ -122,7 +122,7 @@ function silently({ edges }: LabelledGraph, from: ReadonlySet<number>): Readonly
   return states;
 }
 
-function isStop({ atRest = [] }: LabelledGraph, state: number): boolean {
+function isStop({ quiescent: atRest = [] }: LabelledGraph, state: number): boolean {
   return atRest.includes(state);
 }
 

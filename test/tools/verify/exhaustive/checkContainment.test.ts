@@ -56,9 +56,9 @@ describe("histories", () => {
         [0, "good", 3],
         [3, "bad", 9],
       ],
-      atRest: [0, 1, 2, 3],
+      quiescent: [0, 1, 2, 3],
     };
-    const { counterexample } = check(detour, { edges: [[0, "good", 1]], atRest: [0] });
+    const { counterexample } = check(detour, { edges: [[0, "good", 1]], quiescent: [0] });
     expect(counterexample?.history).toEqual(["good", "bad"]);
   });
 
@@ -71,7 +71,7 @@ describe("histories", () => {
         [1, undefined, 2],
         [2, "b", 3],
       ],
-      atRest: [0],
+      quiescent: [0],
     };
     expect(
       check(
@@ -109,7 +109,7 @@ describe("rest", () => {
 
   it("is no event: a timer may fire after it where the original did not rest", () => {
     // The rewritten system rests after the question, and a timer wakes it. The original rests, or answers at once.
-    const waits: LabelledGraph = { edges: answers.edges, atRest: [1] };
+    const waits: LabelledGraph = { edges: answers.edges, quiescent: [1] };
     const original: LabelledGraph = {
       edges: [
         [0, "ask", 1],

@@ -3,10 +3,10 @@ import type { TransitionSystem } from "../../../../tools/simulator/modelcheck/tr
 /** A transition system that is written down: from, event (or nothing), to. The initial state is 0. */
 export interface LabelledGraph {
   readonly edges: readonly (readonly [from: number, event: string | undefined, to: number])[];
-  readonly atRest?: readonly number[];
+  readonly quiescent?: readonly number[];
 }
 
-export function graphSystem({ edges, atRest = [] }: LabelledGraph): TransitionSystem {
+export function graphSystem({ edges, quiescent: atRest = [] }: LabelledGraph): TransitionSystem {
   return {
     initial: 0,
     successors: (state) =>
@@ -18,8 +18,8 @@ export function graphSystem({ edges, atRest = [] }: LabelledGraph): TransitionSy
 }
 
 /** The same, at rest also wherever nothing leads on. */
-export function endingSystem({ edges, atRest = [] }: LabelledGraph): TransitionSystem {
+export function endingSystem({ edges, quiescent: atRest = [] }: LabelledGraph): TransitionSystem {
   const states = [0, ...edges.map(([, , to]) => to)];
   const ends = states.filter((state) => edges.every(([from]) => from !== state));
-  return graphSystem({ edges, atRest: [...atRest, ...ends] });
+  return graphSystem({ edges, quiescent: [...atRest, ...ends] });
 }

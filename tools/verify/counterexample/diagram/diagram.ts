@@ -13,7 +13,7 @@ export type Mark =
 export interface Lifeline {
   readonly node: string;
   /** `collector.1`; undefined when the node is one piece. */
-  readonly part: string | undefined;
+  readonly instance: string | undefined;
   readonly external: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { Vertex } from "../../refinement/order/activationGraph.ts";
 import type { Problem } from "../../verdict.ts";
 import type { CycleEvidence, Evidence, ReplayEvidence } from "../evidence.ts";
 import type { Detail, Diagram, Mark, Panel } from "./diagram.ts";
-import { actsDone, originalPanel } from "./originalPanel.ts";
+import { completedActions, originalPanel } from "./originalPanel.ts";
 import { rewrittenPanel } from "./rewrittenPanel.ts";
 import { findUnmatched, NOTHING_UNMATCHED, type Unmatched } from "./unmatched.ts";
 
@@ -63,7 +63,7 @@ function differenceAt(replay: ReplayEvidence): DifferenceAt | undefined {
 }
 
 function lastActivation(replay: ReplayEvidence): Activation | undefined {
-  const act = actsDone(replay).at(-1);
+  const act = completedActions(replay).at(-1);
   return act?.kind === "activation" || act?.kind === "parked" ? act.activation : undefined;
 }
 

@@ -15,7 +15,7 @@ export class Lifelines {
     ordered.forEach((instance, index) => this.#indexes.set(instance, index));
     this.lifelines = ordered.map((instance) => ({
       node: instance.id,
-      part: partOf(deployment, instance),
+      part: instanceLabel(deployment, instance),
       external: isExternal(instance),
     }));
   }
@@ -36,7 +36,7 @@ export class Lifelines {
 }
 
 /** As much as tells the instances of a node apart. */
-export function partOf({ roles }: Deployment, { role, component, partition }: DeployedInstance): string | undefined {
+export function instanceLabel({ roles }: Deployment, { role, component, partition }: DeployedInstance): string | undefined {
   const components = roles.get(role)?.components ?? [];
   const partitions = components.find(({ name }) => name === component)?.partitions ?? 1;
   const suffix = partitions > 1 ? `.${String(partition)}` : "";

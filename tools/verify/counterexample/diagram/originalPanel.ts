@@ -2,13 +2,13 @@
 import type { Deployment } from "../../../../runtime/index.ts";
 import type { Activation, Step } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
-import type { Act } from "../../refinement/replayOriginal.ts";
+import type { ReplayAction } from "../../refinement/replayOriginal.ts";
 import type { ReplayEvidence } from "../evidence.ts";
 import type { Detail, Mark, Panel } from "./diagram.ts";
-import { layRows, type Happening } from "./layRows.ts";
+import { layOutRows, type PanelEvent } from "./rowLayout.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
 import type { Unmatched } from "./unmatched.ts";
-import { isNamedIn, wholeAccess, wholeCause, wholeMessage, wholeStep } from "./words.ts";
+import { isNamedIn, formatAccess, formatCause, formatMessage, formatStep } from "./labels.ts";
 
 export interface OriginalPanelOptions {
   readonly original: Deployment;
@@ -22,18 +22,18 @@ export interface OriginalPanelOptions {
 
 export function originalPanel(options: OriginalPanelOptions): Panel {
   const { original, replay } = options;
-  const happenings = actsDone(replay).map((act) => happeningOf(act, options));
+  const happenings = completedActions(replay).map((act) => happeningOf(act, options));
   const lifelines = new Lifelines(original, new Set(happenings.map(({ where }) => where)));
   return {
     heading: "the original, in the same order",
     lifelines: lifelines.lifelines,
-    rows: layRows(happenings, lifelines),
+    rows: layOutRows(happenings, lifelines),
     remarks: replay.ended ? [] : [{ text: "From here on the two go different ways.", mark: undefined }],
   };
 }
 
 /** Up to where it stopped. */
-export function actsDone({ acts, steps, ended }: ReplayEvidence): readonly Act[] {
+export function completedActions({ acts, steps, ended }: ReplayEvidence): readonly ReplayAction[] {
   if (ended) return acts;
   const last = acts.findLastIndex(
     (act) => (act.kind === "activation" || act.kind === "parked") && steps.has(act.activation),
@@ -41,7 +41,7 @@ export function actsDone({ acts, steps, ended }: ReplayEvidence): readonly Act[]
   return acts.slice(0, last + 1);
 }
 
-function happeningOf(act: Act, options: OriginalPanelOptions): Happening {
+function happeningOf(act: ReplayAction, options: OriginalPanelOptions): PanelEvent {
   const { original } = options;
   switch (act.kind) {
     case "activation":
@@ -51,8 +51,8 @@ function happeningOf(act: Act, options: OriginalPanelOptions): Happening {
       const { event, message } = act.step;
       return {
         where: firstInstanceOf(original, event.node),
-        ...{ number: undefined, lost: false, name: message.handler, text: wholeStep(act.step), mark: undefined },
-        ...{ details: [], full: [`${event.node.id} ${wholeStep(act.step)}`] },
+        ...{ number: undefined, lost: false, name: message.handler, text: formatStep(act.step), mark: undefined },
+        ...{ details: [], full: [`${event.node.id} ${formatStep(act.step)}`] },
         ...(event.kind === "sent" ? { left: [message] } : { left: [], message }),
       };
     }
@@ -67,14 +67,14 @@ function happeningOf(act: Act, options: OriginalPanelOptions): Happening {
   }
 }
 
-function activated(activation: Activation, options: OriginalPanelOptions): Happening {
+function activated(activation: Activation, options: OriginalPanelOptions): PanelEvent {
   const { original, numbers, marks, replay, difference, unmatched } = options;
   const { cause, node, handler, fragments } = activation;
   const step = replay.steps.get(activation);
   const differing = difference?.activation === activation && step ? differencesIn(step, difference.difference) : [];
   return {
     where: firstInstanceOf(original, node),
-    ...{ number: numbers.get(activation), lost: false, name: handler, text: wholeCause(activation) },
+    ...{ number: numbers.get(activation), lost: false, name: handler, text: formatCause(activation) },
     mark: marks.get(activation),
     message: cause.kind === "message" ? cause.message : undefined,
     left: fragments.flatMap(({ sent }) => sent),
@@ -82,18 +82,18 @@ function activated(activation: Activation, options: OriginalPanelOptions): Happe
       ...differing,
       ...(step?.sent ?? []).filter((message) => unmatched.original.has(message)).map(unmatchedSend),
     ],
-    full: [`${node.id}: ${wholeCause(activation)}`, ...(step === undefined ? [] : wholeWork(step))],
+    full: [`${node.id}: ${formatCause(activation)}`, ...(step === undefined ? [] : formatEffects(step))],
   };
 }
 
 function unmatchedSend(message: Step["sent"][number]): Detail {
-  return { text: `sends ${wholeMessage(message)} to ${message.destination.id}`, mark: "difference" };
+  return { text: `sends ${formatMessage(message)} to ${message.destination.id}`, mark: "difference" };
 }
 
-function wholeWork({ accesses, sent, failure }: Step): readonly string[] {
+function formatEffects({ accesses, sent, failure }: Step): readonly string[] {
   return [
-    ...accesses.map(wholeAccess),
-    ...sent.map((message) => `sends ${wholeMessage(message)} to ${message.destination.id}`),
+    ...accesses.map(formatAccess),
+    ...sent.map((message) => `sends ${formatMessage(message)} to ${message.destination.id}`),
     ...(failure === undefined ? [] : [`throws ${String(failure.error)}`]),
   ];
 }
@@ -109,7 +109,7 @@ function differencesIn({ sent, failure }: Step, difference: Difference): readonl
       const missing = difference.kind === "missing" ? difference.messages : difference.missing;
       const texts = sent
         .filter(({ destination: to, handler, payload }) => isNamedIn(missing, { to, handler, payload }))
-        .map((message) => `sends ${wholeMessage(message)} to ${message.destination.id}`);
+        .map((message) => `sends ${formatMessage(message)} to ${message.destination.id}`);
       if (texts.length < missing.length) return missing.map((text) => ({ text: `sends ${text}`, mark }));
       return texts.length > 0 ? texts.map((text) => ({ text, mark })) : [{ text: "sends nothing of the kind", mark }];
     }

@@ -3,10 +3,10 @@ import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Activation, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
 import type { Detail, Mark, Panel } from "./diagram.ts";
-import { layRows, type Happening } from "./layRows.ts";
+import { layOutRows, type PanelEvent } from "./rowLayout.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
 import type { Unmatched } from "./unmatched.ts";
-import { isNamedIn, laterFragment, wholeAccess, wholeCause, wholeMessage, wholeStep } from "./words.ts";
+import { isNamedIn, formatLaterFragment, formatAccess, formatCause, formatMessage, formatStep } from "./labels.ts";
 
 export interface RewrittenPanelOptions {
   readonly run: SimulatedRun;
@@ -21,7 +21,7 @@ export interface RewrittenPanelOptions {
 
 interface Timed {
   readonly time: number;
-  readonly happening: Happening;
+  readonly happening: PanelEvent;
 }
 
 export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
@@ -36,16 +36,16 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
       const { message, at, event } = step;
       const where = firstInstanceOf(run.deployment, event.node);
       const sent = event.kind === "sent";
-      const happening: Happening = {
+      const happening: PanelEvent = {
         ...{
           where,
           number: undefined,
           lost: false,
           name: message.handler,
-          text: wholeStep(step),
+          text: formatStep(step),
           mark: undefined,
         },
-        ...{ details: [], full: [`${event.node.id} ${wholeStep(step)}`] },
+        ...{ details: [], full: [`${event.node.id} ${formatStep(step)}`] },
         ...(sent ? { left: [message] } : { left: [], message }),
       };
       return [{ time: at, happening }, ...(sent ? lostOf([message], arrived, run, at) : [])];
@@ -63,7 +63,7 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
   return {
     heading: "the rewritten system",
     lifelines: lifelines.lifelines,
-    rows: layRows(happenings, lifelines),
+    rows: layOutRows(happenings, lifelines),
     steps: sorted.map(({ time }) => time),
     remarks,
   };
@@ -75,7 +75,7 @@ function happeningsOf(
   arrived: ReadonlySet<LogicalMessage>,
 ): readonly Timed[] {
   const { cause, handler, node, undone } = activation;
-  const earlier: Happening[] = [];
+  const earlier: PanelEvent[] = [];
   const fragments = [...activation.fragments, ...undone].sort((a, b) => a.at - b.at);
   return fragments.flatMap((fragment, index): Timed[] => {
     const { instance, at, sent } = fragment;
@@ -83,12 +83,12 @@ function happeningsOf(
     const isUndone = undone.includes(fragment);
     const own = fragment.handler === handler;
     const differing = difference?.activation === activation ? differencesIn(fragment, difference.difference) : [];
-    const happening: Happening = {
+    const happening: PanelEvent = {
       where: instance,
       number: numbers.get(activation),
       lost: false,
       name: fragment.handler,
-      text: isFirst ? wholeCause(activation) : laterFragment(fragment.handler, handler),
+      text: isFirst ? formatCause(activation) : formatLaterFragment(fragment.handler, handler),
       mark: isUndone ? "fault" : marks.get(activation),
       message: isFirst && cause.kind === "message" ? cause.message : undefined,
       cause: isFirst ? undefined : (earlier.findLast(({ where }) => where !== instance) ?? earlier[0]),
@@ -99,10 +99,10 @@ function happeningsOf(
         ...(isUndone ? [{ text: "undone by a crash", mark: "fault" } as const] : []),
       ],
       full: [
-        `${node.id} ${instance.component}.${String(instance.partition)}: ${wholeCause(activation)}`,
+        `${node.id} ${instance.component}.${String(instance.partition)}: ${formatCause(activation)}`,
         ...(own ? [] : [`ran ${fragment.handler}`]),
-        ...fragment.accesses.map(wholeAccess),
-        ...sent.map((message) => `sends ${wholeMessage(message)} to ${message.to.id}`),
+        ...fragment.accesses.map(formatAccess),
+        ...sent.map((message) => `sends ${formatMessage(message)} to ${message.to.id}`),
         ...(fragment.failure === undefined ? [] : [`throws ${String(fragment.failure.error)}`]),
       ],
     };
@@ -122,7 +122,7 @@ function differencesIn({ accesses, sent, failure }: Fragment, difference: Differ
     case "messages":
       return sent
         .filter((message) => isNamedIn(difference.extra, message))
-        .map((message) => ({ text: `sends ${wholeMessage(message)} to ${message.to.id}`, mark }));
+        .map((message) => ({ text: `sends ${formatMessage(message)} to ${message.to.id}`, mark }));
     case "read": {
       const { cell, rewritten } = difference;
       const hasRead = accesses.some((access) => access.cell.name === cell && access.value === rewritten);
@@ -132,7 +132,7 @@ function differencesIn({ accesses, sent, failure }: Fragment, difference: Differ
 }
 
 function unmatchedSend(message: LogicalMessage): Detail {
-  return { text: `sends ${wholeMessage(message)} to ${message.to.id}`, mark: "difference" };
+  return { text: `sends ${formatMessage(message)} to ${message.to.id}`, mark: "difference" };
 }
 
 function arrivedMessages({ activations, parked, external }: SimulatedRun): ReadonlySet<LogicalMessage> {
@@ -152,8 +152,8 @@ function lostOf(
   return sent
     .filter((message) => !arrived.has(message))
     .map((message) => {
-      const text = wholeMessage(message);
-      const happening: Happening = {
+      const text = formatMessage(message);
+      const happening: PanelEvent = {
         where: firstInstanceOf(deployment, message.to),
         ...{ number: undefined, lost: true, name: message.handler, text, mark: "fault", message, left: [] },
         ...{ details: [], full: [`${text} from ${message.from.id} to ${message.to.id} is lost`] },
@@ -166,9 +166,9 @@ function waiting(
   activation: Activation,
   { deployment }: SimulatedRun,
   { numbers, marks }: RewrittenPanelOptions,
-): Happening {
+): PanelEvent {
   const { cause, node, handler } = activation;
-  const text = wholeCause(activation);
+  const text = formatCause(activation);
   const mark = marks.get(activation);
   return {
     where: firstInstanceOf(deployment, node),
@@ -179,7 +179,7 @@ function waiting(
   };
 }
 
-function crash(where: DeployedInstance): Happening {
+function crash(where: DeployedInstance): PanelEvent {
   const text = `${where.id} crashed, and comes back`;
   return {
     ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", left: [], details: [] },

@@ -2,7 +2,7 @@
 import { decodePayload } from "../../../../runtime/index.ts";
 import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../../simulator/index.ts";
 import { printPayload } from "../../printPayload.ts";
-import { isSilenced } from "../../refinement/visibleRun.ts";
+import { mayHaveLostSends } from "../../refinement/visibleRun.ts";
 
 type Outgoing = Step["sent"][number];
 
@@ -18,7 +18,7 @@ export function findUnmatched(run: SimulatedRun, steps: ReadonlyMap<Activation, 
   const sent = run.activations.flatMap(({ fragments }) => fragments.flatMap((fragment) => fragment.sent));
   const expected = [...steps.values()].flatMap((step) => step.sent);
   // What a crash or a loss kept from leaving, the network of the original has lost.
-  const excused = new Set([...steps].flatMap(([activation, step]) => (isSilenced(activation) ? step.sent : [])));
+  const excused = new Set([...steps].flatMap(([activation, step]) => (mayHaveLostSends(activation) ? step.sent : [])));
   const contentOfSent = ({ from, to, handler, payload }: LogicalMessage): string => print(from, to, handler, payload);
   const contentOfExpected = ({ from, destination, handler, payload }: Outgoing): string =>
     print(from, destination, handler, payload);

@@ -89,7 +89,7 @@ interface Columns {
 }
 
 function columnsOf(lifelines: readonly Lifeline[]): Columns {
-  const widths = lifelines.map(({ node, part }) => {
+  const widths = lifelines.map(({ node, instance: part }) => {
     const longest = Math.min(Math.max(node.length, part?.length ?? 0), LONGEST_LABEL);
     return Math.max(longest * CHARACTER + 20, LEAST_COLUMN);
   });
@@ -101,7 +101,7 @@ function columnsOf(lifelines: readonly Lifeline[]): Columns {
   };
 }
 
-function renderLifeline({ node, part, external }: Lifeline, x: number, width: number, end: number): string {
+function renderLifeline({ node, instance: part, external }: Lifeline, x: number, width: number, end: number): string {
   const top = 26;
   const middle = top + HEADER / 2;
   const kind = external ? "external" : "inside";

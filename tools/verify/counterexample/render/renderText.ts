@@ -76,7 +76,7 @@ interface Centres {
 }
 
 function centresOf(lifelines: readonly Lifeline[]): Centres {
-  const widths = lifelines.map(({ node, part }) => Math.max(labelWidth(node), labelWidth(part ?? "")) + 2);
+  const widths = lifelines.map(({ node, instance: part }) => Math.max(labelWidth(node), labelWidth(part ?? "")) + 2);
   const at = widths.map((width, i) => widths.slice(0, i).reduce((sum, one) => sum + one, 0) + Math.floor(width / 2));
   return { at, widths, end: widths.reduce((sum, one) => sum + one, 0) + 1 };
 }
@@ -90,13 +90,13 @@ function labelWidth(label: string): number {
 function headers(lifelines: readonly Lifeline[], { widths }: Centres, colours: Colours): readonly Line[] {
   const line = (labelOf: (lifeline: Lifeline) => string): string =>
     " ".repeat(NUMBER) + lifelines.map((lifeline, i) => centred(labelOf(lifeline), widths[i] ?? 0)).join("");
-  const hasParts = lifelines.some(({ part }) => part !== undefined);
+  const hasParts = lifelines.some(({ instance: part }) => part !== undefined);
   return [
     painted(
       line(({ node }) => node),
       colours.bold,
     ),
-    ...(hasParts ? [plain(line(({ part }) => part ?? ""))] : []),
+    ...(hasParts ? [plain(line(({ instance: part }) => part ?? ""))] : []),
   ];
 }
 

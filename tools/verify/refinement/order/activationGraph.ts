@@ -13,7 +13,7 @@ import type {
 } from "../../../simulator/index.ts";
 
 /** An access together with the activation that made it. */
-export interface Touch {
+export interface ActivationAccess {
   readonly activation: Activation;
   readonly access: Access;
 }
@@ -21,7 +21,7 @@ export interface Touch {
 /** Why one activation comes before another. */
 export type Reason =
   /** Both touched a cell. Unless `seen`, the second changed another copy, so the first could not have come after it. */
-  | { readonly kind: "conflict"; readonly first: Touch; readonly second: Touch; readonly seen: boolean }
+  | { readonly kind: "conflict"; readonly first: ActivationAccess; readonly second: ActivationAccess; readonly seen: boolean }
   /** The first sent what the second consumed. */
   | { readonly kind: "cause"; readonly message: LogicalMessage }
   /** The first sent what an external node received. */

@@ -10,19 +10,19 @@
  */
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
-import type { ActivationGraph, Touch } from "./activationGraph.ts";
-import { isSpread, replicationOf } from "../../replication.ts";
+import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
+import { isPartitionedState, replicationOf } from "../../replication.ts";
 
 /**
  * Adds the edges, and gives the number of activations that conflicted with another one.
  *
  * @param isLenient instances whose accesses are not ordered among each other
  */
-export function addConflicts(graph: ActivationGraph, run: SimulatedRun, isLenient: IsLenient = () => false): number {
+export function addConflictOrder(graph: ActivationGraph, run: SimulatedRun, isLenient: IsLenient = () => false): number {
   const conflicting = new Set<number>();
   const orders = ordersRead(run);
-  const isPart = (touch: Touch): boolean =>
-    isSpread(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined;
+  const isPart = (touch: ActivationAccess): boolean =>
+    isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined;
   for (const byCell of touchesByCell(run)) {
     for (const cell of byCell.keys()) {
       if (cell.aspect !== "order" || orders.has(cell))
@@ -35,14 +35,14 @@ export function addConflicts(graph: ActivationGraph, run: SimulatedRun, isLenien
 export type IsLenient = (instance: DeployedInstance) => boolean;
 
 function addConflictsAt(
-  touches: readonly Touch[] | undefined,
+  touches: readonly ActivationAccess[] | undefined,
   graph: ActivationGraph,
   conflicting: Set<number>,
   isLenient: IsLenient,
-  isPart: (touch: Touch) => boolean,
+  isPart: (touch: ActivationAccess) => boolean,
 ): void {
   if (touches === undefined) return;
-  const add = (first: Touch, second: Touch, seen: boolean): void => {
+  const add = (first: ActivationAccess, second: ActivationAccess, seen: boolean): void => {
     if (first.activation === second.activation) return;
     if (isLenient(first.access.instance) && isLenient(second.access.instance)) return;
     graph.order(first.activation, second.activation, { kind: "conflict", first, second, seen });
@@ -52,7 +52,7 @@ function addConflictsAt(
   else orderCopies(touches, add, isPart);
 }
 
-type AddEdge = (first: Touch, second: Touch, seen: boolean) => void;
+type AddEdge = (first: ActivationAccess, second: ActivationAccess, seen: boolean) => void;
 
 /** The iteration orders that somebody reads at some time. */
 function ordersRead({ activations }: SimulatedRun): ReadonlySet<Cell> {
@@ -65,19 +65,19 @@ function ordersRead({ activations }: SimulatedRun): ReadonlySet<Cell> {
   return orders;
 }
 
-type TouchesByCell = ReadonlyMap<Cell, readonly Touch[]>;
+type TouchesByCell = ReadonlyMap<Cell, readonly ActivationAccess[]>;
 
 /**
  * For each incarnation of the nodes. What partitions do, after their node came back, because it was decided before, they
  * do as if it had happened then.
  */
 function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<TouchesByCell> {
-  const incarnations = new Map<number, Map<Cell, Touch[]>>();
+  const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
     const isReplicated = replicationOf(deployment, activation) !== undefined;
     for (const { accesses, ...fragment } of activation.fragments) {
       const { incarnation } = isReplicated ? activation : fragment;
-      const byCell = incarnations.get(incarnation) ?? new Map<Cell, Touch[]>();
+      const byCell = incarnations.get(incarnation) ?? new Map<Cell, ActivationAccess[]>();
       incarnations.set(incarnation, byCell);
       for (const access of accesses) {
         const touches = byCell.get(access.cell);
@@ -90,7 +90,7 @@ function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<Touc
 }
 
 /** What touched a cell, replacements of what contains it included, in order; undefined when none of it can conflict. */
-function touchesOf(cell: Cell, byCell: TouchesByCell): readonly Touch[] | undefined {
+function touchesOf(cell: Cell, byCell: TouchesByCell): readonly ActivationAccess[] | undefined {
   const own = byCell.get(cell) ?? [];
   const touches = [...own];
   for (let container = cell.parent; container !== undefined; container = container.parent) {
@@ -100,7 +100,7 @@ function touchesOf(cell: Cell, byCell: TouchesByCell): readonly Touch[] | undefi
   return touches.sort((a, b) => a.access.sequence - b.access.sequence);
 }
 
-function isOneCopy(touches: readonly Touch[]): boolean {
+function isOneCopy(touches: readonly ActivationAccess[]): boolean {
   return touches.every(({ access }) => access.instance === touches[0]?.access.instance);
 }
 
@@ -112,9 +112,9 @@ function conflict(a: Access, b: Access): boolean {
  * One copy: everything happened in one sequence. Neighbours that do not conflict form a block; since each block
  * conflicts with the next as a whole, edges between neighbouring blocks imply all others.
  */
-function orderOneCopy(touches: readonly Touch[], add: AddEdge): void {
-  let previous: Touch[] = [];
-  let block: Touch[] = [];
+function orderOneCopy(touches: readonly ActivationAccess[], add: AddEdge): void {
+  let previous: ActivationAccess[] = [];
+  let block: ActivationAccess[] = [];
   for (const touch of touches) {
     const [first] = block;
     if (first !== undefined && conflict(first.access, touch.access)) {
@@ -133,7 +133,7 @@ function orderOneCopy(touches: readonly Touch[], add: AddEdge): void {
  *
  * @param isPart whether a touch is one to such a part
  */
-function orderCopies(touches: readonly Touch[], add: AddEdge, isPart: (touch: Touch) => boolean): void {
+function orderCopies(touches: readonly ActivationAccess[], add: AddEdge, isPart: (touch: ActivationAccess) => boolean): void {
   for (const mine of touches) {
     for (const [, writes] of conflictingWrites(mine, touches)) {
       const here = writes.filter(({ access }) => access.instance === mine.access.instance);
@@ -154,8 +154,8 @@ function areBothInsertions(a: Access, b: Access): boolean {
 }
 
 /** The writes of other activations that conflict with an access, by activation. */
-function conflictingWrites(mine: Touch, touches: readonly Touch[]): ReadonlyMap<number, readonly Touch[]> {
-  const byActivation = new Map<number, Touch[]>();
+function conflictingWrites(mine: ActivationAccess, touches: readonly ActivationAccess[]): ReadonlyMap<number, readonly ActivationAccess[]> {
+  const byActivation = new Map<number, ActivationAccess[]>();
   for (const touch of touches) {
     const { activation, access } = touch;
     if (access.kind === "read" || activation === mine.activation || !conflict(mine.access, access)) continue;

@@ -7,14 +7,14 @@ import type { Activation, Cell, Fragment, LogicalMessage, SimulatedRun } from ".
 import type { IsLenient } from "./conflictOrder.ts";
 import { soleSender, type SendersOf } from "./messageOrder.ts";
 
-interface Part {
+interface ActivationFragment {
   readonly activation: Activation;
   readonly fragment: Fragment;
 }
 
 export function contributorsOf({ activations }: SimulatedRun, isLenient: IsLenient): SendersOf {
   const parts = activations
-    .flatMap((activation) => activation.fragments.map((fragment): Part => ({ activation, fragment })))
+    .flatMap((activation) => activation.fragments.map((fragment): ActivationFragment => ({ activation, fragment })))
     .filter(({ fragment }) => isLenient(fragment.instance));
   const influences = inferInfluences(parts);
   const byMessage = new Map<LogicalMessage, ReadonlySet<Activation>>();
@@ -26,7 +26,7 @@ export function contributorsOf({ activations }: SimulatedRun, isLenient: IsLenie
 }
 
 /** For each fragment the activations that its content may depend on, its own included. */
-function inferInfluences(parts: readonly Part[]): ReadonlyMap<Fragment, ReadonlySet<Activation>> {
+function inferInfluences(parts: readonly ActivationFragment[]): ReadonlyMap<Fragment, ReadonlySet<Activation>> {
   const inOrder = [...parts].sort((a, b) => firstAccess(a) - firstAccess(b));
   const writers = new Map<string, Set<Activation>>();
   const influences = new Map<Fragment, ReadonlySet<Activation>>();
@@ -47,7 +47,7 @@ function inferInfluences(parts: readonly Part[]): ReadonlyMap<Fragment, Readonly
   return influences;
 }
 
-function firstAccess({ fragment }: Part): number {
+function firstAccess({ fragment }: ActivationFragment): number {
   return fragment.accesses[0]?.sequence ?? Infinity;
 }
 

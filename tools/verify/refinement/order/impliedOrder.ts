@@ -2,11 +2,11 @@
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import { ActivationGraph } from "./activationGraph.ts";
-import { addConflicts } from "./conflictOrder.ts";
+import { addConflictOrder } from "./conflictOrder.ts";
 import { contributorsOf } from "./contributors.ts";
 import { topologicalOrder, type Successors } from "./findCycle.ts";
-import { addCauses, addChannelOrder, addComebacks, addExternalOrder, addRest, addStarts } from "./messageOrder.ts";
-import type { Act } from "../replayOriginal.ts";
+import { addCausalOrder, addChannelOrder, addComebacks, addExternalOrder, addQuiescenceOrder, addStartOrder } from "./messageOrder.ts";
+import type { ReplayAction } from "../replayOriginal.ts";
 import { replicationOf } from "../../replication.ts";
 
 export interface ImpliedOrder {
@@ -18,13 +18,13 @@ export interface ImpliedOrder {
 export function impliedOrder(run: SimulatedRun, lenient?: ReadonlySet<DeployedInstance>): ImpliedOrder {
   const graph = new ActivationGraph(run);
   const isLenient = (instance: DeployedInstance): boolean => lenient?.has(instance) === true;
-  const conflictingActivations = addConflicts(graph, run, isLenient);
+  const conflictingActivations = addConflictOrder(graph, run, isLenient);
   const sendersOf = lenient && contributorsOf(run, isLenient);
-  addCauses(graph, run, sendersOf);
+  addCausalOrder(graph, run, sendersOf);
   addExternalOrder(graph, run, sendersOf);
   addChannelOrder(graph, run);
-  addStarts(graph, run);
-  addRest(graph, run);
+  addStartOrder(graph, run);
+  addQuiescenceOrder(graph, run);
   addComebacks(graph, run);
   return { graph, conflictingActivations };
 }
@@ -57,7 +57,7 @@ function timeOfActivation(
 }
 
 /** What the original is to do, in a topological order of the graph; in the end what waits to the end. */
-export function actsInOrder(run: SimulatedRun, graph: ActivationGraph, moment: Moment): readonly Act[] {
+export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment: Moment): readonly ReplayAction[] {
   const times = graph.vertices.map((vertex) => {
     switch (vertex.kind) {
       case "activation":
@@ -70,7 +70,7 @@ export function actsInOrder(run: SimulatedRun, graph: ActivationGraph, moment: M
   });
   const order = topologicalOrder(withLastOnes(run, graph), (number) => times[number] ?? 0);
   const vertices = order.flatMap((number) => graph.vertices[number] ?? []);
-  return [...vertices, ...run.parked.map((activation): Act => ({ kind: "parked", activation }))];
+  return [...vertices, ...run.parked.map((activation): ReplayAction => ({ kind: "parked", activation }))];
 }
 
 /**

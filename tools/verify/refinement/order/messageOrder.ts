@@ -11,7 +11,7 @@ export function soleSender({ sender }: LogicalMessage): readonly Activation[] {
 }
 
 /** An activation comes before those that consume what it sent. */
-export function addCauses(
+export function addCausalOrder(
   graph: ActivationGraph,
   { activations }: SimulatedRun,
   sendersOf: SendersOf = soleSender,
@@ -84,7 +84,7 @@ function fifoChannels(run: SimulatedRun): Iterable<readonly Consumption[]> {
 }
 
 /** A node starts, or recovers, before it does anything else. */
-export function addStarts(graph: ActivationGraph, { activations }: SimulatedRun): void {
+export function addStartOrder(graph: ActivationGraph, { activations }: SimulatedRun): void {
   for (const start of activations.filter(isStart)) {
     for (const other of activations) {
       if (!isStart(other) && isOneLife(other, start)) graph.order(start, other, { kind: "start" });
@@ -146,7 +146,7 @@ function isOneLife(a: Activation, b: Activation): boolean {
  * This is the part of quiescence that timers need; without it a rewrite that never answers would pass, as its timers
  * could always be thought to have fired too early.
  */
-export function addRest(graph: ActivationGraph, { activations }: SimulatedRun): void {
+export function addQuiescenceOrder(graph: ActivationGraph, { activations }: SimulatedRun): void {
   activations.forEach((timer, index) => {
     if (timer.cause.kind !== "timer" || !timer.cause.atRest) return;
     for (const earlier of activations.slice(0, index)) {

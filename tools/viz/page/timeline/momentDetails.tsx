@@ -17,7 +17,7 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
   const row = run.rows[moment];
   const lifeline = run.lifelines[row?.at ?? -1];
   const held = stateAt(recording, run.steps?.[moment] ?? 0);
-  const isHere = ({ node, part }: HeldState): boolean => node === lifeline?.node && part === (lifeline.part ?? null);
+  const isHere = ({ node, part }: HeldState): boolean => node === lifeline?.node && part === (lifeline.instance ?? null);
   const role = roles[lifeline?.node ?? ""] ?? "";
   const handler = picture.cards
     .filter((card) => card.role === role && !card.provided)
@@ -37,7 +37,7 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
         <>
           <header class="thing">
             <h2>
-              <span class="of">{lifeline?.node}</span> {lifeline?.part}
+              <span class="of">{lifeline?.node}</span> {lifeline?.instance}
             </h2>
             <p>
               <code>{row.text}</code>

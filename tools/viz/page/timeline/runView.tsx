@@ -16,7 +16,7 @@ export function RunView({ picture, recording, moment, onChoose }: RunViewProps):
   const { run, original, problem, title, roles } = recording;
   const last = run.rows.length - 1;
   const markOfLane = (lane: number): Mark => {
-    const { node = "", part = "main" } = run.lifelines[lane] ?? {};
+    const { node = "", instance: part = "main" } = run.lifelines[lane] ?? {};
     const card = picture.cards.find(({ id }) => id === `${roles[node] ?? ""}.${part.replace(/\.\d+$/, "")}`);
     return markOf(card?.decoupledBy ?? null);
   };

@@ -37,7 +37,7 @@ export function Timeline({ panel, current, markOfLane, numbered, onChoose }: Tim
   return (
     <div class="timeline" ref={scrolled}>
       <ul class="lanes">
-        {lifelines.map(({ node, part, external }, lane) => (
+        {lifelines.map(({ node, instance: part, external }, lane) => (
           <li key={lane} class={current !== undefined && rows[current]?.at === lane ? "here" : ""}>
             <span class={external ? "dim" : ""}>{node}</span> {part !== undefined && <b>{part}</b>}
           </li>

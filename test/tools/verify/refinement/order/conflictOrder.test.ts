@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { ActivationGraph } from "../../../../../tools/verify/refinement/order/activationGraph.ts";
-import { addConflicts } from "../../../../../tools/verify/refinement/order/conflictOrder.ts";
+import { addConflictOrder } from "../../../../../tools/verify/refinement/order/conflictOrder.ts";
 import { deploy } from "../../../../../runtime/system/deployment.ts";
 import type {
   Access,
@@ -119,7 +119,7 @@ function stage(list: readonly Sketch[]): Scene {
     hash: "",
   };
   const graph = new ActivationGraph(run);
-  addConflicts(graph, run);
+  addConflictOrder(graph, run);
   return { graph, accesses };
 }
 

@@ -6,7 +6,7 @@ import type { LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
 import { describeActivation, describeMessage } from "../describe.ts";
 import type { Problem } from "../verdict.ts";
 
-export function findConsumedTwice(run: SimulatedRun): Problem | undefined {
+export function findDuplicateDelivery(run: SimulatedRun): Problem | undefined {
   const consumed = new Map<LogicalMessage, string>();
   const consume = (message: LogicalMessage, what: string): Problem | undefined => {
     const before = consumed.get(message);

@@ -11,9 +11,9 @@ export function blameProtocol(broken: Problem | undefined): Problem | undefined 
 }
 
 /** The first invariant that a history breaks. One that throws is broken as well. */
-export function findBroken(invariants: readonly Invariant[], history: readonly ExternalEvent[]): Problem | undefined {
+export function findViolatedInvariant(invariants: readonly Invariant[], history: readonly ExternalEvent[]): Problem | undefined {
   for (const { name, holds } of invariants) {
-    const reason = reasonAgainst(() => holds(history));
+    const reason = evaluateInvariant(() => holds(history));
     if (reason !== undefined) {
       return {
         kind: "invariant",
@@ -26,7 +26,7 @@ export function findBroken(invariants: readonly Invariant[], history: readonly E
 }
 
 /** Undefined when it holds; what it threw, when it threw. */
-export function reasonAgainst(holds: () => boolean): string | undefined {
+export function evaluateInvariant(holds: () => boolean): string | undefined {
   try {
     return holds() ? undefined : "";
   } catch (error) {

@@ -9,7 +9,7 @@ import {
 } from "../../../../tools/verify/counterexample/counterexampleFile.ts";
 import { renderDiagramAsSvg } from "../../../../tools/verify/counterexample/render/renderSvg.ts";
 import { renderDiagramAsText } from "../../../../tools/verify/counterexample/render/renderText.ts";
-import { replay, showAgain, shrinkViolation, verifySystem } from "../../../../tools/verify/index.ts";
+import { replay, explainCounterexample, shrinkViolation, verifySystem } from "../../../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
 import { clearWorkshop, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
 import { golden } from "./golden.ts";
@@ -62,7 +62,7 @@ test("the original does not fail", async () => {
   const choices = { schedule: [], network: [], workload: [], faults: [] };
   const setup = { seed: 1, clients: 1, operations: 1, partitions: undefined, faults: false };
   expect(replay({ system, rewritten: undefined, ...setup, choices })).toEqual({ verdict: "refines" });
-  expect(showAgain({ system }, { setup, choices })).toBeUndefined();
+  expect(explainCounterexample({ system }, { setup, choices })).toBeUndefined();
   expect(() => shrinkViolation({ system, budget: 10 }, { seed: 1 })).toThrow("Nothing is wrong");
 });
 
@@ -71,7 +71,7 @@ test.each(SHRUNK.map(([name]) => name))("%s looks as it should", async (name) =>
   const file = golden(`${name}.json`, () =>
     printCounterexampleFile({ protocol: ".", workload: "declared", ...shrink(systems).counterexample }),
   );
-  const shown = showAgain(systems, parseCounterexampleFile(file));
+  const shown = explainCounterexample(systems, parseCounterexampleFile(file));
   if (shown?.diagram === undefined)
     throw new Error("The counterexample is none any more. UPDATE_GOLDEN=1 finds another.");
   const { diagram } = shown;

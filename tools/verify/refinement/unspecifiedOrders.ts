@@ -6,7 +6,7 @@
 import type { Activation, Cell, Step } from "../../simulator/index.ts";
 import type { SealedMessages } from "./sealedMessages.ts";
 
-export class LooseOrders {
+export class UnspecifiedOrders {
   readonly #sealed: SealedMessages;
   readonly #cells = new Set<string>();
 

@@ -11,7 +11,7 @@ import { printInOrder, printPayload } from "../../printPayload.ts";
 import type { Sent } from "../../refinement/sealedMessages.ts";
 
 /** `voted({ id: "b1" })`, however long. */
-export function wholeMessage({ handler, payload }: Pick<LogicalMessage, "handler" | "payload">): string {
+export function formatMessage({ handler, payload }: Pick<LogicalMessage, "handler" | "payload">): string {
   return `${handler}(${printPayload(decodePayload(payload))})`;
 }
 
@@ -24,10 +24,10 @@ export function isNamedIn(texts: readonly string[], { to, handler, payload }: Se
 }
 
 /** What started an activation. */
-export function wholeCause({ cause, handler }: Activation): string {
+export function formatCause({ cause, handler }: Activation): string {
   switch (cause.kind) {
     case "message":
-      return wholeMessage(cause.message);
+      return formatMessage(cause.message);
     case "timer":
       return `timer ${cause.timer === undefined ? handler : nameOfTimer(cause.timer)}${cause.atRest ? ", at rest" : ""}`;
     case "start":
@@ -37,18 +37,18 @@ export function wholeCause({ cause, handler }: Activation): string {
   }
 }
 
-export function wholeStep({ event, message }: ExternalStep): string {
-  return `${event.kind === "sent" ? "sends" : "receives"} ${wholeMessage(message)}`;
+export function formatStep({ event, message }: ExternalStep): string {
+  return `${event.kind === "sent" ? "sends" : "receives"} ${formatMessage(message)}`;
 }
 
 /** What a part ran of an activation that had begun elsewhere. */
-export function laterFragment(ran: string, begun: string): string {
+export function formatLaterFragment(ran: string, begun: string): string {
   const kind = coordinationKind(ran);
   if (kind !== undefined) return `${kind}, so that all partitions run ${begun}`;
   return ran === begun ? `${ran}, here too` : `${ran}, forwarded`;
 }
 
-export function wholeAccess({ cell, kind, value }: Access): string {
+export function formatAccess({ cell, kind, value }: Access): string {
   switch (kind) {
     case "read":
       return `reads ${cell.name}: ${value}`;

@@ -8,7 +8,7 @@ import { OUTPUT_FOLDER } from "../../../plugin/internal.ts";
 import { findMethod } from "../../viz/findMethod.ts";
 
 /** A method, and where it is. */
-export interface SourcePlace {
+export interface SourceLocation {
   /** `LeaderCollector.voted` */
   readonly name: string;
   /** Absolute. */
@@ -22,12 +22,12 @@ export interface InvolvedHandler {
   /** The activations of it, by their numbers in the diagram. */
   readonly numbers: readonly number[];
   /** As the author wrote it; undefined when it is nowhere in the folder of the protocol. */
-  readonly original: SourcePlace | undefined;
+  readonly original: SourceLocation | undefined;
   readonly fragments: readonly InvolvedFragment[];
 }
 
 export interface InvolvedFragment {
-  readonly place: SourcePlace;
+  readonly place: SourceLocation;
   /** The lines of the author that it was made of, in the file of the original handler. */
   readonly from: readonly [first: number, last: number] | undefined;
 }
@@ -41,7 +41,7 @@ export function involvedHandlers(
   const files = new SourceFolder(folder);
   const groups = new Map<
     string,
-    { readonly numbers: number[]; readonly activation: Activation; readonly ran: Ran[] }
+    { readonly numbers: number[]; readonly activation: Activation; readonly ran: ExecutedMethod[] }
   >();
   for (const [number, activation] of [...involved].sort(([a], [b]) => a - b)) {
     const { role } = activation.node;
@@ -58,20 +58,20 @@ export function involvedHandlers(
   }
   return [...groups.values()].map(({ numbers, activation, ran }) => {
     const roleClass = run.deployment.roles.get(activation.node.role)?.roleClass;
-    const original = roleClass && files.find(files.written, roleClass, activation.handler);
+    const original = roleClass && files.find(files.authored, roleClass, activation.handler);
     return { numbers, original, fragments: ran.flatMap((one) => fragmentOf(files, one, original)) };
   });
 }
 
-interface Ran {
+interface ExecutedMethod {
   readonly componentClass: NodeClass;
   readonly handler: string;
 }
 
 function fragmentOf(
   files: SourceFolder,
-  { componentClass, handler }: Ran,
-  original: SourcePlace | undefined,
+  { componentClass, handler }: ExecutedMethod,
+  original: SourceLocation | undefined,
 ): readonly InvolvedFragment[] {
   const place = files.find(files.emitted, componentClass, handler);
   return place === undefined ? [] : [{ place, from: original && files.linesBehind(place, original.file) }];
@@ -79,7 +79,7 @@ function fragmentOf(
 
 /** The TypeScript of a protocol, by path: what its author wrote, and what was emitted. */
 class SourceFolder {
-  readonly written: readonly string[];
+  readonly authored: readonly string[];
   readonly emitted: readonly string[];
   readonly #texts = new Map<string, string>();
 
@@ -90,11 +90,11 @@ class SourceFolder {
       .map((path) => join(folder, path))
       .sort();
     this.emitted = all.filter((path) => path.startsWith(`${output}${sep}`));
-    this.written = all.filter((path) => !path.startsWith(`${output}${sep}`));
+    this.authored = all.filter((path) => !path.startsWith(`${output}${sep}`));
   }
 
   /** A method of a class, or of the class that it inherits the method from. */
-  find(files: readonly string[], owner: NodeClass | SourceClass, method: string): SourcePlace | undefined {
+  find(files: readonly string[], owner: NodeClass | SourceClass, method: string): SourceLocation | undefined {
     for (const { name } of classesThatHave(owner, method)) {
       for (const file of files) {
         const place = findMethod(this.text(file), name, method);
@@ -105,7 +105,7 @@ class SourceFolder {
   }
 
   /** The lines of the author's file that an emitted method was made of, as far as its source map knows. */
-  linesBehind({ file, line, endLine }: SourcePlace, original: string): readonly [number, number] | undefined {
+  linesBehind({ file, line, endLine }: SourceLocation, original: string): readonly [number, number] | undefined {
     const map = this.text(`${file}.map`);
     if (map === "") return undefined;
     const lines: number[] = [];

@@ -13,7 +13,7 @@ export interface Pair {
 }
 
 /** The pairs that a search has met, in that order, each with the step that led to it. */
-export class PairsMet {
+export class VisitedPairs {
   readonly #states = new NumberList();
   readonly #sets = new NumberList();
   readonly #depths = new NumberList();

@@ -5,17 +5,17 @@ import type { Arrow, Row } from "./diagram.ts";
 import type { Lifelines } from "./lifelines.ts";
 
 /** A row, before anybody knows which others there are. */
-export interface Happening extends Omit<Row, "at" | "arrow"> {
+export interface PanelEvent extends Omit<Row, "at" | "arrow"> {
   readonly where: DeployedInstance;
   /** The message that came, if this is what came of one. */
   readonly message?: LogicalMessage | undefined;
   /** The earlier happening that had this one come about, when it is not the one in which the message left. */
-  readonly cause?: Happening | undefined;
+  readonly cause?: PanelEvent | undefined;
   readonly left: readonly LogicalMessage[];
 }
 
-export function layRows(happenings: readonly Happening[], lifelines: Lifelines): readonly Row[] {
-  const rowOf = new Map<Happening, number>();
+export function layOutRows(happenings: readonly PanelEvent[], lifelines: Lifelines): readonly Row[] {
+  const rowOf = new Map<PanelEvent, number>();
   const leftIn = new Map<LogicalMessage, number>();
   happenings.forEach((happening, row) => {
     rowOf.set(happening, row);

@@ -10,10 +10,10 @@ export interface Start {
   readonly handler: string;
 }
 
-export class Starts {
+export class StartHandlers {
   /** Those that have to run in the current lives. */
   readonly #due = new Map<DeployedInstance, readonly string[]>();
-  #uncalledFor: Start | undefined;
+  #unexpected: Start | undefined;
 
   /** A node starts, or comes back. */
   begin(instance: DeployedInstance, handlers: readonly string[]): void {
@@ -21,14 +21,14 @@ export class Starts {
   }
 
   /** A node runs one of its handlers. */
-  note(instance: DeployedInstance, handler: string): void {
+  record(instance: DeployedInstance, handler: string): void {
     const due = this.#due.get(instance) ?? [];
     if (due.includes(handler))
       this.#due.set(
         instance,
         due.filter((other) => other !== handler),
       );
-    else this.#uncalledFor ??= { instance, handler };
+    else this.#unexpected ??= { instance, handler };
   }
 
   /** One that has not run, although its node is up. */
@@ -38,7 +38,7 @@ export class Starts {
   }
 
   /** One that has run a second time, or in place of another one. */
-  get uncalledFor(): Start | undefined {
-    return this.#uncalledFor;
+  get unexpected(): Start | undefined {
+    return this.#unexpected;
   }
 }

@@ -8,7 +8,7 @@ const [UNKNOWN, RESTING, RESTLESS] = [0, 1, 2];
  * The part of a system that has been looked at: its transitions as bare numbers, so that a state is asked only once what can
  * happen in it, and takes eight bytes for each.
  */
-export class KnownGraph {
+export class ExploredGraph {
   readonly #system: TransitionSystem;
   readonly #names: EventNames;
   /** By state: where its transitions begin, plus 1; 0: not looked at yet. */

@@ -82,6 +82,6 @@ it.each([
   ["goes round in silence for ever", restless],
 ])("holds of a system that %s", (_, roles) => {
   const asking = system({ name: "asking", roles, clients: { driver: Asking } });
-  const { verdict } = verifyExactly({ system: asking, rewritten, clients: 1, operations: 1, spreads: 1, crashes: 1 });
+  const { verdict } = verifyExactly({ system: asking, rewritten, clients: 1, operations: 1, salts: 1, crashes: 1 });
   expect(verdict).toBe("refines");
 });

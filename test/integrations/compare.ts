@@ -18,6 +18,7 @@ import type { Integration } from "./integration.ts";
 import { openJest } from "./jest.ts";
 import { openLanguageServer } from "./languageServer.ts";
 import { openTypeScriptServer } from "./typescriptServer.ts";
+import { fixtureFolder, fixtureNames } from "../support/fixtureFolders.ts";
 
 /** So many are open in an editor at a time. */
 const AT_ONCE = 20;
@@ -29,8 +30,8 @@ function copyProtocols(
   project: Workspace,
   choose: (names: readonly string[]) => readonly string[],
 ): { readonly planned: readonly string[]; readonly unplanned: readonly string[] } {
-  const planned = choose(readdirSync(join(FIXTURES, "protocols")));
-  for (const name of planned) cpSync(join(FIXTURES, "protocols", name), project.at(name), { recursive: true });
+  const planned = choose(fixtureNames());
+  for (const name of planned) cpSync(fixtureFolder(name), project.at(name), { recursive: true });
   const files = readdirSync(join(FIXTURES, "language")).filter((name) => name.endsWith(".ts"));
   const unplanned = choose(files).map((name) => `language-${name.slice(0, -".ts".length)}`);
   for (const name of unplanned) {

@@ -20,8 +20,8 @@ import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import type { ExpectedDiagnostic } from "./surprises.ts";
+import { fixtureFolder, fixtureNames } from "fixtureFolders.ts";
 
-const PROTOCOLS = join(process.cwd(), "test/fixtures/protocols");
 const PLAN = "riven.plan.ts";
 
 export { describeDiagnostic, surprises } from "./surprises.ts";
@@ -73,14 +73,14 @@ export interface Fixture {
 
 /** All fixtures, by name. */
 export function readFixtures(): readonly Fixture[] {
-  return readdirSync(PROTOCOLS).sort().map(readFixture);
+  return fixtureNames().map(readFixture);
 }
 
 /**
  * @throws Error when the fixture does not say what is expected of it, or names a class that there is not.
  */
 export function readFixture(name: string): Fixture {
-  const folder = join(PROTOCOLS, name);
+  const folder = fixtureFolder(name);
   const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));
   return { name, files, expectation: readExpectation(name, files["protocol.ts"] ?? "") };
 }

@@ -17,6 +17,7 @@ import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openProject } from "../../../plugin/frontend/project/openProject.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { repository, riven, type Ended } from "./riven.ts";
+import { fixtureFolder } from "../../support/fixtureFolders.ts";
 
 const folders: string[] = [];
 
@@ -24,7 +25,7 @@ const folders: string[] = [];
 function copyOf(name: string): string {
   const folder = mkdtempSync(join(tmpdir(), "riven-fix-"));
   folders.push(folder);
-  cpSync(join(repository, "test/fixtures/protocols", name), folder, { recursive: true });
+  cpSync(fixtureFolder(name), folder, { recursive: true });
   const tsconfig = { extends: join(repository, "tsconfig.json"), compilerOptions: { types: [] } };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
   return folder;

@@ -7,6 +7,7 @@ import { messageOf } from "../../../../plugin/editor/messageOf.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { installRiven } from "./installRiven.ts";
 import { TypeScriptServer, type ServerDiagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
+import { fixtureFolder } from "../../../support/fixtureFolders.ts";
 
 const root = join(__dirname, "../../../..");
 const FIXTURES = ["acks-without-key", "banned-in-the-half-that-left", "marks-by-label"];
@@ -31,7 +32,7 @@ beforeAll(() => {
   project = join(scratch, "project");
   installRiven(project);
   for (const name of FIXTURES) {
-    cpSync(join(root, "test/fixtures/protocols", name), join(project, name), { recursive: true });
+    cpSync(fixtureFolder(name), join(project, name), { recursive: true });
   }
   mkdirSync(join(project, "ledger"));
   writeFileSync(join(project, "ledger/protocol.ts"), LEDGER);

@@ -6,12 +6,12 @@ import { CachedReadings } from "../../../../plugin/frontend/incremental/cachedRe
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
+import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts";
 
-const FIXTURES = join(process.cwd(), "test/fixtures/protocols");
 /** `RIVEN_KEPT=all` takes every fixture; a few minutes. */
 const names =
   process.env["RIVEN_KEPT"] === "all"
-    ? readdirSync(FIXTURES)
+    ? fixtureNames()
     : [
         "base-classes-in-other-files",
         "bins-by-a-function-inside-a-handler",
@@ -32,7 +32,7 @@ const edits: readonly ((text: string, method: string) => string)[] = [
 
 describe("CachedReadings", () => {
   it.each(names)("changes nothing: %s", (name) => {
-    const folder = join(FIXTURES, name);
+    const folder = fixtureFolder(name);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
     const open = openInMemory(
       Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])),

@@ -6,16 +6,16 @@ import { openForeign } from "../../../../plugin/frontend/project/openForeign.ts"
 import { isProtocolFile, PLAN_FILE } from "../../../../plugin/frontend/config/protocolFolder.ts";
 import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
+import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts";
 
 const root = join(__dirname, "../../../..");
-const fixtures = join(root, "test/fixtures/protocols");
 const project = new Project({ tsConfigFilePath: join(root, "tsconfig.json"), skipAddingFilesFromTsConfig: true });
 
 /** Accepted and refused ones, with several files, with imports from outside of the folder. */
 const folders = [
-  ...readdirSync(fixtures)
+  ...fixtureNames()
     .filter((_, i) => i % 50 === 0)
-    .map((name) => join(fixtures, name)),
+    .map(fixtureFolder),
   join(root, "samples/lock-server"),
 ];
 

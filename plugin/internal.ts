@@ -3,9 +3,9 @@ export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageF
 export { type Fixed, applyFixes } from "./applyFixes.ts";
 export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
 export {
-  type KeyPossibilities,
-  type Possibilities,
-  type Refused,
+  type RoutingOptions,
+  type RewriteOptions,
+  type Refusal,
   describeRewrites,
   refusalsOf,
 } from "./describe/describeRewrites.ts";

@@ -13,11 +13,11 @@ export type PlannedComponent = {
   /** `vote by m.id` */
   readonly keys: readonly string[];
   /** Fields that are spread, as their keys say. */
-  readonly spread: readonly string[];
+  readonly partitionedFields: readonly string[];
   /** Fields of which every partition has a copy. */
-  readonly copies: readonly string[];
+  readonly replicatedFields: readonly string[];
   /** What every partition runs, in the order that a coordinator decides. */
-  readonly together: readonly string[];
+  readonly replicatedHandlers: readonly string[];
   readonly proofs: readonly { readonly rule: string; readonly statement: string; readonly facts: readonly string[] }[];
 };
 
@@ -40,9 +40,9 @@ function describeComponent(component: Component): PlannedComponent {
     forwards: forwards.map(describeForward),
     partitions: partitioning?.partitions ?? 1,
     keys: Object.entries(partitioning?.keys ?? {}).map(([message, key]) => `${message} by ${printKey(key)}`),
-    spread: Object.keys(partitioning?.positions ?? {}),
-    copies: partitioning?.replication?.fields ?? [],
-    together: Object.keys(partitioning?.replication?.handlers ?? {}),
+    partitionedFields: Object.keys(partitioning?.positions ?? {}),
+    replicatedFields: partitioning?.replication?.fields ?? [],
+    replicatedHandlers: Object.keys(partitioning?.replication?.handlers ?? {}),
     proofs,
   };
 }
@@ -53,7 +53,7 @@ function describeForward({ name, handler, from }: Forward): string {
 
 /** `id`, `(tenant, user)`, `from.id` */
 export function printKey(key: RoutingKey): string {
-  const parts = key.map((part) => printKeySegment(part));
-  if (parts.length === 0) return "nothing: the first partition takes it";
-  return parts.length === 1 ? parts.join() : `(${parts.join(", ")})`;
+  const segments = key.map((segment) => printKeySegment(segment));
+  if (segments.length === 0) return "nothing: the first partition takes it";
+  return segments.length === 1 ? segments.join() : `(${segments.join(", ")})`;
 }

@@ -3,16 +3,16 @@ import type { KeyOptions, RoleRewrites } from "../planner/inferRewrites.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { printPlace } from "../model/span.ts";
 
-export type Possibilities = {
+export type RewriteOptions = {
   readonly role: string;
   /** Handlers that share state, and can be a component of their own. One entry: there is nothing to take apart. */
   readonly groups: readonly {
     readonly handlers: readonly string[];
     readonly fields: readonly string[];
     readonly rule: string | null;
-    readonly keys: KeyPossibilities;
+    readonly keys: RoutingOptions;
     /** Why its handlers cannot be told apart from each other. */
-    readonly together: readonly Refused[];
+    readonly together: readonly Refusal[];
   }[];
   /** Handlers that share state with others, and can be a component of their own by forwarding what concerns the rest. */
   readonly handlers: readonly {
@@ -27,7 +27,7 @@ export type Possibilities = {
   readonly sends: readonly {
     readonly name: string;
     readonly rule: string | null;
-    readonly refused: readonly Refused[];
+    readonly refused: readonly Refusal[];
   }[];
   /** State that can, or cannot, go to a component of its own with what is done to it. */
   readonly fields: readonly {
@@ -35,27 +35,27 @@ export type Possibilities = {
     /** Handlers of which a part would go there. */
     readonly split: readonly string[];
     readonly rule: string | null;
-    readonly refused: readonly Refused[];
+    readonly refused: readonly Refusal[];
   }[];
   /** Of the role as a whole. */
-  readonly keys: KeyPossibilities;
+  readonly keys: RoutingOptions;
 };
 
-export type KeyPossibilities = {
+export type RoutingOptions = {
   readonly legal: readonly {
     readonly by: string;
     readonly rule: string;
     /** It is taken when a plan names none. */
     readonly chosen: boolean;
     /** Fields of which every partition would have a copy. */
-    readonly copies: readonly string[];
+    readonly replicatedFields: readonly string[];
     /** What every partition would run, in the order that a coordinator decides. */
     readonly together: readonly string[];
   }[];
-  readonly refused: readonly { readonly by: string; readonly why: readonly Refused[] }[];
+  readonly refused: readonly { readonly by: string; readonly why: readonly Refusal[] }[];
 };
 
-export type Refused = {
+export type Refusal = {
   readonly code: string;
   readonly message: string;
   readonly place: string;
@@ -66,9 +66,9 @@ export type Refused = {
 export function describeRewrites(
   exploration: readonly RoleRewrites[],
   name: (file: string) => string,
-): readonly Possibilities[] {
-  const refusals = (diagnostics: readonly Diagnostic[]): readonly Refused[] => refusalsOf(diagnostics, name);
-  const keys = ({ legal, refused }: KeyOptions): KeyPossibilities => ({
+): readonly RewriteOptions[] {
+  const refusals = (diagnostics: readonly Diagnostic[]): readonly Refusal[] => refusalsOf(diagnostics, name);
+  const keys = ({ legal, refused }: KeyOptions): RoutingOptions => ({
     legal: legal.map(({ by, proof, replication, chosen }) => ({
       by,
       rule: proof.rule,
@@ -109,7 +109,7 @@ export function describeRewrites(
 }
 
 /** Why something is not legal. */
-export function refusalsOf(diagnostics: readonly Diagnostic[], name: (file: string) => string): readonly Refused[] {
+export function refusalsOf(diagnostics: readonly Diagnostic[], name: (file: string) => string): readonly Refusal[] {
   return diagnostics.map(({ code, message, span, scenario, help }) => ({
     code,
     message,

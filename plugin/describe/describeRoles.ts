@@ -25,18 +25,18 @@ export type HandlerDescription = {
   readonly sends: readonly string[];
   readonly effects: readonly string[];
   /** What the analysis does not follow; anything here makes the footprint everything. */
-  readonly notUnderstood: readonly string[];
+  readonly opaque: readonly string[];
   readonly mayThrow: readonly string[];
 };
 
 /** How a file of the protocol is called in front of people. */
-type NameOfFile = (file: string) => string;
+type DisplayName = (file: string) => string;
 
-export function describeRoles(protocol: Protocol, name: NameOfFile): readonly RoleDescription[] {
+export function describeRoles(protocol: Protocol, name: DisplayName): readonly RoleDescription[] {
   return protocol.roles.map((role) => describeRole(role, name));
 }
 
-function describeRole(role: Role, name: NameOfFile): RoleDescription {
+function describeRole(role: Role, name: DisplayName): RoleDescription {
   return {
     name: role.name,
     place: place(role.nameSpan, name),
@@ -65,7 +65,7 @@ export function describeField({ name, type, is, durable }: Field): FieldDescript
   }
 }
 
-export function describeHandler(handler: Handler, name: NameOfFile): HandlerDescription {
+export function describeHandler(handler: Handler, name: DisplayName): HandlerDescription {
   const { body } = handler;
   const problems = (list: readonly { readonly why: string; readonly span: Span }[]): readonly string[] =>
     list.map(({ why, span }) => `${why} (${place(span, name)})`);
@@ -76,7 +76,7 @@ export function describeHandler(handler: Handler, name: NameOfFile): HandlerDesc
     writes: body === undefined ? [] : writes(body),
     sends: body === undefined ? [] : distinct(sends(handler.name, body)),
     effects: body === undefined ? [] : body.effects.map(printEffect),
-    notUnderstood: body === undefined ? [] : problems(body.notUnderstood),
+    opaque: body === undefined ? [] : problems(body.opaque),
     mayThrow: body === undefined ? [] : problems(body.throws),
   };
 }
@@ -109,7 +109,7 @@ function sends(handler: string, { effects }: HandlerBody): readonly string[] {
   return effects.flatMap((effect) => (effect.kind === "send" ? [printSend(handler, effect)] : []));
 }
 
-function place(span: Span, name: NameOfFile): string {
+function place(span: Span, name: DisplayName): string {
   return printPlace({ ...span, file: name(span.file) });
 }
 

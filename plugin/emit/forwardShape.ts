@@ -3,14 +3,12 @@
  * is decided once: the values that the moved statement uses, narrowed to their columns, plus the columns that the
  * forward is routed by.
  */
-import type { Forward, RoutingKey } from "../model/component.ts";
-import { findColumn } from "../model/columns.ts";
-import { columnsOf } from "../model/keyColumns.ts";
-import type { LocalUse, Region } from "../model/effect.ts";
-import type { Handler } from "../model/protocol.ts";
+import { columnsOf,type Forward,type RoutingKey } from "../model/component.ts";
+import { findColumn,type Handler } from "../model/protocol.ts";
+import type { LocalUse,Region } from "../model/effect.ts";
 import { contains } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
-import { printAccess, printPropertyName } from "./text/names.ts";
+import { printAccess,printPropertyName } from "./text/names.ts";
 import { propertiesOf } from "./text/typeLiteral.ts";
 
 /** A local name whose value travels. */

@@ -1,5 +1,5 @@
 /** The result of applying a plan: which code runs where, by which rule, and how messages find it. */
-import type { LocalUse, Operand } from "./effect.ts";
+import type { LocalUse,Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
 
 /** Why a step is safe: the rule that applies, and what was checked, in sentences about this protocol. */
@@ -60,11 +60,11 @@ export interface Forward {
    */
   readonly above?: { readonly name: string; readonly path: readonly string[] };
   /** What the receiver writes under which a parked message may be waiting. Left out: none. */
-  readonly wakes?: readonly Waiting[];
+  readonly wakes?: readonly AwaitedEntry[];
 }
 
 /** An entry of a map or a set that a message waits for: `field[key]`, the key in columns of the handler's message. */
-export interface Waiting {
+export interface AwaitedEntry {
   readonly field: string;
   readonly key: RoutingKey;
 }
@@ -141,7 +141,7 @@ export interface Component {
   readonly forwards: readonly Forward[];
   readonly partitioning: Partitioning | undefined;
   /** Handlers whose messages wait until an entry is there that another component feeds. Left out: none. */
-  readonly parks?: { readonly [handler: string]: Waiting };
+  readonly parks?: { readonly [handler: string]: AwaitedEntry };
   readonly proofs: readonly Proof[];
 }
 
@@ -154,4 +154,15 @@ export interface RewrittenRole {
 /** A protocol after its plans; roles without a plan have one component, `main`, with everything. */
 export interface Rewrite {
   readonly roles: readonly RewrittenRole[];
+}
+
+
+/** The columns that a key part reads, at any depth. */
+export function columnsOf(segment: KeySegment): readonly (readonly string[])[] {
+  if (segment.kind === "column") return [segment.path];
+  return segment.kind === "applied" ? segment.args.flatMap(columnsOf) : [];
+}
+
+export function usesSender(segment: KeySegment): boolean {
+  return segment.kind === "sender" || (segment.kind === "applied" && segment.args.some(usesSender));
 }

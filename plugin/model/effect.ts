@@ -13,7 +13,7 @@ export interface Access {
   /** How many effects come before it: it observes what the effects with smaller ids have done. Left out: not known. */
   readonly after?: number;
   /** The loops that it stands in, and the functions called for each element, outermost first. Left out: none. */
-  readonly turns?: readonly number[];
+  readonly iterations?: readonly number[];
 }
 
 /** A condition on the way to an effect. */
@@ -32,7 +32,7 @@ interface EffectBase {
   /** The whole expression. */
   readonly span: Span;
   /** The loops that it stands in, and the functions called for each element, outermost first. Left out: none. */
-  readonly turns?: readonly number[];
+  readonly iterations?: readonly number[];
   readonly guard: readonly Condition[];
   /** Every cell that the guard and the operands of this effect observe. */
   readonly reads: readonly Access[];
@@ -98,7 +98,7 @@ export interface TimerEffect extends EffectBase {
 export type Effect = WriteEffect | SendEffect | AppendEffect | TimerEffect;
 
 /** A construct that the analysis does not follow. Its handler's footprint becomes everything. */
-export interface NotUnderstood {
+export interface OpaqueConstruct {
   readonly why: string;
   readonly span: Span;
 }
@@ -159,7 +159,7 @@ export interface LocalUse {
   readonly type: string;
   readonly term: Term | undefined;
   /** Why its value cannot travel in a message (a function, a reference other than the sender); undefined: it can. */
-  readonly cannotTravel?: string | undefined;
+  readonly whyNotSerializable?: string | undefined;
 }
 
 /**
@@ -188,7 +188,7 @@ export interface HandlerBody {
   readonly effects: readonly Effect[];
   /** Every observation of mutable state, whether or not an effect depends on it. */
   readonly reads: readonly Access[];
-  readonly notUnderstood: readonly NotUnderstood[];
+  readonly opaque: readonly OpaqueConstruct[];
   readonly throws: readonly ThrowSite[];
   readonly root: Region;
   /** Members of the class that the handler uses, through helpers too. */

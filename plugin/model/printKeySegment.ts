@@ -12,8 +12,8 @@ export interface KeyWording {
 const PLAIN: KeyWording = { column: (path) => path.join("."), declared: (_, name) => name };
 
 /** `id`, `order.sku`, `from.id`, `hash(value)` */
-export function printKeySegment(part: KeySegment, wording: KeyWording = PLAIN): string {
-  return print(part, wording).text;
+export function printKeySegment(segment: KeySegment, wording: KeyWording = PLAIN): string {
+  return print(segment, wording).text;
 }
 
 /** An expression, and how tightly its outermost operator binds. */
@@ -26,18 +26,18 @@ const LOOSE = -1;
 const UNARY = PRECEDENCE.length;
 const TIGHT = UNARY + 1;
 
-function print(part: KeySegment, wording: KeyWording): Printed {
-  switch (part.kind) {
+function print(segment: KeySegment, wording: KeyWording): Printed {
+  switch (segment.kind) {
     case "column":
-      return tight(wording.column(part.path));
+      return tight(wording.column(segment.path));
     case "sender":
       return tight("from.id");
     case "literal":
-      return typeof part.value === "string"
-        ? tight(JSON.stringify(part.value))
-        : { text: String(part.value), binds: UNARY };
+      return typeof segment.value === "string"
+        ? tight(JSON.stringify(segment.value))
+        : { text: String(segment.value), binds: UNARY };
     case "applied":
-      return printApplied(part.name, part.args, wording);
+      return printApplied(segment.name, segment.args, wording);
   }
 }
 

@@ -1,7 +1,7 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
 import type { HandlerBody } from "./effect.ts";
 import type { Span } from "./span.ts";
-import type { Primitive, Term } from "./term.ts";
+import type { Primitive,Term } from "./term.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
@@ -92,7 +92,7 @@ export interface Column {
 }
 
 /** Messages with the same `from` have the same `to`: columns, as a plan names them. */
-export interface Determination {
+export interface DeclaredDependency {
   readonly from: string;
   readonly to: string;
 }
@@ -106,7 +106,7 @@ export interface Handler {
   readonly payload: (Parameter & { readonly columns: readonly Column[] }) | undefined;
   readonly from: (Parameter & { readonly roles: readonly string[] }) | undefined;
   /** Functional dependencies between columns of the payload that the senders guarantee: `from` decides `to`. Left out: none. */
-  readonly determines?: readonly Determination[];
+  readonly determines?: readonly DeclaredDependency[];
   /** The body of an external role's handler is not part of the system, so it is undefined. */
   readonly body: HandlerBody | undefined;
 }
@@ -140,7 +140,7 @@ export interface Role {
   /** The decorators that are not Riven's, anywhere on the class or its base classes. `notUnderstood` lists them too. */
   readonly foreignDecorators: readonly Span[];
   /** Set when the class itself is outside the language (a base class not found, for instance): it runs, unrewritten. */
-  readonly notUnderstood: readonly { readonly why: string; readonly span: Span }[];
+  readonly opaque: readonly { readonly why: string; readonly span: Span }[];
 }
 
 /** A declaration at the top of a module. */
@@ -194,4 +194,17 @@ export function findStateField(role: Role, cellField: string): Field | undefined
 /** The handler of that name, or undefined. */
 export function findHandler(role: Role, name: string): Handler | undefined {
   return role.handlers.find((handler) => handler.name === name);
+}
+
+
+/** The column at this path; undefined: there is none. */
+export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {
+  return handler?.payload?.columns.find(
+    (column) => column.path.length === path.length && column.path.every((segment, i) => segment === path[i]),
+  );
+}
+
+/** Whether a message may be without this column: it need not have it, or it need not have what the column is in. */
+export function mayBeMissing(handler: Handler | undefined, path: readonly string[]): boolean {
+  return path.some((_, i) => findColumn(handler, path.slice(0, i + 1))?.optional !== false);
 }

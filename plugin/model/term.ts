@@ -129,7 +129,7 @@ function sameTerms(a: readonly Term[], b: readonly Term[]): boolean {
 }
 
 function samePath(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((part, i) => part === b[i]);
+  return a.length === b.length && a.every((segment, i) => segment === b[i]);
 }
 
 type LiteralValue = Extract<Term, { kind: "literal" }>["value"];

@@ -2,7 +2,7 @@
 import { forwardName, freshName } from "../analysis/slicing/freshNames.ts";
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { PlacedSlice } from "../analysis/slicing/projectComponent.ts";
-import type { Forward, Proof, Waiting } from "../model/component.ts";
+import type { Forward, Proof, AwaitedEntry } from "../model/component.ts";
 import type { Effect } from "../model/effect.ts";
 import { findHandler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
@@ -22,7 +22,7 @@ export interface Draft {
   readonly left: readonly PlacedSlice[];
   /** What came here. */
   readonly forwarded: readonly HandlerSlice[];
-  readonly parks: { readonly [handler: string]: Waiting };
+  readonly parks: { readonly [handler: string]: AwaitedEntry };
   readonly proofs: readonly Proof[];
 }
 

@@ -3,9 +3,8 @@ import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
-import { findColumn } from "../model/columns.ts";
+import { findColumn, findHandler, type Handler, type Role } from "../model/protocol.ts";
 import type { Forward } from "../model/component.ts";
-import { findHandler, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 
 export function validateKeys(

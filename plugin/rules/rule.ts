@@ -5,7 +5,7 @@
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Channel, Forward, Partitioning, Proof, Waiting } from "../model/component.ts";
+import type { Channel, Forward, Partitioning, Proof, AwaitedEntry } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
@@ -89,7 +89,7 @@ export type Obligation =
 export interface Separation {
   readonly slices: readonly HandlerSlice[];
   /** Handlers of the component whose messages wait for an entry. */
-  readonly parks: { readonly [handler: string]: Waiting };
+  readonly parks: { readonly [handler: string]: AwaitedEntry };
 }
 
 /** Statements that leave their handler, for the component of the step or (returned ones) for another one. */
@@ -101,7 +101,7 @@ export interface HandlerSlice {
   /** Left out: `once`. */
   readonly channel?: Channel;
   readonly above?: Forward["above"];
-  readonly wakes?: readonly Waiting[];
+  readonly wakes?: readonly AwaitedEntry[];
 }
 
 export interface DecouplingRule extends Rule<Decoupling, Separation> {

@@ -1,43 +1,49 @@
-/** How refusals talk about a protocol: in its own names, with example values. */
+/** Helpers that phrase diagnostics and proofs in the protocol's own names. */
 import type { StateAccess } from "../analysis/footprints/inferFootprints.ts";
 import { isForwardedValue } from "../analysis/footprints/forwardedValue.ts";
 import { names, quote } from "../analysis/quote.ts";
 import type { Related } from "../diagnostics/diagnostic.ts";
-import { findColumn } from "../model/columns.ts";
-import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { findColumn, findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Decoupling } from "./rule.ts";
 import type { Split } from "./split.ts";
-import { printCell, printTerm, sameTerm, subterms, type Cell, type Term } from "../model/term.ts";
+import { printTerm, sameTerm, subterms, type Cell, type Term } from "../model/term.ts";
 
-/** The expression of an access, as the author wrote it. */
+const MAX_HEADLINE_LENGTH = 100;
+
+/** Returns the first wording that fits in a headline, or else the last. List the wordings from most to least specific. */
+export function headline(...wordings: readonly [string, ...string[]]): string {
+  return wordings.find(({ length }) => length <= MAX_HEADLINE_LENGTH) ?? wordings.at(-1) ?? wordings[0];
+}
+
+/** Quotes the source of an access, or the name of its field if the source is too long. */
 export function quoteAccess(protocol: Protocol, access: StateAccess): string {
-  return quote(protocol, access.span, printCell(access.cell));
+  return quote(protocol, access.span, access.cell.field);
 }
 
 export function verbOf(access: StateAccess): "reads" | "writes" {
   return access.write === undefined ? "reads" : "writes";
 }
 
-/** A term as it reads in this handler: its payload may have another name than `m`. */
+/** Prints a term with the parameter names of `handler`. */
 export function printIn(handler: Handler | undefined, term: Term): string {
   if (term.kind === "timerKey" && handler?.trigger.kind === "after")
     return handler.trigger.key?.name ?? printTerm(term);
   if (term.kind === "pure" && isForwardedValue(term)) return term.name;
   const name = handler?.payload?.name;
   if (term.kind !== "payload" || name === undefined) return printTerm(term);
-  const isTakenApart = name.startsWith("{");
-  return [...(isTakenApart ? [] : [name]), ...term.path].join(".");
+  const isDestructured = name.startsWith("{");
+  return [...(isDestructured ? [] : [name]), ...term.path].join(".");
 }
 
-/** The columns that a value is computed from. */
+/** Returns the distinct columns that a value is computed from. */
 export function columnsBehind(term: Term): readonly Term[] {
   if (term.kind === "payload" || term.kind === "sender") return [term];
   const found = subterms(term).flatMap(columnsBehind);
   return found.filter((one, i) => found.findIndex((other) => sameTerm(one, other)) === i);
 }
 
-/** A value that a column could have: `ballot1`, `client1`, `7`. Equal columns get equal values. */
+/** Invents a value for a column, such as `ballot1`, `client1` or `7`. Equal columns get equal values. */
 export function exampleOf(handler: Handler | undefined, term: Term): string {
   switch (term.kind) {
     case "payload":
@@ -66,21 +72,21 @@ export function exampleOf(handler: Handler | undefined, term: Term): string {
   }
 }
 
-/** `votes[ballot1]`, with example values for its keys. */
+/** Prints a cell with invented keys: `votes[ballot1]`. */
 export function exampleCell(handler: Handler | undefined, cell: Cell): string {
   return `\`${cell.field}${cell.keys.map((key) => `[${exampleOf(handler, key)}]`).join("")}\``;
 }
 
-/** `reserve` for sku1: a handler with the example of what the access is keyed by. */
+/** Names an activation by its handler and an invented key: "`reserve` for sku1". */
 export function exampleRun(role: Role, access: StateAccess): string {
   const handler = findHandler(role, access.handler);
   const key = access.cell.keys.find((term) => term.kind === "payload" || term.kind === "sender");
   return key === undefined ? `\`${access.handler}\`` : `\`${access.handler}\` for ${exampleOf(handler, key)}`;
 }
 
-/** Where the plan asks for it, as a related place. */
+/** Returns a related span that points at the plan's request, or none in a search without a plan. */
 export function askedFor(request: Span | undefined, what: string): readonly Related[] {
-  return request === undefined ? [] : [{ message: `The plan asks for ${what} here.`, span: request }];
+  return request === undefined ? [] : [{ message: `the plan requests ${what} here`, span: request }];
 }
 
 export function lowerFirst(text: string): string {
@@ -96,7 +102,7 @@ function exampleOfColumn(handler: Handler | undefined, path: readonly string[]):
   if (type === "number" || type === "bigint") return "7";
   const name = path.at(-1) ?? "message";
   if (name !== "id") return `${name}1`;
-  // A bare `id` is that of the thing that the payload is: a Ballot has ballot1.
+  // A bare `id` is named after its owner: the id of a Ballot is ballot1.
   const owner = path.at(-2) ?? /^[A-Z][A-Za-z0-9]*$/.exec(handler?.payload?.type ?? "")?.[0] ?? "id";
   return `${lowerFirst(owner)}1`;
 }

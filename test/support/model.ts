@@ -77,7 +77,7 @@ function body({ reads = [], writes = [], notUnderstood }: HandlerSketch): Handle
   return {
     effects,
     reads,
-    notUnderstood: notUnderstood === undefined ? [] : [{ why: notUnderstood, span: somewhere() }],
+    opaque: notUnderstood === undefined ? [] : [{ why: notUnderstood, span: somewhere() }],
     throws: [],
     root: region(
       "block",
@@ -137,7 +137,7 @@ export function role(fields: readonly Field[], handlers: readonly Handler[]): Ro
     members: [],
     decorators: [],
     foreignDecorators: [],
-    notUnderstood: [],
+    opaque: [],
   };
 }
 

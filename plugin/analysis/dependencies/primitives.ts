@@ -1,8 +1,7 @@
 /** The primitive type of a value, as far as it is known where messages are routed. */
-import { findColumn, mayBeMissing } from "../../model/columns.ts";
+import { findColumn,type Handler,mayBeMissing } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Handler } from "../../model/protocol.ts";
-import type { Primitive as KnownPrimitive, Term } from "../../model/term.ts";
+import type { Primitive as KnownPrimitive,Term } from "../../model/term.ts";
 
 export type Primitive = KnownPrimitive | "unknown";
 

@@ -3,7 +3,7 @@ import {
   timerCell,
   type Access,
   type Effect,
-  type NotUnderstood,
+  type OpaqueConstruct,
   type TimerEffect,
   type WriteOperation,
 } from "../../model/effect.ts";
@@ -28,7 +28,7 @@ export interface Footprint {
   /** Fields of the class that it uses in any way, configuration included. */
   readonly uses: readonly string[];
   /** Not empty: it may touch everything, for these reasons, and `accesses` says only what is known beside that. */
-  readonly everything: readonly NotUnderstood[];
+  readonly everything: readonly OpaqueConstruct[];
 }
 
 /** What one effect touches. */
@@ -61,7 +61,7 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
   const base = { role: role.name, handler: handler.name };
   if (body === undefined) {
     const unseen = { why: "a handler whose body is not part of the program", span: handler.nameSpan };
-    return { ...base, accesses: [], uses: [...fields], everything: [...role.notUnderstood, unseen] };
+    return { ...base, accesses: [], uses: [...fields], everything: [...role.opaque, unseen] };
   }
   const reads = [...body.reads, ...body.effects.flatMap((effect) => inferEffectFootprint(effect).reads)];
   const writes = body.effects.flatMap((effect) => {
@@ -82,7 +82,7 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     ...base,
     accesses,
     uses: [...new Set([...body.members.filter((member) => fields.has(member)), ...touched])],
-    everything: [...role.notUnderstood, ...body.notUnderstood],
+    everything: [...role.opaque, ...body.opaque],
   };
 }
 

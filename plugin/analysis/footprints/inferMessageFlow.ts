@@ -38,7 +38,7 @@ export function inferMessageFlow(protocol: Protocol): MessageFlow {
   const sends = inside.flatMap((role) => role.handlers.flatMap((handler) => sendEdges(role, handler)));
   const unknown = inside.flatMap((role) =>
     role.handlers.flatMap((handler) => {
-      const [why] = [...role.notUnderstood, ...(handler.body?.notUnderstood ?? [])];
+      const [why] = [...role.opaque, ...(handler.body?.opaque ?? [])];
       if (why === undefined) return [];
       const from: Sender = { kind: "unknown", role: role.name, handler: handler.name, span: why.span };
       return targets.map((target) => ({ from, to: { role: target.role.name, handler: target.handler.name } }));

@@ -7,7 +7,7 @@
  * is one condition for each part; so only single parts are searched.
  */
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import type { NotUnderstood } from "../../model/effect.ts";
+import type { OpaqueConstruct } from "../../model/effect.ts";
 import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { columnFlaw, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { keyProblem, type KeyProblem } from "./keyProblem.ts";
@@ -50,7 +50,7 @@ export interface KeyAnalysis {
   /** They run on every partition, for what is there; see `findRecoveryBlocker`. */
   readonly recovering: readonly string[];
   /** Not empty: nothing can be said about these handlers, so they cannot be spread. */
-  readonly notUnderstood: readonly (NotUnderstood & { readonly handler: string })[];
+  readonly opaque: readonly (OpaqueConstruct & { readonly handler: string })[];
 }
 
 /** Either all legal policies, or the first thing that stands in the way of any. */
@@ -77,7 +77,7 @@ export function inferKeys(role: Role, handlers: readonly string[], scope?: KeySc
       ...groups.filter((group) => !isKeyed(group)).flat(),
     ],
     recovering: [...problem.handlers.values()].filter(isRecovering).map(({ name }) => name),
-    notUnderstood: [...problem.footprints.values()].flatMap(({ handler, everything }) =>
+    opaque: [...problem.footprints.values()].flatMap(({ handler, everything }) =>
       everything.map((why) => ({ ...why, handler })),
     ),
   };

@@ -1,8 +1,7 @@
 /** The values that messages can be routed by: a column, the sender, or what a function makes of these. */
-import { findColumn, mayBeMissing } from "../../model/columns.ts";
+import { type Field, findColumn, type Handler, mayBeMissing, type Role, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
-import type { Field, Handler, Role, Shape } from "../../model/protocol.ts";
 import type { RequestedKeySegment } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { printTerm, sameTerm, type Term } from "../../model/term.ts";

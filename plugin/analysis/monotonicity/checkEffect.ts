@@ -197,7 +197,7 @@ function differs(component: ComponentView, rule: Rule): OrderBlocker | undefined
   const decided = once === undefined ? cells.map(({ keys }) => keys) : [once.keys];
   for (const key of decided) {
     for (const operand of operandsOf(component, rule.effect)) {
-      const term = findNotOfKey(rule.handler.handler, withoutState(operand.term), key, once?.mark.effect.turns);
+      const term = findNotOfKey(rule.handler.handler, withoutState(operand.term), key, once?.mark.effect.iterations);
       if (term === undefined) continue;
       const other = once?.mark.effect.span ?? placeOf(rule.guards, rule.effect.span);
       return { kind: "not-of-key", ...place, key, term, in: operand.in, other };

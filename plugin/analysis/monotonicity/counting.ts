@@ -25,7 +25,7 @@ export function growsByOne(component: ComponentView, item: EffectView, { formula
   // Another handler that writes there asks the same, and is looked at for its own writes.
   const own = writes.filter(({ handler }) => handler === item.handler);
   const isAskedEachTime = ({ effect }: ClassifiedWrite): boolean =>
-    (effect.turns ?? []).every((loop) => item.effect.turns?.includes(loop) === true);
+    (effect.iterations ?? []).every((loop) => item.effect.iterations?.includes(loop) === true);
   return isSize
     ? writes.every(({ growth }) => growth.kind !== "max" && growth.kind !== "delete") &&
         own.every(

@@ -9,8 +9,8 @@ import type { HandlerView } from "./views.ts";
  * write: `const old = this.high`, and then two writes that are compared with it, or one in a loop.
  */
 export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: WriteEffect): boolean {
-  const turns = handler.body?.reads.find(({ cell }) => cell === seen)?.turns ?? [];
-  if (write.turns?.some((turn) => !turns.includes(turn)) === true) return true;
+  const iterations = handler.body?.reads.find(({ cell }) => cell === seen)?.iterations ?? [];
+  if (write.iterations?.some((turn) => !iterations.includes(turn)) === true) return true;
   return (handler.body?.effects ?? []).some(
     (effect) =>
       effect.kind === "write" &&

@@ -104,7 +104,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
       const missing = elements.some((element) => !isAddedAnyway(view, element, guards));
       return missing ? noJoin("first-wins") : is({ kind: "create", value: EMPTY }, guards);
     }
-    if (!isOfKey(handler.handler, value, cell.keys, effect.turns) || isUndefined(value))
+    if (!isOfKey(handler.handler, value, cell.keys, effect.iterations) || isUndefined(value))
       return noJoin(ifAbsent ? "first-wins" : "overwrites");
     const location = locationOf(role, cell);
     // For a property, "absent" may only mean that it does not have this value yet.

@@ -8,8 +8,8 @@ import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
 const POSITIONS: ReadonlySet<string> = new Set(["index", "key"]);
 
 /** What is the same in all activations of the handler with these keys, state aside. */
-export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], turns?: readonly number[]): boolean {
-  return findNotOfKey(handler, term, keys, turns) === undefined;
+export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], iterations?: readonly number[]): boolean {
+  return findNotOfKey(handler, term, keys, iterations) === undefined;
 }
 
 /**
@@ -22,11 +22,11 @@ export function findNotOfKey(
   handler: Handler,
   term: Term,
   keys: readonly Term[],
-  turns: readonly number[] = [],
+  iterations: readonly number[] = [],
 ): Term | undefined {
   const known = bindKeys(keys);
   const variesByIteration = (one: Term): boolean =>
-    turns.some((turn) => (one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name)));
+    iterations.some((turn) => (one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name)));
   /** Columns that are being looked at: two may follow from each other. */
   const asked = new Set<string>();
   const find = (one: Term): Term | undefined => {

@@ -58,8 +58,8 @@ export function isMarkFor(
   others: readonly Guard[],
   keys: Cell["keys"],
 ): boolean {
-  const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys, mark.effect.turns);
-  const isInOtherLoop = item.effect.turns?.some((loop) => mark.effect.turns?.includes(loop) !== true) === true;
+  const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys, mark.effect.iterations);
+  const isInOtherLoop = item.effect.iterations?.some((loop) => mark.effect.iterations?.includes(loop) !== true) === true;
   // Two loops over one thing are one condition, and many turns.
   const loops = isInOtherLoop
     ? item.effect.guard.filter(

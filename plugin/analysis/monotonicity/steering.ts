@@ -62,7 +62,7 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
     if (!isNew) return done(notMonotone(item, guard));
     once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
     const keys = once?.keys;
-    if (keys === undefined || !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys, mark.effect.turns)))
+    if (keys === undefined || !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys, mark.effect.iterations)))
       return done(notMonotone(item, guard));
     filters.push(guard);
   }
@@ -147,7 +147,7 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
   const here = locationOf(role, written);
   const isDeletion = item.effect.operation === "delete";
   const positionsIn = (handler: Handler): readonly number[] =>
-    cell.keys.map((key) => written.keys.findIndex((other) => isOfKey(handler, key, [other], item.effect.turns)));
+    cell.keys.map((key) => written.keys.findIndex((other) => isOfKey(handler, key, [other], item.effect.iterations)));
   if (positionsIn(item.handler.handler).includes(-1)) return false;
   const touches = (one: Pick<Cell, "field" | "keys">, size: boolean): boolean => {
     const at = size ? [...locationOf(role, one), "*"] : locationOf(role, one);
@@ -176,7 +176,7 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
             sameLocation(locationOf(role, absent), locationOf(role, cell)) &&
             absent.keys.every((key, i) => {
               const other = one.keys[positions[i] ?? -1];
-              return other !== undefined && isOfKey(known(view.handler.handler), key, [other], view.effect.turns);
+              return other !== undefined && isOfKey(known(view.handler.handler), key, [other], view.effect.iterations);
             })
           );
         }),

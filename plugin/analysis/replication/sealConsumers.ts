@@ -62,22 +62,22 @@ function consumption(
   if (opaque !== undefined) return opaque.span;
   const { body } = handler;
   if (body === undefined) return undefined;
-  const turns: Turn[] = [];
+  const iterations: Turn[] = [];
   for (const effect of body.effects) {
     const loops = effect.guard.filter(({ term, negated }) => !negated && isList(term, source));
     const [loop, inner] = loops;
     const isFine =
       loop === undefined ? termsOf(effect).every((term) => isOrderFree(term, source)) : inner === undefined;
     if (!isFine) return effect.span;
-    if (loop !== undefined) turns.push({ effect, loop: loop.term });
+    if (loop !== undefined) iterations.push({ effect, loop: loop.term });
   }
   const thrown = body.throws.find(
     (site) => causesOfThrow(body, site)?.every((term) => isOrderFree(term, source)) !== true,
   );
   if (thrown !== undefined) return thrown.span;
-  const seen = checkIterations(turns, source) ?? turns.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
+  const seen = checkIterations(iterations, source) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
-  for (const { effect } of turns) {
+  for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
     if (writes !== undefined && writes.keys.length > 0) taken.add(writes.field);
   }
@@ -105,18 +105,18 @@ interface Turn {
  * Where it shows which turn comes first. What one turn changes, no other may see: it is kept under the own element's key, or it
  * is a join, and nobody looks at it before all turns are over.
  */
-function checkIterations(turns: readonly Turn[], source: Source): Span | undefined {
+function checkIterations(iterations: readonly Turn[], source: Source): Span | undefined {
   const isOwn = ({ loop }: Turn, [key]: readonly Term[]): boolean =>
     key !== undefined && isIdentifying(key, loop, source);
   const joins = new Map<string, string | undefined>();
   const changed = new Set<string>();
-  for (const turn of turns) {
+  for (const turn of iterations) {
     const { writes } = inferEffectFootprint(turn.effect);
     if (writes === undefined) continue;
     changed.add(writes.field);
     if (!isOwn(turn, writes.keys)) joins.set(writes.field, joinOf(turn.effect));
   }
-  for (const turn of turns) {
+  for (const turn of iterations) {
     const { effect, loop } = turn;
     const { reads, writes } = inferEffectFootprint(effect);
     const isApart = termsOf(effect).every((term) => term === loop || isOfOwnIteration(term, loop, source));

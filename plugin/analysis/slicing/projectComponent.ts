@@ -123,7 +123,7 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
     body: {
       effects,
       reads: here.map(view.access),
-      notUnderstood: body.notUnderstood,
+      opaque: body.opaque,
       throws: body.throws.filter(({ span }) => isInside(span) && !isAhead(span, hoisted)),
       root: region,
       members: body.members,

@@ -36,8 +36,8 @@ export function chooseOperands(
     .flatMap((one) => one.ahead)
     .map((operand): FoundOperand => {
       // The header of a loop is evaluated each turn: once before is the same for what looks, not for what acts.
-      const turns = region.kind === "loop" && operand.effects !== undefined;
-      return { operand, evaluated: turns && evaluated === "always" ? "per turn" : evaluated, helper };
+      const iterations = region.kind === "loop" && operand.effects !== undefined;
+      return { operand, evaluated: iterations && evaluated === "always" ? "per turn" : evaluated, helper };
     });
   const torn = own.flatMap((one) => one.torn);
   let reached = evaluatedInside(around, region, evaluated);

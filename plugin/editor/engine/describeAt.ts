@@ -60,7 +60,7 @@ function aboutHandler(
   planned: readonly PlannedComponent[],
   rewrites: RoleRewrites,
 ): readonly string[] {
-  const { reads, writes, sends, notUnderstood } = describeHandler(handler, (file) => file);
+  const { reads, writes, sends, opaque: notUnderstood } = describeHandler(handler, (file) => file);
   const home = planned.find(({ handlers }) => handlers.includes(handler.name));
   return [
     signature(handler),
@@ -91,7 +91,7 @@ function aboutField(
     names.length === 0 ? "No handler uses it." : `Used by ${names.join(", ")}.`,
     ...homes.map(
       (home) =>
-        `Kept in ${printComponent(home)}${home.copies.includes(field.name) ? ", with a copy in every partition" : ""}.`,
+        `Kept in ${printComponent(home)}${home.replicatedFields.includes(field.name) ? ", with a copy in every partition" : ""}.`,
     ),
     ...(alone?.proof === undefined
       ? []

@@ -1,6 +1,5 @@
 import type { Component, Forward, Rewrite } from "../../model/component.ts";
-import { findColumn } from "../../model/columns.ts";
-import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findColumn, findHandler, findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "../text/emittedFile.ts";
 import { filesOf, outputExtension } from "../outputClasses.ts";
 import type { ForwardShape } from "../forwardShape.ts";

@@ -1,9 +1,7 @@
 /** Keys as functions in the routing table: what senders evaluate on a message, or on what travels in a forward. */
-import type { RoutingKey, Waiting } from "../../model/component.ts";
-import { findColumn } from "../../model/columns.ts";
-import { columnsOf, usesSender } from "../../model/keyColumns.ts";
+import { columnsOf, type RoutingKey, usesSender, type AwaitedEntry } from "../../model/component.ts";
+import { findColumn, type Handler } from "../../model/protocol.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
-import type { Handler } from "../../model/protocol.ts";
 import { pathInForward, type ForwardShape } from "../forwardShape.ts";
 import { printAccess, printPropertyName } from "../text/names.ts";
 
@@ -33,7 +31,7 @@ export function readerOfForward(shape: ForwardShape, handler: Handler, wording: 
   return { ...wording, root: FORWARD, locate: (path) => pathInForward(shape, path), handler };
 }
 
-export function printWaiting({ field, key }: Waiting, reader: KeyReader): string {
+export function printWaiting({ field, key }: AwaitedEntry, reader: KeyReader): string {
   return `{ field: ${JSON.stringify(field)}, key: ${printKeyFunction(key, reader)} }`;
 }
 

@@ -1,9 +1,7 @@
 /** Which partition keeps an entry of a durable field, as functions of the keys that lead to it. */
-import { findColumn } from "../../model/columns.ts";
-import { columnsOf } from "../../model/keyColumns.ts";
-import type { Component, Partitioning, RoutingKey } from "../../model/component.ts";
+import { type Field, findColumn, findHandler, type Role } from "../../model/protocol.ts";
+import { columnsOf, type Component, type Partitioning, type RoutingKey } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
-import { findHandler, type Field, type Role } from "../../model/protocol.ts";
 import { printObject } from "../text/objects.ts";
 import { printPropertyName } from "../text/names.ts";
 import type { RoutingNames } from "./routingNames.ts";

@@ -8,7 +8,7 @@ import type {
   Condition,
   Destination,
   Effect,
-  NotUnderstood,
+  OpaqueConstruct,
   ThrowSite,
   WriteEffect,
   WriteOperation,
@@ -42,7 +42,7 @@ export class LoweringContext {
   private readonly effects: Effect[] = [];
   private readonly reads: Access[] = [];
   private readonly throws: ThrowSite[] = [];
-  private readonly notUnderstood: NotUnderstood[] = [];
+  private readonly notUnderstood: OpaqueConstruct[] = [];
   private readonly changed: Fresh[] = [];
   private readonly comparisons: Span[] = [];
   private readonly accessOf = new Map<Cell, Access>();
@@ -50,7 +50,7 @@ export class LoweringContext {
   private guard: readonly Condition[] = [];
   private loops = 0;
   /** The loops and callbacks around what is executed, outermost first. */
-  private turns: readonly number[] = [];
+  private iterations: readonly number[] = [];
   private depth = 0;
   /** Private helpers being executed, to notice recursion, and whose names the handler uses. */
   private readonly calling: string[] = [];
@@ -95,7 +95,7 @@ export class LoweringContext {
       cell,
       span: this.spanOf(node),
       after: this.effects.length,
-      ...(this.turns.length === 0 ? {} : { turns: this.turns }),
+      ...(this.iterations.length === 0 ? {} : { iterations: this.iterations }),
     };
     this.reads.push(access);
     return access;
@@ -171,7 +171,7 @@ export class LoweringContext {
 
   /** Whether an entry is certainly there: this activation has asked for it, or has made it if it was missing. */
   isThere(term: Term): boolean {
-    if (term.kind !== "read" || term.cell.aspect !== "value" || this.turns.length > 0) return false;
+    if (term.kind !== "read" || term.cell.aspect !== "value" || this.iterations.length > 0) return false;
     const { cell } = term;
     const own = this.effects.filter(
       (effect): effect is WriteEffect => effect.kind === "write" && effect.cell.field === cell.field,
@@ -253,23 +253,23 @@ export class LoweringContext {
 
   /** Runs `body` as one of any number of turns. */
   inTurn<T>(body: () => T): T {
-    const before = this.turns;
-    this.turns = [...before, this.nextLoop()];
+    const before = this.iterations;
+    this.iterations = [...before, this.nextLoop()];
     try {
       return body();
     } finally {
-      this.turns = before;
+      this.iterations = before;
     }
   }
 
   /** Gives the current iteration a larger number than the loop variable that has just been bound; see `element` terms. */
   renumberTurn(): void {
-    this.turns = [...this.turns.slice(0, -1), this.nextLoop()];
+    this.iterations = [...this.iterations.slice(0, -1), this.nextLoop()];
   }
 
   /** Whether what is executed now happens in every activation, and once. */
   isOnStraightLine(): boolean {
-    return this.guard.length === 0 && this.turns.length === 0;
+    return this.guard.length === 0 && this.iterations.length === 0;
   }
 
   /** Enters a helper or callback; false when it is being executed already, or too deep to follow. */
@@ -337,16 +337,16 @@ export class LoweringContext {
     readonly effects: readonly Effect[];
     readonly reads: readonly Access[];
     readonly throws: readonly ThrowSite[];
-    readonly notUnderstood: readonly NotUnderstood[];
+    readonly notUnderstood: readonly OpaqueConstruct[];
   } {
     return { effects: this.effects, reads: this.reads, throws: this.throws, notUnderstood: this.notUnderstood };
   }
 
-  private effectAt(node: Node, terms: readonly Term[]): Pick<Effect, "id" | "span" | "turns" | "guard" | "reads"> {
+  private effectAt(node: Node, terms: readonly Term[]): Pick<Effect, "id" | "span" | "iterations" | "guard" | "reads"> {
     return {
       id: this.effects.length,
       span: this.spanOf(node),
-      ...(this.turns.length === 0 ? {} : { turns: this.turns }),
+      ...(this.iterations.length === 0 ? {} : { iterations: this.iterations }),
       guard: this.guard,
       reads: this.accessesOf([...terms, ...this.guard.map((c) => c.term)]),
     };

@@ -46,7 +46,7 @@ export interface HandlerWrites {
 
 /** What a handler writes, as far as it is known what its fields are. */
 export function lowerWrites(source: HandlerSource, spanOf: (node: Node) => Span): HandlerWrites {
-  const { effects, notUnderstood } = lower(source, spanOf, false);
+  const { effects, opaque: notUnderstood } = lower(source, spanOf, false);
   return {
     isUnderstood: notUnderstood.length === 0,
     writes: effects.flatMap((effect) => (effect.kind === "write" ? [effect.cell] : [])),

@@ -98,7 +98,7 @@ export function localUses(interpreter: Interpreter, node: Node, frame: Frame | u
         columnTypes: hasColumns(type) ? narrowedColumns(identifiers) : undefined,
         type: declaredType(first),
         term: value === undefined ? undefined : termOf(value),
-        cannotTravel:
+        whyNotSerializable:
           binding === "sender"
             ? undefined
             : (obstacle(value, type) ?? (binding === "payload" ? undefined : unencodable())),

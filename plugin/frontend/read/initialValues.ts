@@ -3,7 +3,7 @@
  * an object that two fields start with, or that a module keeps as well, would be one piece under two names.
  */
 import { Node, SyntaxKind, type ClassDeclaration, type Expression } from "ts-morph";
-import type { NotUnderstood } from "../../model/effect.ts";
+import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Shape } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { FieldFacts } from "../lower/fieldFacts.ts";
@@ -24,7 +24,7 @@ export function sharedInitialValues(
   facts: ReadonlyMap<string, FieldFacts>,
   spanOf: (node: Node) => Span,
   ask: Ask,
-): readonly NotUnderstood[] {
+): readonly OpaqueConstruct[] {
   const isState = (name: string): boolean => facts.get(name)?.kind === "state";
   return fieldDeclarations(owner).flatMap((field) => {
     const initializer = field.getInitializer();

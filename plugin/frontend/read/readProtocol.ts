@@ -97,7 +97,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     members,
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
-    notUnderstood: [
+    opaque: [
       ...(declaration.external ? [] : foreign.map((at) => ({ why: "a decorator that is not Riven's", span: at }))),
       ...inheritanceBlockers(owner, span),
       ...constructorBlockers(owner, span),

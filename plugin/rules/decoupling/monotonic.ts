@@ -43,7 +43,7 @@
  */
 import { inferOrderSensitivity } from "../../analysis/monotonicity/inferOrderSensitivity.ts";
 import { names } from "../../analysis/quote.ts";
-import type { Proof, Waiting } from "../../model/component.ts";
+import type { Proof, AwaitedEntry } from "../../model/component.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
 import { wakesOf, waitingOf } from "./parking.ts";
@@ -91,7 +91,7 @@ function prove(
   step: Decoupling,
   split: Split,
   facts: readonly string[],
-  parks: { readonly [handler: string]: Waiting },
+  parks: { readonly [handler: string]: AwaitedEntry },
 ): Proof {
   return {
     rule: monotonic.name,

@@ -1,7 +1,7 @@
 /** Messages that wait for an entry: what they wait for, and which forwards bring it. */
 import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
 import { isColumn, isRouteTerm, simplify, toKeySegment } from "../../analysis/keys/keyTerms.ts";
-import type { RoutingKey, Waiting } from "../../model/component.ts";
+import type { RoutingKey, AwaitedEntry } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { findHandler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -9,7 +9,7 @@ import { cellsRead, type Term } from "../../model/term.ts";
 import type { Split } from "../split.ts";
 
 export interface WaitingMessages {
-  readonly parks: { readonly [handler: string]: Waiting };
+  readonly parks: { readonly [handler: string]: AwaitedEntry };
   /** What a message cannot wait for: the runtime finds it by columns of messages, and hears of it by forwards. */
   readonly blockers: readonly OrderBlocker[];
 }
@@ -59,13 +59,13 @@ function testOf({ receiver }: Split, handler: string, field: string): Span | und
 export function wakesOf(
   split: Split,
   name: string,
-  parks: { readonly [handler: string]: Waiting },
-): readonly Waiting[] {
+  parks: { readonly [handler: string]: AwaitedEntry },
+): readonly AwaitedEntry[] {
   const fields = [...new Set(Object.values(parks).map(({ field }) => field))];
   return fields.flatMap((field) =>
     writesOf(split, field)
       .filter((one) => one.name === name)
-      .flatMap(({ write }): readonly Waiting[] => {
+      .flatMap(({ write }): readonly AwaitedEntry[] => {
         const key = columnsOf(write.cell.keys[0]);
         return key === undefined ? [] : [{ field, key }];
       }),

@@ -31,7 +31,7 @@ import { verdict, type Spreading, type Verdict } from "../rule.ts";
 /** @param scope What keys may be, besides columns and senders; undefined: nothing. */
 export function partitionByKeys(step: Spreading, rule: string, scope: KeyScope | undefined): Verdict<Partitioning> {
   const analysis = inferKeys(step.role, step.handlers, scope);
-  const opaque = analysis.notUnderstood.filter(
+  const opaque = analysis.opaque.filter(
     (one, i, all) => all.findIndex((other) => isSameTrouble(one, other)) === i,
   );
   if (opaque.length > 0) return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)) };
@@ -125,7 +125,7 @@ function isSameTrouble(one: HandlersTrouble, other: HandlersTrouble): boolean {
   return one.handler === other.handler && one.why === other.why;
 }
 
-type HandlersTrouble = KeyAnalysis["notUnderstood"][number];
+type HandlersTrouble = KeyAnalysis["opaque"][number];
 
 /** What senders route by. A one-shot timer is not sent: it fires where it was armed. */
 function routesOf(keys: { readonly [name: string]: readonly KeyTerm[] }): { readonly [name: string]: RoutingKey } {

@@ -13,7 +13,7 @@ export function renderPlan(roles: readonly PlannedRole[], colours: Colours): str
 }
 
 function renderComponent(component: PlannedComponent, colours: Colours): string {
-  const { name, handlers, forwards, partitions, keys, spread: fields, copies, together, proofs } = component;
+  const { name, handlers, forwards, partitions, keys, partitionedFields: fields, replicatedFields: copies, replicatedHandlers: together, proofs } = component;
   const runs = [...handlers, ...forwards];
   const spread = partitions > 1 ? `  ${colours.dim(count(partitions, "partition"))}` : "";
   return [

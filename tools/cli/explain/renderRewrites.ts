@@ -1,13 +1,13 @@
 /** What could be rewritten, plan or no plan, and what could not and why, for people. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { KeyPossibilities, Possibilities, Refused } from "../../../plugin/internal.ts";
+import type { RoutingOptions, RewriteOptions, Refusal } from "../../../plugin/internal.ts";
 
-export function renderRewrites(roles: readonly Possibilities[], colours: Colours): string {
+export function renderRewrites(roles: readonly RewriteOptions[], colours: Colours): string {
   return roles.map((role) => renderRole(role, colours)).join("\n\n");
 }
 
 function renderRole(
-  { role, groups, handlers: forwarding, sends, fields, keys }: Possibilities,
+  { role, groups, handlers: forwarding, sends, fields, keys }: RewriteOptions,
   colours: Colours,
 ): string {
   const apart = groups.length > 1;
@@ -44,9 +44,9 @@ function listed(handlers: readonly string[], fields: readonly string[]): string 
   return fields.length === 0 ? handlers.join(", ") : `${handlers.join(", ")} with ${fields.join(", ")}`;
 }
 
-function renderKeys(what: string, { legal, refused }: KeyPossibilities, colours: Colours): readonly string[] {
+function renderKeys(what: string, { legal, refused }: RoutingOptions, colours: Colours): readonly string[] {
   return [
-    ...legal.map(({ by, rule, chosen, copies, together }) => {
+    ...legal.map(({ by, rule, chosen, replicatedFields: copies, together }) => {
       const why = [
         rule,
         ...(copies.length === 0 ? [] : [`a copy of ${copies.join(", ")} everywhere`]),
@@ -60,7 +60,7 @@ function renderKeys(what: string, { legal, refused }: KeyPossibilities, colours:
 }
 
 /** State that has no key is in the way of every key: once said is enough. */
-function sameReasons(refused: KeyPossibilities["refused"]): KeyPossibilities["refused"] {
+function sameReasons(refused: RoutingOptions["refused"]): RoutingOptions["refused"] {
   const alike = new Map<string, (typeof refused)[number][]>();
   for (const option of refused) {
     const reasons = option.why.map(({ message, place }) => `${place} ${lessKey(message, option.by)}`).join("\n");
@@ -86,7 +86,7 @@ function possible(what: string, rule: string, { green, dim }: Colours): string {
 const REASONS_SHOWN = 3;
 
 /** One refusal, and its reasons. The same reason is often found from both sides, or from several handlers. */
-function refusals(what: string, why: readonly Refused[], { red, dim }: Colours): readonly string[] {
+function refusals(what: string, why: readonly Refusal[], { red, dim }: Colours): readonly string[] {
   if (why.length === 0) return [];
   const reasons = [...new Map(why.map((refused) => [`${refused.place} ${refused.code}`, refused])).values()];
   const others = reasons.length - REASONS_SHOWN;

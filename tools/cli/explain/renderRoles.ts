@@ -35,7 +35,7 @@ function renderHandler(handler: HandlerDescription, detail: Detail, colours: Col
     `  ${colours.cyan(handler.signature)}`,
     ...(detail.effects ? list("effects", handler.effects) : footprint),
     ...list("may throw", handler.mayThrow),
-    ...list("unclear", handler.notUnderstood),
+    ...list("unclear", handler.opaque),
   ];
 }
 

@@ -2,7 +2,7 @@
  * Everything that the page, the SVG and the Mermaid text show of a protocol, as plain JSON; `riven viz --json` prints it.
  * The page is made of it in a browser, so nothing here may need Node.
  */
-import type { HandlerDescription, PlannedComponent, Refused } from "../../../plugin/internal.ts";
+import type { HandlerDescription, PlannedComponent, Refusal } from "../../../plugin/internal.ts";
 import type { Recording } from "../run/recording.ts";
 
 export interface Picture {
@@ -14,7 +14,7 @@ export interface Picture {
   readonly messages: readonly Message[];
   readonly steps: readonly Step[];
   /** Errors that keep the plan from being carried out; `riven check` has more to say of them. */
-  readonly problems: readonly Refused[];
+  readonly problems: readonly Refusal[];
   /** A simulated run, when one was asked for. */
   readonly run: Recording | null;
 }
@@ -117,5 +117,5 @@ export interface Step {
   /** What to look at for more. */
   readonly about: { readonly kind: "card" | "handler" | "field"; readonly id: string } | null;
   /** Why it was refused. */
-  readonly reasons: readonly Refused[];
+  readonly reasons: readonly Refusal[];
 }

@@ -4,7 +4,7 @@ import { fifoTargets, isFifo } from "../../../analysis/footprints/inferMessageFl
 import { quote } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Waiting } from "../../../model/component.ts";
+import type { AwaitedEntry } from "../../../model/component.ts";
 import type { SendEffect } from "../../../model/effect.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
@@ -59,7 +59,7 @@ function refuseSeparatedReceivers(step: Decoupling, other: Part): readonly Diagn
 /** Refuses to park a message to a `@Fifo` handler, which the later ordered messages of its sender would overtake. */
 export function refuseParkedFifo(
   step: Decoupling,
-  parks: { readonly [handler: string]: Waiting },
+  parks: { readonly [handler: string]: AwaitedEntry },
 ): readonly Diagnostic[] {
   return Object.entries(parks).flatMap(([name, { field }]) => {
     const handler = findHandler(step.role, name);

@@ -185,8 +185,8 @@ function noDataReason(step: Decoupling, what: Operand | LocalUse, statement: Spa
   const isName = "name" in what;
   const text = isName ? `\`${what.name}\`` : quote(step.protocol, what.span, printOperand(what));
   const why =
-    isName && what.cannotTravel !== undefined
-      ? `is ${what.cannotTravel}`
+    isName && what.whyNotSerializable !== undefined
+      ? `is ${what.whyNotSerializable}`
       : `has type \`${what.type}\`, which is not plain data`;
   return {
     code: "RVN207",
@@ -196,7 +196,7 @@ function noDataReason(step: Decoupling, what: Operand | LocalUse, statement: Spa
       `\`${step.component}\` is another process: it receives copies of data, and neither functions nor iterators nor references.`,
     ],
     help:
-      isName && what.cannotTravel === "a function"
+      isName && what.whyNotSerializable === "a function"
         ? `Call \`${what.name}\` in a statement before, and use its result.`
         : "Let the statement use plain data: the id of a node instead of a reference, a list instead of an iterator.",
   };

@@ -7,7 +7,7 @@ import { names } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Code } from "../../../diagnostics/codes.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
-import type { NotUnderstood } from "../../../model/effect.ts";
+import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { printTerm, type Term } from "../../../model/term.ts";
@@ -56,7 +56,7 @@ export function refuseKey(step: Spreading, blocker: Blocker): Diagnostic {
 /** A handler that is not understood may touch any entry. */
 export function refuseOpaquePartitioning(
   step: Spreading,
-  why: NotUnderstood & { readonly handler: string },
+  why: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
   return createDiagnostic(
     "RVN315",

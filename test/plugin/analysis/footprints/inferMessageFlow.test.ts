@@ -75,7 +75,7 @@ describe("inferMessageFlow", () => {
 
   it("lets the outside world send what it may, whether or not its classes are understood", () => {
     const notUnderstood = [{ why: "a base class", span: roleOf(protocol, "Client").span }];
-    const roles = protocol.roles.map((role) => (role.external ? { ...role, notUnderstood } : role));
+    const roles = protocol.roles.map((role) => (role.external ? { ...role, opaque: notUnderstood } : role));
     expect(inferMessageFlow({ ...protocol, roles })).toEqual(inferMessageFlow(protocol));
   });
 });

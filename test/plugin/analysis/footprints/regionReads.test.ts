@@ -51,7 +51,7 @@ const other = region("statement", [], {
 const body: HandlerBody = {
   effects: [],
   reads: Object.values(reads),
-  notUnderstood: [],
+  opaque: [],
   throws: [],
   root: region("block", [], { span: at(0, 200), children: [statement, other] }),
   members: [],

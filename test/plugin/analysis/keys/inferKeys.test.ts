@@ -183,7 +183,7 @@ describe("inferKeys", () => {
 
   it("names what is not understood", () => {
     const h = handler("h", { columns: ["id"], notUnderstood: "eval" });
-    expect(inferKeys(role([], [h]), ["h"]).notUnderstood).toMatchObject([{ handler: "h", why: "eval" }]);
+    expect(inferKeys(role([], [h]), ["h"]).opaque).toMatchObject([{ handler: "h", why: "eval" }]);
   });
 });
 

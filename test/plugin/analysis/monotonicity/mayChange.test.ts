@@ -47,7 +47,7 @@ const ROLE: Role = {
   members: [],
   decorators: [],
   foreignDecorators: [],
-  notUnderstood: [],
+  opaque: [],
 };
 
 const literal = (value: string | number): Term => ({ kind: "literal", value });

@@ -33,7 +33,7 @@ const ROLE: Role = {
   members: [],
   decorators: [],
   foreignDecorators: [],
-  notUnderstood: [],
+  opaque: [],
 };
 
 const variable = (type: string, more: Partial<LocalUse> = {}): LocalUse => ({
@@ -64,7 +64,7 @@ describe("travelOf", () => {
     ["a node, or nothing", variable("Ref<Worker> | undefined"), NONE],
     ["nothing, or a node", variable("undefined | Ref<Worker>"), NONE],
     ["a node in a type with blanks", variable("Ref< Worker >"), { kind: "reference", field: "workers" }],
-    ["a function", variable("string", { cannotTravel: "a function" }), NONE],
+    ["a function", variable("string", { whyNotSerializable: "a function" }), NONE],
   ])("%s", (_, use, travel) => {
     expect(travelOf(ROLE, use)).toEqual(travel);
   });

@@ -19,7 +19,7 @@ function effectsOf(role: Role, handler: string): readonly string[] {
   if (body === undefined) throw new Error(`no handler ${handler}`);
   return [
     ...body.effects.map((effect) => printEffect(effect).trim()),
-    ...body.notUnderstood.map(({ why }) => `not understood: ${why}`),
+    ...body.opaque.map(({ why }) => `not understood: ${why}`),
   ];
 }
 
@@ -43,7 +43,7 @@ abstract class Logging extends Counting {
 test("fields, handlers and helpers of base classes are those of the role", () => {
   const role = roleOf(`${BASE}
 @Role() export class Server extends Logging { protected step(): number { return 2; } }`);
-  expect(role.notUnderstood).toEqual([]);
+  expect(role.opaque).toEqual([]);
   expect(role.fields.map(({ name, durable }) => [name, durable])).toEqual([["counts", true]]);
   expect(role.handlers.map(({ name }) => name)).toEqual(["count"]);
   expect(role.members.map(({ name }) => name)).toEqual(["step", "answer", "counts", "first", "count"]);
@@ -119,5 +119,5 @@ test.each([
   ],
 ])("%s is not taken apart", (_, top, head, why) => {
   const role = roleOf(`${top}\n@Role() export class Server ${head}\n  @On() a(m: { id: string }): void {}\n}`);
-  expect(role.notUnderstood.map((one) => one.why).join()).toContain(why);
+  expect(role.opaque.map((one) => one.why).join()).toContain(why);
 });

@@ -45,7 +45,7 @@ export function lowered(body: string, top = "", handler = "h"): readonly string[
   return [
     ...found.effects.map((effect) => printEffect(effect).trim()),
     ...found.reads.map((access) => `reads ${printCell(access.cell)}`),
-    ...found.notUnderstood.map((one) => `not understood: ${one.why}`),
+    ...found.opaque.map((one) => `not understood: ${one.why}`),
     ...found.throws.map((one) => `may throw: ${one.why}`),
   ];
 }

@@ -391,8 +391,8 @@ describe("what is not followed", () => {
     ["a generator's state", "private it = [1].values(); @On() h(): void { this.it.next(); }", ""],
   ])("says so: %s", (_name, body, top) => {
     const handler = bodyOf(body, top);
-    expect(handler.notUnderstood.length).toBeGreaterThan(0);
-    for (const one of handler.notUnderstood) expect(one.span.line).toBeGreaterThan(0);
+    expect(handler.opaque.length).toBeGreaterThan(0);
+    for (const one of handler.opaque) expect(one.span.line).toBeGreaterThan(0);
   });
 });
 

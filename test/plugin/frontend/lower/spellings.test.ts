@@ -39,7 +39,7 @@ test("a module is a name for what it exports", () => {
         }`,
     }),
   );
-  expect(protocol.roles[0]?.handlers[0]?.body?.notUnderstood).toEqual([]);
+  expect(protocol.roles[0]?.handlers[0]?.body?.opaque).toEqual([]);
 });
 
 const RULES = `const RULES = { low: { max: 1, of: [1] }, high: { max: 2, of: [2] } };
@@ -196,5 +196,5 @@ test("an object of a module may not be kept where a helper of another folder cha
         }`,
     }),
   );
-  expect(protocol.roles[0]?.handlers[0]?.body?.notUnderstood).not.toEqual([]);
+  expect(protocol.roles[0]?.handlers[0]?.body?.opaque).not.toEqual([]);
 });

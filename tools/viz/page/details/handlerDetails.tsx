@@ -14,7 +14,7 @@ interface HandlerDetailsProps {
 }
 
 export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps): JSX.Element {
-  const { name, signature, code, moved, reads, writes, sends, notUnderstood, mayThrow } = handler;
+  const { name, signature, code, moved, reads, writes, sends, opaque: notUnderstood, mayThrow } = handler;
   const cards = picture.cards.filter((card) => card.role === role && !card.provided);
   const markOfCard = (id: string): Mark => markOf(cards.find((card) => card.id === id)?.decoupledBy ?? null);
   const runs = cards.flatMap((card) => card.rows.filter((row) => row.handler === name).map((row) => ({ card, row })));

@@ -11,8 +11,8 @@ export {
   type Pass,
   type Trace,
 } from "./pipeline.ts";
-export { catalog, type Code } from "./diagnostics/codes.ts";
-export type { DiagnosticEntry } from "./diagnostics/entry.ts";
+export { catalog, type Code } from "./diagnostics/catalog.ts";
+export type { DiagnosticEntry } from "./diagnostics/catalog.ts";
 export type { Diagnostic, Fix, Related, Severity } from "./diagnostics/diagnostic.ts";
 export type { EmittedFile } from "./emit/text/emittedFile.ts";
 export type { Component, Forward, Partitioning, Proof, Rewrite, RewrittenRole } from "./model/component.ts";

@@ -1,5 +1,5 @@
 import type { Span } from "../model/span.ts";
-import { catalog, type Code } from "./codes.ts";
+import { catalog, type Code } from "./catalog.ts";
 import type { Diagnostic, Fix, Related } from "./diagnostic.ts";
 
 /** A diagnostic of that code; the severity comes from the table, the help too unless a more exact one is given. */

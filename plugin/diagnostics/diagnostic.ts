@@ -1,8 +1,8 @@
 /** What Riven has to say about a program. No editor types: every door (command line, editor, bundler) renders these. */
 import type { Span } from "../model/span.ts";
-import type { Code } from "./codes.ts";
+import type { Code, Severity } from "./catalog.ts";
 
-export type Severity = "error" | "warning" | "hint";
+export type { Severity };
 
 export interface Related {
   readonly message: string;

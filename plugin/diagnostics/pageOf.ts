@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Code } from "./codes.ts";
+import type { Code } from "./catalog.ts";
 
 /** The folder of the pages, from the root of the package: `npm run docs:diagnostics` writes them. */
 export const PAGES = "docs/diagnostics";

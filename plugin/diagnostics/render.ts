@@ -1,8 +1,7 @@
 /** Diagnostics as people read them, in a terminal. */
 import { codeFrameColumns } from "@babel/code-frame";
 import { printPlace, type Span } from "../model/span.ts";
-import { catalog } from "./codes.ts";
-import type { DiagnosticEntry } from "./entry.ts";
+import { catalog } from "./catalog.ts";
 import type { Diagnostic, Severity } from "./diagnostic.ts";
 import { coloursFor, count, indented, wrap, type Colours } from "./renderText.ts";
 import type { Sources } from "./sources.ts";
@@ -13,7 +12,7 @@ const LONGEST_FRAME = 8;
 /** One diagnostic: what, where, what else matters, what would go wrong, and what to do. */
 export function renderDiagnostic(diagnostic: Diagnostic, sources: Sources, colour: boolean): string {
   const c = coloursFor(colour);
-  const { name, help }: DiagnosticEntry = catalog[diagnostic.code];
+  const { name, help } = catalog[diagnostic.code];
   const heading = `${severityColour(diagnostic.severity, c)(diagnostic.severity)} ${c.bold(`${diagnostic.code} ${name}`)}`;
   const related = diagnostic.related.map(({ message, span }) =>
     [wrap(message, "  "), indented(renderPlace(span, 0, sources, colour), "  ")].join("\n"),

@@ -1,6 +1,6 @@
 /** Diagnostics for programs. The keys are public and documented in docs/reference/cli.md: add to them, never rename. */
 import type { Span } from "../model/span.ts";
-import { catalog } from "./codes.ts";
+import { catalog } from "./catalog.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };

@@ -1,4 +1,4 @@
-import { catalog } from "../diagnostics/codes.ts";
+import { catalog } from "../diagnostics/catalog.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 
 /** What, what would go wrong, and what to do: as the command line says it, without the pictures. */

@@ -1,5 +1,5 @@
 /** Which changes may mend which diagnostic. */
-import type { Code } from "../diagnostics/codes.ts";
+import type { Code } from "../diagnostics/catalog.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { FixContext, Proposer } from "./candidate.ts";
 import { addColumn } from "./addColumn.ts";

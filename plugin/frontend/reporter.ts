@@ -1,5 +1,5 @@
 import { Node } from "ts-morph";
-import type { Code } from "../diagnostics/codes.ts";
+import type { Code } from "../diagnostics/catalog.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Span } from "../model/span.ts";

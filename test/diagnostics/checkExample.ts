@@ -1,24 +1,50 @@
-/** What `riven check` says about an example: compiled in memory, or, where it is about the project, in a folder. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { verifyOutput } from "../../tools/build/verifyOutput.ts";
-import type { Code } from "../../plugin/diagnostics/codes.ts";
-import { BUILD, TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
+import type { Code } from "../../plugin/diagnostics/catalog.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
-import { renderDiagnostic } from "../../plugin/diagnostics/render.ts";
+import type { Example } from "../../plugin/diagnostics/readPage.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { compile, compileProject } from "../../plugin/pipeline.ts";
+import { verifyOutput } from "../../tools/build/verifyOutput.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";
 
-export function checkExample(files: ExampleFiles): readonly Diagnostic[] {
-  const command = files[TERMINAL];
-  if (command === BUILD) return buildInFolder(files);
-  return command === undefined ? compileProject(openInMemory(files)).diagnostics : checkInFolder(files, command);
+/** The additional codes that the error in a wrong example inevitably produces. */
+const SECONDARY_CODES: Partial<Record<Code, readonly Code[]>> = {
+  RVN116: ["RVN100"],
+  RVN150: ["RVN106"],
+  RVN152: ["RVN104"],
+  RVN431: ["RVN130"],
+};
+
+/** Returns the sorted codes that the wrong example of `code` must produce. */
+export function expectedCodes(code: Code): readonly Code[] {
+  return [code, ...(SECONDARY_CODES[code] ?? [])].sort();
 }
 
-function buildInFolder({ [TERMINAL]: _, ...files }: ExampleFiles): readonly Diagnostic[] {
+/** Returns the distinct codes of `diagnostics`, sorted. */
+export function codesOf(diagnostics: readonly Diagnostic[]): readonly Code[] {
+  return [...new Set(diagnostics.map(({ code }) => code))].sort();
+}
+
+/** Several pages share one right example. */
+const cache = new Map<string, readonly Diagnostic[]>();
+
+/** Returns the diagnostics of an example. Only examples with a command are written to disk. */
+export function checkExample(example: Example): readonly Diagnostic[] {
+  const key = JSON.stringify([example.command, Object.entries(example.files).sort()]);
+  const diagnostics = cache.get(key) ?? diagnose(example);
+  cache.set(key, diagnostics);
+  return diagnostics;
+}
+
+function diagnose({ files, command }: Example): readonly Diagnostic[] {
+  if (command === undefined) return compileProject(openInMemory(files)).diagnostics;
+  return command === "riven build" ? buildOnDisk(files) : openOnDisk(files, command.split(" ").at(-1) ?? ".");
+}
+
+function buildOnDisk(files: Example["files"]): readonly Diagnostic[] {
   const root = writeTemporaryProject(files);
   try {
     const compiled = compile(root);
@@ -28,26 +54,18 @@ function buildInFolder({ [TERMINAL]: _, ...files }: ExampleFiles): readonly Diag
   }
 }
 
-function checkInFolder({ [TERMINAL]: _, ...files }: ExampleFiles, command: string): readonly Diagnostic[] {
+function openOnDisk(files: Example["files"], folder: string): readonly Diagnostic[] {
   const root = mkdtempSync(join(tmpdir(), "riven-example-"));
-  const before = process.cwd();
+  const cwd = process.cwd();
   try {
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(dirname(join(root, path)), { recursive: true });
       writeFileSync(join(root, path), text);
     }
     process.chdir(root);
-    return openProject(command.split(" ").at(-1) ?? ".").diagnostics ?? [];
+    return openProject(folder).diagnostics ?? [];
   } finally {
-    process.chdir(before);
+    process.chdir(cwd);
     rmSync(root, { recursive: true });
   }
-}
-
-/** The diagnostic that an example is about, as it is printed, but for the pointer to its page. */
-export function printDiagnostic(code: Code, diagnostics: readonly Diagnostic[], files: ExampleFiles): string {
-  const diagnostic = diagnostics.find((one) => one.code === code);
-  if (diagnostic === undefined) throw new Error(`The wrong example of ${code} does not get ${code}.`);
-  const printed = renderDiagnostic(diagnostic, { text: (path) => files[path], name: (path) => path }, false);
-  return printed.replace(/\n\nriven explain \w+ tells more\.$/, "");
 }

@@ -1,5 +1,4 @@
 /** Runs the protocols of examples, also those that are refused: these are forced past the rules, to see what goes wrong. */
-import type { ExampleFiles, ExampleRun } from "../../plugin/diagnostics/examples/example.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import type { Protocol, Role } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";

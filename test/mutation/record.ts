@@ -11,8 +11,8 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclara
 import { validateLanguage } from "../../plugin/frontend/validate/validateLanguage.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
-import { catalog } from "../../plugin/diagnostics/codes.ts";
-import type { DiagnosticEntry } from "../../plugin/diagnostics/entry.ts";
+import { catalog } from "../../plugin/diagnostics/catalog.ts";
+import type { DiagnosticEntry } from "../../plugin/diagnostics/catalog.ts";
 import { TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { readRefusedSamples } from "../samples/refused/refusedSamples.ts";

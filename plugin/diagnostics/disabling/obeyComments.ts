@@ -2,7 +2,7 @@
  * Leaves out the diagnostics that comments in the source disable, and says what is wrong with such comments. Errors cannot be
  * disabled: a rewrite that is not safe does not become so by being asked for.
  */
-import { catalog, type Code } from "../codes.ts";
+import { catalog, type Code } from "../catalog.ts";
 import { createDiagnostic } from "../createDiagnostic.ts";
 import type { DiagnosticEntry } from "../entry.ts";
 import type { Diagnostic, Fix } from "../diagnostic.ts";

@@ -1,7 +1,7 @@
 /** Steps that could be added to a plan, at the role or handler that somebody points at. Only what is proven safe is offered. */
 import { Node, type SourceFile } from "ts-morph";
 import { withLineEndings } from "../../diagnostics/applyEdits.ts";
-import { catalog } from "../../diagnostics/codes.ts";
+import { catalog } from "../../diagnostics/catalog.ts";
 import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { defaultEnding, specifierOf } from "../../emit/text/specifiers.ts";
 import { addsNoError } from "../../fixes/checkFix.ts";

@@ -1,7 +1,7 @@
 /** From diagnostics to what a TypeScript server sends to editors. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import type { Code } from "../../diagnostics/codes.ts";
+import type { Code } from "../../diagnostics/catalog.ts";
 import type { Edit, Diagnostic, Severity } from "../../diagnostics/diagnostic.ts";
 import { messageOf } from "../messageOf.ts";
 

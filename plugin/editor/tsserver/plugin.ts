@@ -3,7 +3,7 @@
  * Whatever goes wrong here is logged, and the server answers as it would without Riven.
  */
 import { ts } from "ts-morph";
-import { catalog, type Code } from "../../diagnostics/codes.ts";
+import { catalog, type Code } from "../../diagnostics/catalog.ts";
 import type { Asked } from "./analyses.ts";
 import { Answers, FIX } from "./answers.ts";
 import { isOurs, numberOf } from "./convert.ts";

@@ -1,6 +1,6 @@
 /** What of JavaScript's and Node's surroundings a role must not touch. */
 import { isBuiltin } from "node:module";
-import type { Code } from "../../diagnostics/codes.ts";
+import type { Code } from "../../diagnostics/catalog.ts";
 import type { ExternalName } from "../syntax/externalName.ts";
 
 /** Why something outside is out of bounds: the code, and what it does (fits behind its name). */

@@ -5,11 +5,10 @@ import {
   catalog,
   isCode,
   pageOf,
-  printFiles,
-  renderEntry,
-  scenarios,
+  printExample,
+  readPage,
+  renderPage,
   sourceFiles,
-  tellScenario,
 } from "../../../plugin/diagnostics/index.ts";
 import { compile, describePlan, describeRewrites, describeRoles, type Pass, PASSES } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
@@ -61,17 +60,16 @@ function explainCode(code: string, { io, colours }: Context): Outcome {
       `Codes go from ${first} to ${last}; riven check prints them.`,
     );
   }
-  const { name, severity, group, title, explanation, help, example, scenario: story, notShown } = catalog[code];
-  const scenario = scenarios[code] ?? story;
+  const { name, severity, group } = catalog[code];
+  const page = readPage(code);
+  const { title, explanation, scenario, help } = page;
   return {
     diagnostics: [],
     root: io.cwd,
-    text: renderEntry(code, colours.isColorSupported),
+    text: renderPage(code, page, colours.isColorSupported),
     result: {
-      ...{ code, name, severity, group, title, explanation, help },
-      example: { wrong: printFiles(example.wrong), right: printFiles(example.right) },
-      scenario: scenario === undefined ? [] : tellScenario(scenario),
-      ...(notShown !== undefined && { notShown }),
+      ...{ code, name, severity, group, title, explanation, scenario, help },
+      example: { wrong: printExample(page.wrong), right: printExample(page.right) },
       page: pageOf(code).file,
     },
   };

@@ -1,7 +1,7 @@
 /** Why a component may not be told things in any order, and more than once, in words. */
 import type { OrderBlocker } from "../../../analysis/monotonicity/orderBlocker.ts";
 import { quote } from "../../../analysis/quote.ts";
-import type { Code } from "../../../diagnostics/codes.ts";
+import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";

@@ -1,7 +1,7 @@
 /** Components have no memory in common: a field that some handler writes belongs to one of them. */
 import { inferFootprint, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { canLeadTo, inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
-import type { Code } from "../../../diagnostics/codes.ts";
+import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, findTimer, type Role } from "../../../model/protocol.ts";

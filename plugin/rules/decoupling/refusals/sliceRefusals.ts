@@ -1,7 +1,7 @@
 /** Why a send cannot leave its handler, in words. */
 import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/inferSlices.ts";
 import { quote } from "../../../analysis/quote.ts";
-import type { Code } from "../../../diagnostics/codes.ts";
+import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { printEffect, printSend, type Effect, type LocalUse, type Operand } from "../../../model/effect.ts";

@@ -5,7 +5,7 @@ import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
 import { isPrintable, unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { names } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Code } from "../../../diagnostics/codes.ts";
+import type { Code } from "../../../diagnostics/catalog.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";

@@ -5,7 +5,7 @@ import type { ReplicationBlocker } from "../../../analysis/replication/replicate
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { names, quote } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Code } from "../../../diagnostics/codes.ts";
+import type { Code } from "../../../diagnostics/catalog.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { printEffect } from "../../../model/effect.ts";
 import { findHandler } from "../../../model/protocol.ts";

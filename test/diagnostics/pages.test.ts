@@ -1,0 +1,40 @@
+/** Checks docs/diagnostics against the compiler. `npx tsx test/diagnostics/refresh.ts` updates the generated blocks. */
+import { readdirSync, readFileSync } from "node:fs";
+import { catalog } from "../../plugin/diagnostics/catalog.ts";
+import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
+import { readPage } from "../../plugin/diagnostics/readPage.ts";
+import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
+import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
+import { styleViolations } from "./style.ts";
+
+it.each(CODES)("%s is reported for its wrong example as quoted, and not for its right example", (code) => {
+  const page = readPage(code);
+  const diagnostics = checkExample(page.wrong);
+  expect(codesOf(diagnostics)).toEqual(expectedCodes(code));
+  expect(checkExample(page.right).map(({ message }) => message)).toEqual([]);
+  expect(page.markdown).toBe(refreshedPage(code, page));
+  expect(diagnostics.flatMap(styleViolations)).toEqual([]);
+});
+
+it("has one page for each code, and a current index", () => {
+  expect(readdirSync(PAGES).sort()).toEqual(["README.md", ...CODES.map((code) => `${code}.md`)].sort());
+  expect(readFileSync(INDEX, "utf8")).toBe(refreshedIndex());
+});
+
+it("gives every code a unique name, a default label and default help", () => {
+  expect(new Set(CODES.map((code) => catalog[code].name)).size).toBe(CODES.length);
+  expect(CODES.filter((code) => catalog[code].label === "" || catalog[code].help === "")).toEqual([]);
+});
+
+it("has a title, an explanation and help on every page", () => {
+  const incomplete = CODES.filter((code) => {
+    const { title, explanation, help } = readPage(code);
+    return [title, explanation, help].includes("");
+  });
+  expect(incomplete).toEqual([]);
+});
+
+it("illustrates every refused rewrite with a sequence diagram", () => {
+  const refusals = CODES.filter((code) => ["decoupling", "partitioning"].includes(catalog[code].group));
+  expect(refusals.filter((code) => !readPage(code).markdown.includes("sequenceDiagram"))).toEqual([]);
+});

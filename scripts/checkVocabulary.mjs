@@ -1,0 +1,116 @@
+/**
+ * Keeps retired words out of file names, code, comments and documentation, and limits the size of source folders.
+ *
+ *     node scripts/checkVocabulary.mjs [path...]
+ */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join, posix, relative, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const root = fileURLToPath(new URL("..", import.meta.url));
+
+/** Maps a pattern for each retired word to its replacement. A space in a pattern matches any word separator. */
+const RETIRED = {
+  "findings?": '"diagnostic"',
+  "choosers?": '"scheduler"',
+  "obstacles?": '"blocker", or "network fault" in the simulator',
+  "flaw(s|ed)?": '"mutant"',
+  "remed(y|ies)|advice": '"help"',
+  "travel(s|l?ed|l?ing)?": '"is captured", "is sent" or "is serializable"',
+  "comebacks?": '"restart"',
+  "judg(e|es|ed|ing)": '"static checker", "verifier" or "check"',
+  "mend(s|ed|ing)?": '"fix"',
+  "mistakes?": '"usage error" or "bug"',
+  "disasters?": '"fault"',
+  "doors?": '"integration"',
+  "crews?": '"process group"',
+  "dark|not understood": '"opaque"',
+  "up closed": '"monotone"',
+  "at rest": '"quiescent"',
+  "under way": '"in flight"',
+  "left out|unless said": '"@defaultValue" or "omitted"',
+  "somebody|anybody|nobody|whoever|what stays": "a named subject",
+};
+
+/** Files that are not checked. The compiler files predate the glossary and will be replaced, not edited. */
+const EXEMPT = [
+  /^(package-lock\.json|scripts\/checkVocabulary\.mjs|test\/scripts\/checkVocabulary\.test\.ts)$/,
+  /^(test\/)?plugin\/frontend\/lower\//,
+  /^(test\/)?plugin\/frontend\/(read\/initialValues|syntax\/(\w+\/)?mutat(ions|edDeclarations)|validate\/(\w+\/)?origins)\./,
+  /^(test\/)?plugin\/(analysis\/(footprints\/startingEntries|slicing\/travel)|emit\/text\/tokens)\./,
+];
+
+/** Text in which a retired word has another sense, with the files where that sense occurs. */
+const ALLOWED = [
+  { files: /^(tools\/viz|test\/tools\/viz|docs\/\.vitepress)\/|\.(css|svg)$/, text: /dark/gi }, // The colour scheme.
+  { files: /./, text: /color-scheme: ?(light )?dark|\btravel\.ts\b/g },
+  { files: /^docs\/concepts\/glossary\.md$/, text: /^\|.*/gm },
+];
+
+const MAX_FILES_PER_FOLDER = 20;
+const TEXT_FILE = /\.([cm]?[jt]sx?|json|md|txt|snap|css|html|svg|vue|ya?ml)$/;
+const SOURCE_FILE = /^(?!test\/fixtures\/).*\.[cm]?[jt]sx?$/;
+
+/** Separates two words of a phrase, which may continue on the next line of a comment. */
+const SEPARATOR = String.raw`(?:[ _-]|\n *(?:\* |// )?)`;
+const rules = Object.entries(RETIRED).map(([words, replacement]) => ({
+  pattern: new RegExp(`(?<![a-z])(?:${words.replaceAll(" ", SEPARATOR)})(?![a-z])`, "gi"),
+  replacement,
+}));
+
+/** Returns the retired words in `text`, including those inside camel-case identifiers. */
+function findRetiredWords(path, text) {
+  const words = ALLOWED.filter(({ files }) => files.test(path))
+    .reduce((rest, allowed) => rest.replace(allowed.text, "~"), text)
+    .replace(/([a-z])(?=[A-Z])|([A-Z])(?=[A-Z][a-z])/g, "$& ");
+  return rules
+    .flatMap(({ pattern, replacement }) =>
+      [...words.matchAll(pattern)].map(({ 0: word, index }) => ({
+        line: words.slice(0, index).split("\n").length,
+        message: `"${word.replace(/[^a-z]+/gi, " ").toLowerCase()}" is retired; use ${replacement}`,
+      })),
+    )
+    .sort((a, b) => a.line - b.line);
+}
+
+function checkFile(path) {
+  const text = TEXT_FILE.test(path) ? readFileSync(join(root, path), "utf8") : "";
+  return [
+    ...findRetiredWords(path, path).map(({ message }) => `${path}: in the file name, ${message}`),
+    ...findRetiredWords(path, text).map(({ line, message }) => `${path}:${line}: ${message}`),
+  ];
+}
+
+function checkFolderSizes(paths) {
+  const sizes = new Map();
+  for (const folder of paths.filter((path) => SOURCE_FILE.test(path)).map(posix.dirname)) {
+    sizes.set(folder, (sizes.get(folder) ?? 0) + 1);
+  }
+  return [...sizes]
+    .filter(([, size]) => size > MAX_FILES_PER_FOLDER)
+    .map(
+      ([folder, size]) =>
+        `${folder}: ${size} source files; group them into folders of ${MAX_FILES_PER_FOLDER} or fewer`,
+    );
+}
+
+// Reading .gitignore instead of asking git lets the check run in a source archive.
+const ignoredFolders = [".git/", ...readFileSync(join(root, ".gitignore"), "utf8").split(/\r?\n/)]
+  .filter((line) => line.endsWith("/"))
+  .map((line) => line.replace(/^\/?/, "/"));
+
+function listFiles(path) {
+  if (statSync(join(root, path), { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
+  if (ignoredFolders.some((folder) => `/${path}/`.endsWith(folder))) return [];
+  return readdirSync(join(root, path)).flatMap((name) => listFiles(posix.join(path, name)));
+}
+
+const paths = (process.argv.length > 2 ? process.argv.slice(2) : [root])
+  .flatMap((path) => listFiles(relative(root, resolve(path)).replaceAll("\\", "/")))
+  .filter((path) => !EXEMPT.some((pattern) => pattern.test(path)));
+const problems = [...paths.flatMap(checkFile), ...checkFolderSizes(paths)];
+for (const problem of problems) console.log(problem);
+if (problems.length > 0) {
+  console.log(`\n${problems.length} problems. The current terms are in docs/concepts/glossary.md.`);
+  process.exitCode = 1;
+}

@@ -4,7 +4,7 @@
  */
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
-import { columnFlaw, toKeySegment, toKeyTerm } from "../analysis/keys/keyTerms.ts";
+import { findRoutingProblem, toKeySegment, toRouteTerm } from "../analysis/keys/keyTerms.ts";
 import { travelOf } from "../analysis/slicing/travel.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
@@ -109,8 +109,8 @@ function asAsked(step: Spreading): Partitioning {
     if (handler === undefined || step.by === undefined) return [];
     const wanted =
       step.by.kind === "everywhere" ? step.by.key : (step.by.keys[name] ?? step.by.keys[handlerName] ?? []);
-    const terms = wanted.map(toKeyTerm);
-    return terms.every((term) => columnFlaw(handler, term)?.kind !== "missing") ? terms.map(toKeySegment) : [];
+    const terms = wanted.map(toRouteTerm);
+    return terms.every((term) => findRoutingProblem(handler, term)?.kind !== "missing") ? terms.map(toKeySegment) : [];
   };
   const messages = step.handlers.filter((name) => findHandler(step.original, name)?.trigger.kind === "message");
   return {

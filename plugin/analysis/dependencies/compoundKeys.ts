@@ -23,20 +23,20 @@ import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 export interface Compound {
   /** Keys with one of these are put together in the same way, from parts of the same types. */
   readonly id: string;
-  readonly parts: readonly Part[];
+  readonly segments: readonly CompoundSegment[];
   readonly texts: readonly string[];
 }
 
-export interface Part {
+export interface CompoundSegment {
   readonly term: Term;
   readonly type: Primitive;
   /** Why it cannot be told from the whole; undefined: it can. */
-  readonly flaw: PartFlaw | undefined;
+  readonly reason: Ambiguity | undefined;
 }
 
-export type PartFlaw =
+export type Ambiguity =
   /** Two parts may be any text. */
-  | "two-texts"
+  | "two-strings"
   /** What stands between it and its neighbour could belong to either. */
   | "no-separator"
   /** The text of it does not say what it is the text of. */
@@ -48,8 +48,8 @@ export type PartFlaw =
 export function compoundOf(handler: Handler | undefined, term: Term): Compound | undefined {
   if (term.kind !== "pure") return undefined;
   if (term.injective) {
-    const parts = term.args.map((arg): Part => ({ term: arg, type: primitiveOfTerm(handler, arg), flaw: undefined }));
-    return { id: term.name, parts, texts: [] };
+    const segments = term.args.map((arg): CompoundSegment => ({ term: arg, type: primitiveOfTerm(handler, arg), reason: undefined }));
+    return { id: term.name, segments, texts: [] };
   }
   const [tuple] = term.args;
   if (term.name === "JSON.stringify" && term.args.length === 1 && tuple?.kind === "pure" && tuple.name === "array") {
@@ -60,15 +60,15 @@ export function compoundOf(handler: Handler | undefined, term: Term): Compound |
 }
 
 function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Compound {
-  const parts = args.map((term): Part => {
+  const segments = args.map((term): CompoundSegment => {
     const type = primitiveOfTerm(handler, term);
-    const flaw = type === "number" ? "number-in-json" : type === "string" || type === "boolean" ? undefined : "type";
-    return { term, type, flaw };
+    const reason = type === "number" ? "number-in-json" : type === "string" || type === "boolean" ? undefined : "type";
+    return { term, type, reason };
   });
   // A part that is no string, number or boolean may be written as anything, or not at all.
-  const isKnown = parts.every(({ type }) => type === "string" || type === "number" || type === "boolean");
-  const told = isKnown ? parts : parts.map((part): Part => ({ ...part, flaw: "type" }));
-  return { id: `JSON of ${String(args.length)}`, parts: told, texts: [] };
+  const isKnown = segments.every(({ type }) => type === "string" || type === "number" || type === "boolean");
+  const checked = isKnown ? segments : segments.map((segment): CompoundSegment => ({ ...segment, reason: "type" }));
+  return { id: `JSON of ${String(args.length)}`, segments: checked, texts: [] };
 }
 
 /** Texts and values in turn, beginning and ending with a text. */
@@ -77,7 +77,7 @@ interface Pieces {
   readonly values: readonly Term[];
 }
 
-const NOTHING: Pieces = { texts: [""], values: [] };
+const EMPTY_TEMPLATE: Pieces = { texts: [""], values: [] };
 
 /**
  * A template, or texts that are added up or joined, as its pieces; what is written out in a hole belongs to the text around
@@ -87,15 +87,15 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
   if (term.kind !== "pure") return undefined;
   const form = pureForm(term.name, term.args.length);
   const [first, separator] = term.args;
-  if (form?.kind === "language" && form.name === "String" && first !== undefined) return followed(NOTHING, first, "");
+  if (form?.kind === "language" && form.name === "String" && first !== undefined) return appendHole(EMPTY_TEMPLATE, first, "");
   if (form?.kind === "method" && form.name === "join" && first?.kind === "pure" && first.name === "array") {
     return separator?.kind === "literal" && typeof separator.value === "string"
-      ? joined(handler, first.args, separator.value)
+      ? joinPieces(handler, first.args, separator.value)
       : undefined;
   }
   if (form?.kind === "template") {
     const texts = form.texts.map(unescapeTemplate);
-    return term.args.reduce<Pieces>((before, arg, i) => followed(before, arg, texts[i + 1] ?? ""), {
+    return term.args.reduce<Pieces>((before, arg, i) => appendHole(before, arg, texts[i + 1] ?? ""), {
       texts: [texts[0] ?? ""],
       values: [],
     });
@@ -103,19 +103,19 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
   const [left, right] = term.args;
   if (form?.kind !== "binary" || form.operator !== "+" || left === undefined || right === undefined) return undefined;
   if (![left, right].some((side) => primitiveOfTerm(handler, side) === "string")) return undefined;
-  const begun = piecesOf(handler, left) ?? followed(NOTHING, left, "");
-  return followed(begun, right, "");
+  const begun = piecesOf(handler, left) ?? appendHole(EMPTY_TEMPLATE, left, "");
+  return appendHole(begun, right, "");
 }
 
-function joined(handler: Handler | undefined, values: readonly Term[], separator: string): Pieces | undefined {
+function joinPieces(handler: Handler | undefined, values: readonly Term[], separator: string): Pieces | undefined {
   if (values.length === 0 || values.some((value) => primitiveOfTerm(handler, value) === "unknown")) return undefined;
   return values.reduce(
-    (before, value, i) => followed(before, value, i === values.length - 1 ? "" : separator),
-    NOTHING,
+    (before, value, i) => appendHole(before, value, i === values.length - 1 ? "" : separator),
+    EMPTY_TEMPLATE,
   );
 }
 
-function followed({ texts, values }: Pieces, value: Term, text: string): Pieces {
+function appendHole({ texts, values }: Pieces, value: Term, text: string): Pieces {
   if (value.kind !== "literal") return { texts: [...texts, text], values: [...values, value] };
   const written = typeof value.value === "object" && value.value !== null ? value.value.bigint : String(value.value);
   return { texts: [...texts.slice(0, -1), `${texts.at(-1) ?? ""}${written}${text}`], values };
@@ -124,12 +124,12 @@ function followed({ texts, values }: Pieces, value: Term, text: string): Pieces 
 function compoundOfTemplate(handler: Handler | undefined, { texts, values }: Pieces): Compound {
   const types = values.map((value) => primitiveOfTerm(handler, value));
   const id = `\`${texts.map(escapeTemplate).join("${}")}\` of ${types.join(", ")}`;
-  const parts = values.map((term, i): Part => ({
+  const segments = values.map((term, i): CompoundSegment => ({
     term,
     type: types[i] ?? "unknown",
-    flaw: flawInTemplate(texts, types, i),
+    reason: findAmbiguity(texts, types, i),
   }));
-  return { id, parts, texts };
+  return { id, segments, texts };
 }
 
 /** The characters of which the texts of a type consist; undefined: any. */
@@ -147,10 +147,10 @@ function alphabetOf(type: Primitive): RegExp | undefined {
   }
 }
 
-function flawInTemplate(texts: readonly string[], types: readonly Primitive[], index: number): PartFlaw | undefined {
+function findAmbiguity(texts: readonly string[], types: readonly Primitive[], index: number): Ambiguity | undefined {
   const free = types.flatMap((type, i) => (alphabetOf(type) === undefined ? [i] : []));
   if (types[index] === "unknown") return "type";
-  if (free.length > 1) return "two-texts";
+  if (free.length > 1) return "two-strings";
   return pivotOf(texts, types) === undefined ? "no-separator" : undefined;
 }
 
@@ -161,39 +161,39 @@ function pivotOf(texts: readonly string[], types: readonly Primitive[]): number 
 
 /** All of them: the free text, if there is one; each, if none is free and all are kept apart. */
 function pivotsOf(texts: readonly string[], types: readonly Primitive[]): readonly number[] {
-  const endsBefore = (i: number): boolean => isApart(types[i], texts[i + 1]?.at(0));
-  const beginsAfter = (i: number): boolean => isApart(types[i], texts[i]?.at(-1));
+  const endsBefore = (i: number): boolean => isDelimited(types[i], texts[i + 1]?.at(0));
+  const beginsAfter = (i: number): boolean => isDelimited(types[i], texts[i]?.at(-1));
   return types.flatMap((_, i) =>
     types.every((_type, other) => other === i || (other < i ? endsBefore(other) : beginsAfter(other))) ? [i] : [],
   );
 }
 
 /** Whether the text of a part ends where the separator behind it first begins. */
-export function endsBeforeSeparator({ parts, texts }: Compound, index: number): boolean {
-  return isApart(parts[index]?.type, texts[index + 1]?.at(0));
+export function endsBeforeSeparator({ segments, texts }: Compound, index: number): boolean {
+  return isDelimited(segments[index]?.type, texts[index + 1]?.at(0));
 }
 
-function isApart(type: Primitive | undefined, neighbour: string | undefined): boolean {
+function isDelimited(type: Primitive | undefined, neighbour: string | undefined): boolean {
   const alphabet = type === undefined ? undefined : alphabetOf(type);
   return alphabet !== undefined && neighbour !== undefined && !alphabet.test(neighbour);
 }
 
 /** The part of a template, as senders and tools can compute it from the whole; undefined: they cannot. */
-export function readPart(compound: Compound, index: number, whole: Term): Term | undefined {
-  const [text] = readingsOfPart(compound, index, whole);
-  return text === undefined ? undefined : typed(text, compound.parts[index]?.type);
+export function readSegment(compound: Compound, index: number, whole: Term): Term | undefined {
+  const [text] = segmentReaders(compound, index, whole);
+  return text === undefined ? undefined : parseAs(text, compound.segments[index]?.type);
 }
 
 /** The text of a part of a template, in all ways in which it can be computed from the whole. */
-export function readingsOfPart({ parts, texts }: Compound, index: number, whole: Term): readonly Term[] {
+export function segmentReaders({ segments, texts }: Compound, index: number, whole: Term): readonly Term[] {
   if (texts.length === 0) return [];
-  const types = parts.map(({ type }) => type);
+  const types = segments.map(({ type }) => type);
   return pivotsOf(texts, types).map((pivot) => readUpTo(texts, pivot, index, whole));
 }
 
 /** Takes off parts from the left up to `pivot`, and from the right down to it, until the one at `index` is reached. */
 function readUpTo(texts: readonly string[], pivot: number, index: number, whole: Term): Term {
-  let rest = dropped(whole, texts[0] ?? "");
+  let rest = dropPrefix(whole, texts[0] ?? "");
   for (let i = 0; i < Math.min(index, pivot); i += 1) {
     const text = texts[i + 1] ?? "";
     rest = pure(".slice", rest, pure("+", pure(".indexOf", rest, literal(text)), literal(text.length)));
@@ -209,12 +209,12 @@ function readUpTo(texts: readonly string[], pivot: number, index: number, whole:
   return pure(".slice", rest, pure("+", pure(".lastIndexOf", rest, literal(text)), literal(text.length)));
 }
 
-function dropped(whole: Term, text: string): Term {
+function dropPrefix(whole: Term, text: string): Term {
   return text === "" ? whole : pure(".slice", whole, literal(text.length));
 }
 
 /** The value that a text is the text of. */
-function typed(text: Term, type: Primitive | undefined): Term {
+function parseAs(text: Term, type: Primitive | undefined): Term {
   switch (type) {
     case "number":
       return pure("Number", text);

@@ -63,7 +63,7 @@ export interface ComponentSends {
  * A way from what is sent, depending on the component's state, to a message of this handler; undefined: there is none.
  * Other components may send it, which are told what to send, or keep what they were told.
  */
-export function restsOn(component: ComponentSends, handler: string): readonly FlowEdge[] | undefined {
+export function findStateDependentPath(component: ComponentSends, handler: string): readonly FlowEdge[] | undefined {
   const { protocol, role, original, handlers } = component;
   const own = role.handlers
     .filter(({ name }) => handlers.includes(name))

@@ -3,22 +3,21 @@
  * `id.slice(0, id.lastIndexOf(":"))` is the shard. So an id that contains what an entry belongs to says where the entry is.
  *
  * A function of a key is replaced by the part only where it is exactly the function that reads this part from every key
- * which is put together so (see `readPart`), written as is, with `substring`, or by splitting at the separator. The separator
+ * which is put together so (see `readSegment`), written as is, with `substring`, or by splitting at the separator. The separator
  * must not occur in the parts that are split off: these are no free texts, and it begins with what their texts do not have.
  */
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { sameTerm, type Term } from "../../model/term.ts";
-import { compoundOf, endsBeforeSeparator, readingsOfPart, type Compound } from "./compoundKeys.ts";
-import { replaceTerm } from "./equations.ts";
+import { sameTerm,type Term } from "../../model/term.ts";
+import { compoundOf,endsBeforeSeparator,segmentReaders,type Compound } from "./compoundKeys.ts";
+import { KEY,replaceTerm } from "./equations.ts";
 import { isFunction } from "./inferDependencies.ts";
-import { KEY } from "./key.ts";
 import { primitiveOfTerm } from "./primitives.ts";
 
 /** The term with everything in it taken apart that can be. */
-export function takenApart(handler: Handler | undefined, term: Term): Term {
+export function decompose(handler: Handler | undefined, term: Term): Term {
   if (term.kind !== "pure") return term;
-  const args = term.args.map((arg) => takenApart(handler, arg));
+  const args = term.args.map((arg) => decompose(handler, arg));
   const whole = args.every((arg, i) => arg === term.args[i]) ? term : { ...term, args };
   const [first] = args;
   if (
@@ -28,29 +27,29 @@ export function takenApart(handler: Handler | undefined, term: Term): Term {
     primitiveOfTerm(handler, first) !== "unknown"
   )
     return first;
-  const known = sameText(handler, whole) ?? computed(handler, whole);
+  const known = cancelRoundTrip(handler, whole) ?? expandDefinition(handler, whole);
   if (known !== undefined) return known;
   for (const compound of compoundsIn(handler, whole)) {
-    const asFunction = ofTheWhole(whole, compound.term);
-    const part = compound.of.parts.find((_, i) => isReadingOf(compound.of, i, asFunction));
-    if (part !== undefined) return part.type === "string" ? part.term : pure("String", part.term);
+    const asFunction = abstractOver(whole, compound.term);
+    const segment = compound.of.segments.find((_, i) => isReadingOf(compound.of, i, asFunction));
+    if (segment !== undefined) return segment.type === "string" ? segment.term : pure("String", segment.term);
   }
   return whole;
 }
 
 /** What a function of a module computes, if that takes something apart. */
-function computed(handler: Handler | undefined, { args, means }: Applied): Term | undefined {
+function expandDefinition(handler: Handler | undefined, { args, means }: Applied): Term | undefined {
   const [argument] = args;
   if (means === undefined || argument === undefined) return undefined;
   const written = replaceTerm(means, KEY, argument);
-  const known = takenApart(handler, written);
+  const known = decompose(handler, written);
   return known === written || !isFunction(known) ? undefined : known;
 }
 
 /** The term as a function of what is put together in it: that one value, for it may hold what is read only once. */
-function ofTheWhole(term: Term, whole: Term): Term {
+function abstractOver(term: Term, whole: Term): Term {
   if (term === whole) return KEY;
-  return term.kind === "pure" ? { ...term, args: term.args.map((arg) => ofTheWhole(arg, whole)) } : term;
+  return term.kind === "pure" ? { ...term, args: term.args.map((arg) => abstractOver(arg, whole)) } : term;
 }
 
 type Applied = Extract<Term, { readonly kind: "pure" }>;
@@ -71,7 +70,7 @@ function compoundsIn(handler: Handler | undefined, { args }: Applied): readonly 
 /** Whether a function of the key is the text of a part of it. */
 function isReadingOf(compound: Compound, index: number, term: Term): boolean {
   const written = withSlices(term);
-  const readings = readingsOfPart(compound, index, KEY);
+  const readings = segmentReaders(compound, index, KEY);
   return readings.some((reading) => sameTerm(reading, written)) || isSplitOff(term, compound, index);
 }
 
@@ -102,7 +101,7 @@ function isSplitOff(term: Term, of: Compound, index: number): boolean {
 }
 
 /** `Number(String(n))` is the number again. */
-function sameText(handler: Handler | undefined, { name, args }: Applied): Term | undefined {
+function cancelRoundTrip(handler: Handler | undefined, { name, args }: Applied): Term | undefined {
   const [text] = args;
   const isNumber = args.length === 1 && (name === "Number" || name === "+");
   if (!isNumber || text?.kind !== "pure" || text.name !== "String") return undefined;

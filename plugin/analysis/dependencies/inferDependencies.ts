@@ -30,7 +30,7 @@ export interface RefutedEquation extends Equation {
 }
 
 export interface MessageDependencies {
-  readonly kept: readonly Equation[];
+  readonly established: readonly Equation[];
   /** What some statements keep to, and others do not. */
   readonly refuted: readonly RefutedEquation[];
 }
@@ -38,7 +38,7 @@ export interface MessageDependencies {
 /** What is known of each message, by `role.handler`. */
 export type Dependencies = ReadonlyMap<string, MessageDependencies>;
 
-const MOST_EQUATIONS = 48;
+const MAX_EQUATIONS = 48;
 
 export function inferDependencies(protocol: Protocol): Dependencies {
   const sites = sitesOf(protocol);
@@ -48,7 +48,7 @@ export function inferDependencies(protocol: Protocol): Dependencies {
     for (const [name, { handler, sends }] of sites) {
       const before = known.get(name) ?? [];
       const suggested = sends.flatMap((site) => suggestedBy(handler, site, equationsAt(known, site)));
-      const more = distinct([...before, ...suggested]).slice(0, MOST_EQUATIONS);
+      const more = distinct([...before, ...suggested]).slice(0, MAX_EQUATIONS);
       if (more.length === before.length) continue;
       known.set(name, more);
       grown = true;

@@ -1,7 +1,7 @@
 /** What is known of the columns of each message that a component handles. */
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { FlowEdge, Sender } from "../footprints/inferMessageFlow.ts";
-import { declaredDependencies, restsOn } from "./declaredDependencies.ts";
+import { declaredDependencies, findStateDependentPath } from "./declaredDependencies.ts";
 import { inferDependencies, messageName, type Dependencies } from "./inferDependencies.ts";
 import type { Equation } from "./equations.ts";
 
@@ -17,7 +17,7 @@ export interface UnreliableEquation extends Equation {
   readonly why:
     | { readonly kind: "sender"; readonly by: Sender }
     /** Declared, but it may be true only because the component is one. */
-    | { readonly kind: "rests"; readonly from: string; readonly to: string; readonly path: readonly FlowEdge[] };
+    | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly FlowEdge[] };
 }
 
 /** A component, as far as it matters to its keys. */
@@ -37,13 +37,13 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
   const originalOf = (name: string): string => fragments.find((one) => one.name === name)?.handler ?? name;
   const known = handlers.map((name) => {
     const handler = findHandler(original, originalOf(name));
-    if (handler?.trigger.kind !== "message") return { name, kept: [], unreliable: [] };
-    const inferred = dependencies.get(messageName(original.name, handler.name)) ?? { kept: [], refuted: [] };
+    if (handler?.trigger.kind !== "message") return { name, established: [], unreliable: [] };
+    const inferred = dependencies.get(messageName(original.name, handler.name)) ?? { established: [], refuted: [] };
     const declared = declaredDependencies(handler);
-    const path = declared.length === 0 ? undefined : restsOn(component, handler.name);
+    const path = declared.length === 0 ? undefined : findStateDependentPath(component, handler.name);
     return {
       name,
-      kept: [...inferred.kept, ...(path === undefined ? declared : [])],
+      established: [...inferred.established, ...(path === undefined ? declared : [])],
       unreliable: [
         ...inferred.refuted.map(({ by, ...equation }): UnreliableEquation => ({
           ...equation,
@@ -53,13 +53,13 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
           ? []
           : declared.map(({ from, to, ...equation }): UnreliableEquation => ({
               ...equation,
-              why: { kind: "rests", from, to, path },
+              why: { kind: "circular", from, to, path },
             }))),
       ],
     };
   });
   return {
-    equations: new Map(known.map(({ name, kept }) => [name, kept])),
+    equations: new Map(known.map(({ name, established }) => [name, established])),
     unreliable: new Map(known.map(({ name, unreliable }) => [name, unreliable])),
   };
 }

@@ -6,38 +6,37 @@
 import type { KeySegment } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { printTerm, sameTerm, type Term } from "../../model/term.ts";
-import { compoundOf, readPart } from "./compoundKeys.ts";
-import { formsOf, leavesOf, replaceTerm, type Equation } from "./equations.ts";
-import { KEY } from "./key.ts";
+import { compoundOf, readSegment } from "./compoundKeys.ts";
+import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
 import { primitiveOfTerm } from "./primitives.ts";
 import { ignoresSignOfZero } from "./signOfZero.ts";
-import { takenApart } from "./decomposeKey.ts";
+import { decompose } from "./decomposeKey.ts";
 
 export interface Ownership {
   /** Which part is taken of what is put together; parts of parts follow. */
-  readonly parts: readonly PartOf[];
+  readonly segments: readonly SegmentIndex[];
   /** The function of what is left, with the key at `KEY`. */
   readonly image: Term;
 }
 
-export interface PartOf {
+export interface SegmentIndex {
   /** How the key is put together: see `Compound`. */
   readonly id: string;
   readonly index: number;
 }
 
-export const ITSELF: Ownership = { parts: [], image: KEY };
+export const IDENTITY: Ownership = { segments: [], image: KEY };
 
-export function isItself({ parts, image }: Ownership): boolean {
-  return parts.length === 0 && sameTerm(image, KEY);
+export function isIdentity({ segments, image }: Ownership): boolean {
+  return segments.length === 0 && sameTerm(image, KEY);
 }
 
-export function printOwnership({ parts, image }: Ownership): string {
-  const taken = parts.map(({ id, index }) => `part ${String(index)} of ${id}`).join(", ");
+export function ownershipId({ segments, image }: Ownership): string {
+  const taken = segments.map(({ id, index }) => `part ${String(index)} of ${id}`).join(", ");
   return [...(taken === "" ? [] : [taken]), ...(sameTerm(image, KEY) ? [] : [printTerm(image)])].join(", then ");
 }
 
-const MOST_PARTS = 2;
+const MAX_SEGMENT_DEPTH = 2;
 
 /** Every way in which the partition of the entry under `key` can be `route`. */
 export function ownershipsFor(
@@ -47,43 +46,43 @@ export function ownershipsFor(
   equations: readonly Equation[],
 ): readonly Ownership[] {
   const routes = formsOf(route, equations);
-  const found = partsOf(handler, key, equations).flatMap(({ parts, term }) =>
+  const found = recoverableSegments(handler, key, equations).flatMap(({ segments, term }) =>
     routes.flatMap((form): readonly Ownership[] => {
       const image = replaceTerm(form, term, KEY);
       const isOfKeyAlone = leavesOf(image).every((leaf) => sameTerm(leaf, KEY));
       if (!isOfKeyAlone || leavesOf(image).length === 0) return [];
-      return isOneForZero(handler, term, image) ? [{ parts, image }] : [];
+      return isZeroSafe(handler, term, image) ? [{ segments, image }] : [];
     }),
   );
   return found.filter((one, i) => found.findIndex((other) => isSameOwnership(one, other)) === i);
 }
 
 /** Whether the function has one value for each entry: 0 and -0 are one key. */
-function isOneForZero(handler: Handler | undefined, term: Term, image: Term): boolean {
+function isZeroSafe(handler: Handler | undefined, term: Term, image: Term): boolean {
   return primitiveOfTerm(handler, term) === "string" || ignoresSignOfZero(image, KEY);
 }
 
 export function isSameOwnership(a: Ownership, b: Ownership): boolean {
-  return printOwnership(a) === printOwnership(b) && sameTerm(a.image, b.image);
+  return ownershipId(a) === ownershipId(b) && sameTerm(a.image, b.image);
 }
 
-interface Taken {
-  readonly parts: readonly PartOf[];
+interface RecoveredSegment {
+  readonly segments: readonly SegmentIndex[];
   readonly term: Term;
 }
 
 /** A key, and what can be told from it. */
-export function partsOf(handler: Handler | undefined, key: Term, equations: readonly Equation[]): readonly Taken[] {
-  let level: readonly Taken[] = formsOf(key, equations).map((term) => ({ parts: [], term }));
-  const all: Taken[] = [...level];
-  for (let depth = 0; depth < MOST_PARTS; depth += 1) {
-    level = level.flatMap(({ parts, term }) => {
+export function recoverableSegments(handler: Handler | undefined, key: Term, equations: readonly Equation[]): readonly RecoveredSegment[] {
+  let level: readonly RecoveredSegment[] = formsOf(key, equations).map((term) => ({ segments: [], term }));
+  const all: RecoveredSegment[] = [...level];
+  for (let depth = 0; depth < MAX_SEGMENT_DEPTH; depth += 1) {
+    level = level.flatMap(({ segments, term }) => {
       const compound = compoundOf(handler, term);
-      return (compound?.parts ?? []).flatMap((part, index) =>
-        compound === undefined || part.flaw !== undefined
+      return (compound?.segments ?? []).flatMap((segment, index) =>
+        compound === undefined || segment.reason !== undefined
           ? []
-          : formsOf(part.term, equations).map((form) => ({
-              parts: [...parts, { id: compound.id, index }],
+          : formsOf(segment.term, equations).map((form) => ({
+              segments: [...segments, { id: compound.id, index }],
               term: form,
             })),
       );
@@ -100,19 +99,19 @@ export function applyOwnership(
   key: Term,
   equations: readonly Equation[],
 ): readonly Term[] {
-  const { parts, image } = ownership;
-  const taken = partsOf(handler, key, equations).filter(
+  const { segments, image } = ownership;
+  const taken = recoverableSegments(handler, key, equations).filter(
     (one) =>
-      one.parts.length === parts.length &&
-      one.parts.every(({ id, index }, i) => id === parts[i]?.id && index === parts[i].index) &&
-      isOneForZero(handler, one.term, image),
+      one.segments.length === segments.length &&
+      one.segments.every(({ id, index }, i) => id === segments[i]?.id && index === segments[i].index) &&
+      isZeroSafe(handler, one.term, image),
   );
   // Whoever armed a timer knew the parts of the key; the timer has the whole, and runs where that is kept.
   if (taken.length === 0 && key.kind === "timerKey") {
-    return [{ kind: "pure", name: `${printOwnership(ownership)} of`, args: [key], injective: false }];
+    return [{ kind: "pure", name: `${ownershipId(ownership)} of`, args: [key], injective: false }];
   }
   const owners = taken.flatMap(({ term }) => formsOf(replaceTerm(image, KEY, term), equations));
-  return distinct([...owners, ...owners.map((owner) => takenApart(handler, owner))]);
+  return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))]);
 }
 
 function distinct(terms: readonly Term[]): readonly Term[] {
@@ -126,7 +125,7 @@ function distinct(terms: readonly Term[]): readonly Term[] {
  * @param handler A handler that keeps entries under `key`.
  */
 export function toOwner(
-  { parts, image }: Ownership,
+  { segments, image }: Ownership,
   position: number,
   handler: Handler | undefined,
   key: Term,
@@ -136,12 +135,12 @@ export function toOwner(
   const column: Term = { kind: "payload", path: [String(position)] };
   let whole: Term = column;
   let terms: readonly Term[] = formsOf(key, equations);
-  for (const { id, index } of parts) {
+  for (const { id, index } of segments) {
     const compound = terms.map((term) => compoundOf(handler, term)).find((one) => one?.id === id);
-    const part: Term | undefined = compound === undefined ? undefined : readPart(compound, index, whole);
-    if (compound === undefined || part === undefined) return undefined;
-    whole = part;
-    terms = formsOf(compound.parts[index]?.term ?? key, equations);
+    const segment: Term | undefined = compound === undefined ? undefined : readSegment(compound, index, whole);
+    if (compound === undefined || segment === undefined) return undefined;
+    whole = segment;
+    terms = formsOf(compound.segments[index]?.term ?? key, equations);
   }
   return toKeySegment(replaceTerm(image, KEY, whole));
 }

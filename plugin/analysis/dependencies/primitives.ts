@@ -13,7 +13,7 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
     case "self":
       return "string";
     case "payload":
-      return mayBeMissing(handler, term.path) ? "unknown" : primitiveIfThere(handler, term);
+      return mayBeMissing(handler, term.path) ? "unknown" : primitiveIfPresent(handler, term);
     case "literal": {
       const type = typeof term.value;
       return type === "string" || type === "number" || type === "boolean" ? type : "unknown";
@@ -26,7 +26,7 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
 }
 
 /** The same, apart from null and undefined. */
-function primitiveIfThere(handler: Handler | undefined, term: Term): Primitive {
+function primitiveIfPresent(handler: Handler | undefined, term: Term): Primitive {
   switch (term.kind) {
     case "payload":
       return findColumn(handler, term.path)?.gives ?? "unknown";
@@ -37,7 +37,7 @@ function primitiveIfThere(handler: Handler | undefined, term: Term): Primitive {
   }
 }
 
-const TEXT_METHODS: ReadonlySet<string> = new Set([
+const STRING_METHODS: ReadonlySet<string> = new Set([
   "charAt",
   "slice",
   "substring",
@@ -65,7 +65,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
       return "string";
     case "method":
       if (form.name === "join" && isTuple(args[0])) return "string";
-      return types[0] === "string" && TEXT_METHODS.has(form.name) ? "string" : "unknown";
+      return types[0] === "string" && STRING_METHODS.has(form.name) ? "string" : "unknown";
     case "property":
       return types[0] === "string" && form.name === "length" ? "number" : "unknown";
     case "language":
@@ -74,7 +74,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";
       if (form.operator === "??") {
-        const [value] = certain === true ? args.map((arg) => primitiveIfThere(handler, arg)) : types;
+        const [value] = certain === true ? args.map((arg) => primitiveIfPresent(handler, arg)) : types;
         return common(value, types[1]);
       }
       if (form.operator === "+" && types.includes("string")) return "string";

@@ -15,12 +15,12 @@ export function keyReachesForward(handler: Handler, forward: Forward, key: Route
 }
 
 function columnReaches(handler: Handler, forward: Forward, path: readonly string[]): boolean {
-  const travels = forward.live.some(({ binding, name, term }) => {
+  const isCaptured = forward.live.some(({ binding, name, term }) => {
     const prefix =
       term?.kind === "payload" ? term.path : binding === "payload" && name === handler.payload?.name ? [] : undefined;
-    return prefix?.every((part, i) => part === path[i]) ?? false;
+    return prefix?.every((segment, i) => segment === path[i]) ?? false;
   });
-  return travels || isPayloadVisible(handler, forward);
+  return isCaptured || isPayloadVisible(handler, forward);
 }
 
 function isPayloadVisible({ payload, body, span }: Handler, { region }: Forward): boolean {

@@ -9,12 +9,12 @@
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
-import { columnFlaw, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
+import { findRoutingProblem, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { keyProblem, type KeyProblem } from "./keyProblem.ts";
 import { explainMismatch, keylessBlocker, type KeyBlocker } from "./keyBlockers.ts";
 import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace } from "./keyPlaces.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
-import { isItself, printOwnership, type Ownership } from "../dependencies/ownership.ts";
+import { isIdentity, ownershipId, type Ownership } from "../dependencies/ownership.ts";
 
 /** One way to spread a group of handlers that share state. */
 export interface KeyPolicy {
@@ -104,22 +104,22 @@ export function inferKeysOfRoles(protocol: Protocol): ReadonlyMap<string, KeyAna
 export function solveKeys(
   problem: KeyProblem,
   group: readonly string[],
-  wanted: ReadonlyMap<string, KeyTerm>,
+  route: ReadonlyMap<string, KeyTerm>,
 ): KeySolution {
-  for (const [name, key] of wanted) {
+  for (const [name, key] of route) {
     const handler = problem.handlers.get(name);
-    const flaw = handler === undefined ? undefined : columnFlaw(handler, key, problem.role);
-    if (flaw !== undefined) {
+    const reason = handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
+    if (reason !== undefined) {
       const accesses = problem.footprints.get(name)?.accesses ?? [];
       const elsewhere = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
       // Adding the column would not help a handler that needs all entries at once.
-      const worse = flaw.kind === "missing" ? keylessBlocker(accesses, elsewhere) : undefined;
-      if (worse !== undefined) return { policies: [], blocker: worse };
+      const keyless = reason.kind === "missing" ? keylessBlocker(accesses, elsewhere) : undefined;
+      if (keyless !== undefined) return { policies: [], blocker: keyless };
       const access = accesses[0];
-      return { policies: [], blocker: { kind: "column", handler: name, key, flaw, access } };
+      return { policies: [], blocker: { kind: "column", handler: name, key, reason, access } };
     }
   }
-  return extend(problem, group, new Map(wanted), new Map());
+  return extend(problem, group, new Map(route), new Map());
 }
 
 /** One step of the search: whatever follows from the keys and places chosen so far is chosen too, or contradicts. */
@@ -152,7 +152,7 @@ function extend(
     for (const [field, place] of places) {
       const [access] = accessesTo(problem, handler, field);
       if (access === undefined) continue;
-      return give(problem, group, keys, places, access, place);
+      return assignKey(problem, group, keys, places, access, place);
     }
   }
   return { policies: [policyOf(keys, places)] };
@@ -180,13 +180,13 @@ function policyOf(keys: ReadonlyMap<string, KeyTerm>, places: ReadonlyMap<string
     keys: Object.fromEntries(keys),
     positions: Object.fromEntries(all.map(([field, { position }]) => [field, position])),
     through: Object.fromEntries(
-      all.flatMap(([field, { ownership }]) => (isItself(ownership) ? [] : [[field, ownership] as const])),
+      all.flatMap(([field, { ownership }]) => (isIdentity(ownership) ? [] : [[field, ownership] as const])),
     ),
   };
 }
 
 /** Gives the handler of `access` the key that decides the partition of the entry which it accesses. */
-function give(
+function assignKey(
   problem: KeyProblem,
   group: readonly string[],
   keys: ReadonlyMap<string, KeyTerm>,
@@ -199,12 +199,12 @@ function give(
   const handler = problem.handlers.get(access.handler);
   if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere[0] } };
   const routes = handler === undefined ? [] : routesFor(problem, access, place);
-  const found = routes.find((route) => handler !== undefined && columnFlaw(handler, route, problem.role) === undefined);
+  const found = routes.find((route) => handler !== undefined && findRoutingProblem(handler, route, problem.role) === undefined);
   if (found !== undefined) return extend(problem, group, new Map([...keys, [access.handler, found]]), places);
   const [key] = routes;
-  const flaw = key === undefined || handler === undefined ? undefined : columnFlaw(handler, key, problem.role);
-  if (key !== undefined && flaw !== undefined) {
-    return { policies: [], blocker: { kind: "column", handler: access.handler, key, flaw, access } };
+  const reason = key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
+  if (key !== undefined && reason !== undefined) {
+    return { policies: [], blocker: { kind: "column", handler: access.handler, key, reason, access } };
   }
   const accesses = [access];
   return {
@@ -259,7 +259,7 @@ export function printPolicy({ keys, positions, through }: KeyPolicy): string {
   const routes = Object.entries(keys).map(([handler, key]) => `${handler} by ${printKey(key)}`);
   const places = Object.entries(positions).map(([field, position]) => {
     const ownership = through[field];
-    return `${field} at ${String(position)}${ownership === undefined ? "" : ` (${printOwnership(ownership)})`}`;
+    return `${field} at ${String(position)}${ownership === undefined ? "" : ` (${ownershipId(ownership)})`}`;
   });
   return [...routes.toSorted(), ...places.toSorted()].join(", ");
 }

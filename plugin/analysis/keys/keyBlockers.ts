@@ -1,12 +1,12 @@
 /** What stands in the way of a key: the access that it does not fit, and what that access is keyed by instead. */
 import { sameTerm, type Term } from "../../model/term.ts";
-import { compoundOf, type PartFlaw } from "../dependencies/compoundKeys.ts";
+import { compoundOf, type Ambiguity } from "../dependencies/compoundKeys.ts";
 import { areEqual } from "../dependencies/equations.ts";
 import type { UnreliableEquation } from "../dependencies/keyScope.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { equationsOf, matches, placeAt, placesFor, type KeyPlace } from "./keyPlaces.ts";
-import { isColumn, isKeyTerm, simplify, type ColumnFlaw, type KeyTerm } from "./keyTerms.ts";
+import { isColumn, isKeyTerm, simplify, type RoutingProblem, type KeyTerm } from "./keyTerms.ts";
 
 export type KeyBlocker =
   /** The message cannot be routed by this column at all; `access` is a piece of state that its handler touches. */
@@ -14,7 +14,7 @@ export type KeyBlocker =
       readonly kind: "column";
       readonly handler: string;
       readonly key: KeyTerm;
-      readonly flaw: ColumnFlaw;
+      readonly reason: RoutingProblem;
       readonly access: StateAccess | undefined;
     }
   /** A timer has no message, hence no key, and shares state with handlers that have one. */
@@ -30,7 +30,7 @@ export type KeyBlocker =
       readonly kind: "other-key";
       readonly access: StateAccess;
       readonly key: Term;
-      readonly wanted: KeyTerm;
+      readonly route: KeyTerm;
       /** An access of another handler that does have the wanted key there. */
       readonly other: StateAccess | undefined;
     }
@@ -39,36 +39,36 @@ export type KeyBlocker =
       readonly kind: "derived" | "from-state" | "per-element" | "constant" | "unknown";
       readonly access: StateAccess;
       readonly key: Term;
-      readonly wanted: KeyTerm | undefined;
+      readonly route: KeyTerm | undefined;
     }
   /** The key that was tried is a part of the key, and cannot be told from it. */
   | {
       readonly kind: "composite";
       readonly access: StateAccess;
       readonly key: Term;
-      readonly wanted: KeyTerm;
-      readonly flaw: PartFlaw;
+      readonly route: KeyTerm;
+      readonly reason: Ambiguity;
     }
   /** Both are functions, and not the same, or not of the same. */
   | {
       readonly kind: "other-function";
       readonly access: StateAccess;
       readonly key: Term;
-      readonly wanted: KeyTerm;
+      readonly route: KeyTerm;
       readonly other: StateAccess | undefined;
     }
   /** Here the key is the column itself, and elsewhere it is computed: 1 and "1" are one entry of an object, and two columns. */
-  | { readonly kind: "two-forms"; readonly access: StateAccess; readonly wanted: KeyTerm; readonly other: StateAccess }
+  | { readonly kind: "two-forms"; readonly access: StateAccess; readonly route: KeyTerm; readonly other: StateAccess }
   /** It would do if something could be relied on that cannot. */
   | {
       readonly kind: "unreliable";
       readonly access: StateAccess;
       readonly key: Term;
-      readonly wanted: KeyTerm;
+      readonly route: KeyTerm;
       readonly equation: UnreliableEquation;
     }
   /** Tools that move entries could not find out which partition keeps one of them. */
-  | { readonly kind: "owner-unknown"; readonly access: StateAccess; readonly wanted: KeyTerm };
+  | { readonly kind: "owner-unknown"; readonly access: StateAccess; readonly route: KeyTerm };
 
 /** The accesses of one handler to one field that do not all have one key at one position. */
 export interface Mismatch {
@@ -100,16 +100,16 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   const byFunction = problem.scope === undefined ? undefined : explainFunction(problem, mismatch, bad, term);
   if (byFunction !== undefined) return byFunction;
   const kind = kindOfKey(term);
-  if (kind !== "exact") return { kind, access: bad, key: term, wanted: key };
+  if (kind !== "exact") return { kind, access: bad, key: term, route: key };
   const computed = elsewhere.find(({ cell }) => cell.keys[position]?.kind === "pure");
   if (key !== undefined && sameTerm(term, key) && computed !== undefined) {
-    return { kind: "two-forms", access: bad, wanted: key, other: computed };
+    return { kind: "two-forms", access: bad, route: key, other: computed };
   }
   if (key === undefined || sameTerm(term, key)) return { kind: "keyless", access: bad };
   const sameHandler = accessesWith(problem, mismatch.handler, key, term);
   if (sameHandler !== undefined) return { kind: "two-keys", access: bad, key: term, other: sameHandler };
   const other = elsewhere.find((access) => access.handler !== mismatch.handler && access.cell.keys.length > position);
-  return { kind: "other-key", access: bad, key: term, wanted: key, other };
+  return { kind: "other-key", access: bad, key: term, route: key, other };
 }
 
 /** The place at which most of the accesses have the key; the first position when none has. */
@@ -127,24 +127,24 @@ function likelyPlace(problem: KeyProblem, accesses: readonly StateAccess[], key:
 /** What is the matter with a key that is a function of columns, or is compared with one; undefined: nothing of that kind. */
 function explainFunction(
   problem: KeyProblem,
-  { key: wanted, accesses, elsewhere }: Mismatch,
+  { key: route, accesses, elsewhere }: Mismatch,
   access: StateAccess,
   term: Term,
 ): KeyBlocker | undefined {
-  if (wanted === undefined) return undefined;
+  if (route === undefined) return undefined;
   const equations = equationsOf(problem, access.handler);
   const equation = (problem.scope?.unreliable.get(access.handler) ?? []).find((one) => {
     const more = withEquation(problem, access.handler, one);
-    const places = placesFor(more, accesses, wanted);
-    return places.some((place) => accesses.every((each) => matches(more, each, place, wanted)));
+    const places = placesFor(more, accesses, route);
+    return places.some((place) => accesses.every((each) => matches(more, each, place, route)));
   });
-  if (equation !== undefined) return { kind: "unreliable", access, key: term, wanted, equation };
+  if (equation !== undefined) return { kind: "unreliable", access, key: term, route, equation };
   const handler = problem.handlers.get(access.handler);
-  const part = compoundOf(handler, term)?.parts.find((one) => areEqual(one.term, wanted, equations));
-  if (part?.flaw !== undefined) return { kind: "composite", access, key: term, wanted, flaw: part.flaw };
-  if (isColumn(term) || isColumn(wanted) || !isKeyTerm(term)) return undefined;
+  const segment = compoundOf(handler, term)?.parts.find((one) => areEqual(one.term, route, equations));
+  if (segment?.reason !== undefined) return { kind: "composite", access, key: term, route, reason: segment.reason };
+  if (isColumn(term) || isColumn(route) || !isKeyTerm(term)) return undefined;
   const other = elsewhere.find((one) => one.handler !== access.handler);
-  return { kind: "other-function", access, key: term, wanted, other };
+  return { kind: "other-function", access, key: term, route, other };
 }
 
 function withEquation(problem: KeyProblem, handler: string, equation: UnreliableEquation): KeyProblem {
@@ -158,8 +158,8 @@ function withEquation(problem: KeyProblem, handler: string, equation: Unreliable
 /** An access of this handler, to any field, that has the one key somewhere, and the other nowhere. */
 function accessesWith(problem: KeyProblem, handler: string, key: KeyTerm, not: Term): StateAccess | undefined {
   const accesses = problem.footprints.get(handler)?.accesses ?? [];
-  const has = ({ cell }: StateAccess, wanted: Term): boolean =>
-    cell.keys.some((term) => sameTerm(simplify(term), wanted));
+  const has = ({ cell }: StateAccess, route: Term): boolean =>
+    cell.keys.some((term) => sameTerm(simplify(term), route));
   return accesses.find((access) => has(access, key) && !has(access, not));
 }
 

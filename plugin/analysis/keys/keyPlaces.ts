@@ -4,15 +4,15 @@ import { sameTerm } from "../../model/term.ts";
 import { formsOf, type Equation } from "../dependencies/equations.ts";
 import {
   applyOwnership,
-  ITSELF,
+  IDENTITY,
   isSameOwnership,
   ownershipsFor,
-  partsOf,
+  recoverableSegments,
   type Ownership,
 } from "../dependencies/ownership.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
-import { columnFlaw, hasKeysAt, isColumn, isKeyTerm, simplify, type KeyTerm } from "./keyTerms.ts";
+import { findRoutingProblem, hasKeysAt, isColumn, isKeyTerm, simplify, type KeyTerm } from "./keyTerms.ts";
 
 export interface KeyPlace {
   readonly position: number;
@@ -30,11 +30,11 @@ export function placesFor(problem: KeyProblem, accesses: readonly StateAccess[],
     const [access] = accesses;
     const found = access?.cell.keys[position];
     if (problem.scope === undefined || access === undefined || found === undefined)
-      return [{ position, ownership: ITSELF }];
+      return [{ position, ownership: IDENTITY }];
     const handler = problem.handlers.get(access.handler);
     const ownerships = ownershipsFor(handler, simplify(found), key, equationsOf(problem, access.handler));
     // What is taken out of a text may be the key, though it is written as a function of the whole.
-    return [...ownerships, ITSELF].map((ownership) => ({ position, ownership }));
+    return [...ownerships, IDENTITY].map((ownership) => ({ position, ownership }));
   });
 }
 
@@ -68,12 +68,12 @@ export function functionKeys(problem: KeyProblem, handler: Handler): readonly Ke
   const accesses = problem.footprints.get(handler.name)?.accesses ?? [];
   const terms = accesses
     .flatMap(({ cell }) => cell.keys)
-    .flatMap((key) => partsOf(handler, simplify(key), equationsOf(problem, handler.name)))
+    .flatMap((key) => recoverableSegments(handler, simplify(key), equationsOf(problem, handler.name)))
     .map(({ term }) => term);
   const keys = terms
     .filter((term) => term.kind === "pure")
     .filter(isKeyTerm)
-    .filter((term) => columnFlaw(handler, term, problem.role) === undefined);
+    .filter((term) => findRoutingProblem(handler, term, problem.role) === undefined);
   return keys.filter((key, i) => keys.findIndex((other) => sameTerm(key, other)) === i);
 }
 
@@ -83,5 +83,5 @@ export function equationsOf({ scope }: KeyProblem, handler: string): readonly Eq
 
 /** The key itself, at a position. */
 export function placeAt(position: number): KeyPlace {
-  return { position, ownership: ITSELF };
+  return { position, ownership: IDENTITY };
 }

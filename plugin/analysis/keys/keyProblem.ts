@@ -13,11 +13,11 @@ export interface KeyProblem {
 }
 
 export function keyProblem(role: Role, handlers: readonly string[], scope?: KeyScope): KeyProblem {
-  const mine = role.handlers.filter(({ name }) => handlers.includes(name));
+  const selected = role.handlers.filter(({ name }) => handlers.includes(name));
   return {
     role,
-    handlers: new Map(mine.map((handler) => [handler.name, handler])),
-    footprints: new Map(mine.map((handler) => [handler.name, inferFootprint(role, handler)])),
+    handlers: new Map(selected.map((handler) => [handler.name, handler])),
+    footprints: new Map(selected.map((handler) => [handler.name, inferFootprint(role, handler)])),
     scope,
   };
 }

@@ -46,9 +46,9 @@ export function isRouteTerm(term: KeyTerm): term is RouteTerm {
 
 /** @throws Error when the term is about something else than columns, the sender and constants. */
 export function toKeySegment(term: RouteTerm): KeySegment {
-  const part = keySegmentOf(term);
-  if (part === undefined) throw new Error(`Nothing is routed by ${printTerm(term)}.`);
-  return part;
+  const segment = keySegmentOf(term);
+  if (segment === undefined) throw new Error(`Nothing is routed by ${printTerm(term)}.`);
+  return segment;
 }
 
 /** A term as part of a key; undefined when it is about more than columns, the sender and constants. */
@@ -74,18 +74,18 @@ export function keySegmentOf(term: Term): KeySegment | undefined {
 }
 
 /** The key that a plan asks for. */
-export function toKeyTerm(part: RequestedKeySegment): RouteTerm {
-  return part;
+export function toRouteTerm(segment: RequestedKeySegment): RouteTerm {
+  return segment;
 }
 
 /** A key as a plan names it: `id`, `order.sku`, `from.id`, `hash(value)`. */
 export function printKey(term: KeyTerm): string {
-  const part = keySegmentOf(term);
-  return part === undefined ? printTerm(term) : printKeySegment(part);
+  const segment = keySegmentOf(term);
+  return segment === undefined ? printTerm(term) : printKeySegment(segment);
 }
 
 /** Why a message cannot be routed by a column, or by what a function makes of columns. */
-export type ColumnFlaw =
+export type RoutingProblem =
   | { readonly kind: "missing" }
   | { readonly kind: "not-a-key"; readonly type: string }
   | { readonly kind: "optional"; readonly type: string }
@@ -97,42 +97,42 @@ export type ColumnFlaw =
   | { readonly kind: "not-computable" };
 
 /** Why messages to this handler cannot be routed by this key; undefined when they can. */
-export function columnFlaw(handler: Handler, key: KeyTerm, role?: Role): ColumnFlaw | undefined {
+export function findRoutingProblem(handler: Handler, key: KeyTerm, role?: Role): RoutingProblem | undefined {
   switch (key.kind) {
     case "sender":
       return handler.trigger.kind === "message" ? undefined : { kind: "missing" };
     case "timerKey":
       return handler.trigger.kind === "after" ? undefined : { kind: "missing" };
     case "payload":
-      return flawOfPath(handler, key.path);
+      return checkPath(handler, key.path);
     case "pure":
-      return flawOfFunction(handler, key, role);
+      return checkFunction(handler, key, role);
   }
 }
 
-function flawOfPath(handler: Handler, path: readonly string[]): ColumnFlaw | undefined {
+function checkPath(handler: Handler, path: readonly string[]): RoutingProblem | undefined {
   const column = findColumn(handler, path);
   if (column === undefined) return { kind: "missing" };
   if (!column.keyable) return { kind: "not-a-key", type: column.type };
   return mayBeMissing(handler, path) ? { kind: "optional", type: column.type } : undefined;
 }
 
-function flawOfFunction(
+function checkFunction(
   handler: Handler,
   key: Extract<KeyTerm, { kind: "pure" }>,
   role: Role | undefined,
-): ColumnFlaw | undefined {
+): RoutingProblem | undefined {
   const leaves = leavesOf(key);
   const replaced = leavesOf(withDefaults(key));
-  const flaws = leaves.map((leaf) => {
+  const reasons = leaves.map((leaf) => {
     if (!isKeyTerm(leaf)) return { kind: "missing" as const };
-    const found = columnFlaw(handler, leaf);
+    const found = findRoutingProblem(handler, leaf);
     const isNeeded = replaced.some((one) => sameTerm(one, leaf));
     return found?.kind === "optional" && !isNeeded ? undefined : found;
   });
   // A column that is missing is worse than one that is no key.
-  const flaw = flaws.find((one) => one?.kind === "missing") ?? flaws.find((one) => one !== undefined);
-  if (flaw !== undefined) return flaw;
+  const reason = reasons.find((one) => one?.kind === "missing") ?? reasons.find((one) => one !== undefined);
+  if (reason !== undefined) return reason;
   if (leaves.some(({ kind }) => kind === "timerKey")) return undefined; // nobody sends it
   const hidden = unexportedIn(key);
   if (hidden.length > 0) return { kind: "unexported", functions: hidden.map(({ name }) => name) };
@@ -152,7 +152,7 @@ function withDefaults(term: Term): Term {
 /** Everything that messages to this handler can be routed by, columns first, in the order of their declaration. */
 export function routableKeys(handler: Handler): readonly RouteTerm[] {
   const columns = (handler.payload?.columns ?? []).map(({ path }) => asTerm(path));
-  return [...columns, SENDER].filter((key) => columnFlaw(handler, key) === undefined);
+  return [...columns, SENDER].filter((key) => findRoutingProblem(handler, key) === undefined);
 }
 
 /** How well a key spreads, as far as its type tells: 0 for many values, more for fewer. */

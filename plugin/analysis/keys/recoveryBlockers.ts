@@ -15,14 +15,14 @@ export interface RecoveryBlocker {
   readonly kind: "recovery";
   readonly handler: string;
   readonly span: Span;
-  readonly flaw: RecoveryFlaw;
+  readonly reason: RecoveryProblem;
 }
 
-export type RecoveryFlaw =
+export type RecoveryProblem =
   /** It may throw, and then undoes what it did for all keys, of which each partition knows its own only. */
   | { readonly kind: "throws"; readonly why: string }
   /** It touches state that is not spread by this key. */
-  | { readonly kind: "not-spread"; readonly access: StateAccess }
+  | { readonly kind: "not-partitioned"; readonly access: StateAccess }
   /** It touches an entry other than that of its own turn, or all of them at once. */
   | { readonly kind: "other-entry"; readonly access: StateAccess }
   /** An effect that does not belong to any entry: each partition would have it. */
@@ -32,9 +32,9 @@ export type RecoveryFlaw =
   /** A change of what survives: a crash may come when some partitions have made it, and others have not. */
   | { readonly kind: "writes"; readonly effect: Effect }
   /** Entries that are there from the start: every partition has them. */
-  | { readonly kind: "starts-with"; readonly field: string }
+  | { readonly kind: "initial-entries"; readonly field: string }
   /** An effect that depends on other turns of the loop. */
-  | { readonly kind: "other-turns"; readonly why: string };
+  | { readonly kind: "cross-iteration"; readonly why: string };
 
 /** The positions of the routing key among the keys of each field: one for each column of the key. */
 export type KeyPositions = { readonly [field: string]: readonly number[] };
@@ -49,11 +49,11 @@ export function findRecoveryBlocker(
   handler: Handler,
   positions: KeyPositions,
 ): RecoveryBlocker | undefined {
-  const found = (span: Span, flaw: RecoveryFlaw): RecoveryBlocker => ({
+  const found = (span: Span, reason: RecoveryProblem): RecoveryBlocker => ({
     kind: "recovery",
     handler: handler.name,
     span,
-    flaw,
+    reason,
   });
   const { body } = handler;
   if (body === undefined) return undefined;
@@ -61,7 +61,7 @@ export function findRecoveryBlocker(
   if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
   for (const access of inferFootprint(role, handler).accesses) {
     const places = positions[access.cell.field];
-    if (places === undefined) return found(access.span, { kind: "not-spread", access });
+    if (places === undefined) return found(access.span, { kind: "not-partitioned", access });
     const fits =
       access.write === undefined && isWhole(access.cell)
         ? isLoopable(role, access.cell, positions)
@@ -69,18 +69,18 @@ export function findRecoveryBlocker(
     if (!fits) return found(access.span, { kind: "other-entry", access });
   }
   for (const effect of body.effects) {
-    const flaw = flawOfEffect(effect) ?? (lasts(role, effect) ? { kind: "writes" as const, effect } : undefined);
-    if (flaw !== undefined) return found(effect.span, flaw);
+    const reason = checkEffect(effect) ?? (isDurableEffect(role, effect) ? { kind: "writes" as const, effect } : undefined);
+    if (reason !== undefined) return found(effect.span, reason);
   }
   const wholes = body.reads.filter(({ cell }) => isWhole(cell)).map(({ span }) => span);
   const carried = loopCarried(body.root, wholes);
   return carried === undefined
     ? undefined
-    : found(carried.span, { kind: "other-turns", why: `\`${carried.name}\` is declared outside of the loop` });
+    : found(carried.span, { kind: "cross-iteration", why: `\`${carried.name}\` is declared outside of the loop` });
 }
 
 /** Whether the next crash leaves what this effect does. Timers are lost with it, and messages may be. */
-function lasts(role: Role, effect: Effect): boolean {
+function isDurableEffect(role: Role, effect: Effect): boolean {
   return (
     effect.kind === "append" || (effect.kind === "write" && findStateField(role, effect.cell.field)?.durable === true)
   );
@@ -105,7 +105,7 @@ function isOwnKey(term: Term | undefined): term is OwnKey {
 
 type OwnKey = Extract<Term, { readonly kind: "element" }> & { readonly of: Extract<Term, { readonly kind: "read" }> };
 
-function flawOfEffect(effect: Effect): RecoveryFlaw | undefined {
+function checkEffect(effect: Effect): RecoveryProblem | undefined {
   const loops = new Set(
     effect.guard.flatMap(({ term, negated }) =>
       !negated && term.kind === "read" && isWhole(term.cell) ? [term.cell] : [],
@@ -116,17 +116,17 @@ function flawOfEffect(effect: Effect): RecoveryFlaw | undefined {
   if (other !== undefined) return { kind: "pairs", effect };
   const guards = effect.guard.flatMap(({ term }) => (term.kind === "read" && term.cell === own ? [] : [term]));
   const operands = termsOf(effect).filter((term) => !effect.guard.some((condition) => condition.term === term));
-  const wrong = [...guards, ...operands].flatMap((term) => foreignParts(term, own))[0];
-  return wrong === undefined ? undefined : { kind: "other-turns", why: wrong };
+  const wrong = [...guards, ...operands].flatMap((term) => crossIterationReasons(term, own))[0];
+  return wrong === undefined ? undefined : { kind: "cross-iteration", why: wrong };
 }
 
 /** What in a term is not about the turn's own entry. */
-function foreignParts(term: Term, own: Cell): readonly string[] {
+function crossIterationReasons(term: Term, own: Cell): readonly string[] {
   if (term.kind === "mixed") return [term.why];
   if (term.kind === "unknown") return [term.why];
   if (isOwnKey(term)) return term.of.cell === own ? [] : ["the entry of another loop"];
   if (term.kind === "read" && isWhole(term.cell)) return [`all of \`${term.cell.field}\``];
-  return subterms(term).flatMap((part) => foreignParts(part, own));
+  return subterms(term).flatMap((segment) => crossIterationReasons(segment, own));
 }
 
 const SCALAR = /^(string|number|bigint|boolean|"[^"]*"|-?\d+n?|true|false)$/;

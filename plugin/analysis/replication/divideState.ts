@@ -7,7 +7,7 @@ import { shapeOf, type PartitionedState } from "./partitionedState.ts";
 
 export interface Division {
   /** Fields of which every partition has a copy. */
-  readonly copies: ReadonlySet<string>;
+  readonly replicas: ReadonlySet<string>;
   /** The fields whose entries are spread. */
   readonly state: PartitionedState;
   /** What every partition runs: what changes a copy, or concerns all entries. */
@@ -17,24 +17,24 @@ export interface Division {
 }
 
 /** More containers than this are hardly rarely written, and few protocols have so many. */
-const MOST_CONTAINERS = 3;
+const MAX_REPLICATED_CONTAINERS = 3;
 
 /**
  * Ways to divide the state of a component, the one with the fewest copies first. State without keys cannot be spread, so all
  * of it that messages touch has copies in any case.
  */
 export function divisionsOf(role: Role, handlers: readonly string[]): readonly Division[] {
-  const mine = handlers.flatMap((name) => findHandler(role, name) ?? []);
-  const footprints = new Map(mine.map((handler) => [handler.name, inferFootprint(role, handler)]));
+  const selected = handlers.flatMap((name) => findHandler(role, name) ?? []);
+  const footprints = new Map(selected.map((handler) => [handler.name, inferFootprint(role, handler)]));
   const fieldsOf = (some: readonly Handler[]): ReadonlySet<string> =>
     new Set(some.flatMap(({ name }) => fieldsIn(footprints.get(name))));
-  const all = fieldsOf(mine);
-  const byMessages = fieldsOf(mine.filter(({ trigger }) => trigger.kind === "message"));
+  const all = fieldsOf(selected);
+  const byMessages = fieldsOf(selected.filter(({ trigger }) => trigger.kind === "message"));
   const keyless = [...all].filter((field) => findTimer(role, field) === undefined && isKeyless(role, field));
   const base = keyless.filter((field) => byMessages.has(field));
   const more = [...all].filter((field) => findTimer(role, field) === undefined && !base.includes(field));
-  const sets = subsets(more, MOST_CONTAINERS).map((extra) => new Set([...base, ...extra]));
-  return sets.flatMap((copies) => divide(role, mine, footprints, all, copies) ?? []);
+  const sets = subsets(more, MAX_REPLICATED_CONTAINERS).map((extra) => new Set([...base, ...extra]));
+  return sets.flatMap((replicas) => divide(role, selected, footprints, all, replicas) ?? []);
 }
 
 function isKeyless(role: Role, field: string): boolean {
@@ -51,16 +51,16 @@ function divide(
   handlers: readonly Handler[],
   footprints: ReadonlyMap<string, Footprint>,
   all: ReadonlySet<string>,
-  copies: ReadonlySet<string>,
+  replicas: ReadonlySet<string>,
 ): Division | undefined {
-  const state: PartitionedState = { role, fields: new Set([...all].filter((field) => !copies.has(field))) };
+  const state: PartitionedState = { role, fields: new Set([...all].filter((field) => !replicas.has(field))) };
   const byMessages = new Set(
     handlers.filter(({ trigger }) => trigger.kind === "message").flatMap(({ name }) => fieldsIn(footprints.get(name))),
   );
   const runsEverywhere = ({ name, trigger }: Handler): boolean => {
     if (trigger.kind === "recover") return false;
     const accesses = footprints.get(name)?.accesses ?? [];
-    if (accesses.some(({ cell, write }) => write !== undefined && copies.has(cell.field))) return true;
+    if (accesses.some(({ cell, write }) => write !== undefined && replicas.has(cell.field))) return true;
     if (trigger.kind === "after") return false;
     return accesses.some(({ cell }) => {
       // What only timers touch stays with them, on the first partition.
@@ -70,7 +70,7 @@ function divide(
   };
   const replicated = handlers.filter(runsEverywhere);
   if (replicated.length === 0) return undefined;
-  return { copies, state, replicated, others: handlers.filter((handler) => !replicated.includes(handler)) };
+  return { replicas, state, replicated, others: handlers.filter((handler) => !replicated.includes(handler)) };
 }
 
 /** All subsets of at most so many, small ones first. */

@@ -15,7 +15,7 @@ export type DivisionBlocker =
   | { readonly kind: "deeper-key"; readonly access: StateAccess; readonly span: Span }
   /** Two fields are used under one key in one handler, and are spread in different ways. */
   | { readonly kind: "two-ways"; readonly access: StateAccess; readonly other: string; readonly span: Span }
-  | { readonly kind: "starts-with"; readonly field: string; readonly span: Span }
+  | { readonly kind: "initial-entries"; readonly field: string; readonly span: Span }
   /** A handler that runs when the node comes back changes a copy, or does something that belongs to no entry. */
   | { readonly kind: "recovery"; readonly handler: Handler; readonly effect: Effect; readonly span: Span }
   | {
@@ -25,16 +25,16 @@ export type DivisionBlocker =
     };
 
 /** @param outcome How the fields that are no copies are spread. */
-export function findUnspreadable(division: Division, outcome: Partitioning): readonly DivisionBlocker[] {
+export function findDivisionBlockers(division: Division, outcome: Partitioning): readonly DivisionBlocker[] {
   return [...mixedDurability(division), ...deeperKeys(division, outcome), ...recovering(division)].slice(0, 1);
 }
 
-function mixedDurability({ copies, state: { role, fields } }: Division): readonly DivisionBlocker[] {
-  const mine = role.fields.filter(
-    ({ name }) => (copies.has(name) || fields.has(name)) && findTimer(role, name) === undefined,
+function mixedDurability({ replicas, state: { role, fields } }: Division): readonly DivisionBlocker[] {
+  const selected = role.fields.filter(
+    ({ name }) => (replicas.has(name) || fields.has(name)) && findTimer(role, name) === undefined,
   );
-  const durable = mine.find((field) => field.durable);
-  const volatile = mine.find((field) => !field.durable);
+  const durable = selected.find((field) => field.durable);
+  const volatile = selected.find((field) => !field.durable);
   if (durable === undefined || volatile === undefined) return [];
   return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
 }
@@ -55,14 +55,14 @@ function deeperKeys(division: Division, { positions, owners }: Partitioning): re
   });
 }
 
-function recovering({ copies, state, others }: Division): readonly DivisionBlocker[] {
+function recovering({ replicas, state, others }: Division): readonly DivisionBlocker[] {
   return others
     .filter(({ trigger }) => trigger.kind === "recover")
     .flatMap((handler) =>
       (handler.body?.effects ?? [])
         .filter((effect) => {
           const field = inferEffectFootprint(effect).writes?.field;
-          if (field !== undefined && copies.has(field)) return true;
+          if (field !== undefined && replicas.has(field)) return true;
           return !effect.guard.some(({ term, negated }) => !negated && entryList(term, state) !== undefined);
         })
         .map((effect): DivisionBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
@@ -85,5 +85,5 @@ export function findStartingEntries(
   return state.role.fields
     .filter(({ name, is }) => used.has(name) && is.kind === "state")
     .filter((field) => !startsEmpty(field))
-    .map(({ name, nameSpan }) => ({ kind: "starts-with", field: name, span: nameSpan }));
+    .map(({ name, nameSpan }) => ({ kind: "initial-entries", field: name, span: nameSpan }));
 }

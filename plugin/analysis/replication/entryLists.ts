@@ -126,11 +126,11 @@ function isAlike(one: unknown, other: unknown): boolean {
 
 /** Whether a value in a turn depends, of all that is spread, on the turn's own entry alone. */
 function isOfOneEntry(term: Term, list: EntryList, state: PartitionedState): boolean {
-  return foreignPart(term, list, state) === undefined;
+  return findForeignTerm(term, list, state) === undefined;
 }
 
 /** What in a term is about other entries than the turn's own, or how all of them are arranged. */
-export function foreignPart(term: Term, list: EntryList, state: PartitionedState): Term | undefined {
+export function findForeignTerm(term: Term, list: EntryList, state: PartitionedState): Term | undefined {
   if (isElementOf(term, list)) return undefined;
   if (term.kind === "mixed" || term.kind === "unknown") return term;
   if (term.kind === "read" && state.fields.has(term.cell.field)) {
@@ -143,7 +143,7 @@ export function foreignPart(term: Term, list: EntryList, state: PartitionedState
 
 function firstForeign(terms: readonly Term[], list: EntryList, state: PartitionedState): Term | undefined {
   for (const term of terms) {
-    const found = foreignPart(term, list, state);
+    const found = findForeignTerm(term, list, state);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -189,7 +189,7 @@ export function isKeyAt(path: readonly string[], list: EntryList, state: Partiti
       return isKeyColumn(path, element.field, state);
     case "computed": {
       const term = path.reduce<Term | undefined>(
-        (value, name) => (value === undefined ? undefined : partOf(value, name, element.from, state)),
+        (value, name) => (value === undefined ? undefined : propertyOf(value, name, element.from, state)),
         element.body,
       );
       return term !== undefined && isOwnKey(term, element.from, state);
@@ -204,17 +204,17 @@ function isKeyColumn(path: readonly string[], field: string, { role }: Partition
 }
 
 /** The part of a value that a callback makes. */
-function partOf(value: Term, name: string, from: EntryList, { role }: PartitionedState): Term | undefined {
+function propertyOf(value: Term, name: string, from: EntryList, { role }: PartitionedState): Term | undefined {
   if (value.kind === "record") {
     const named = value.fields[name];
     if (named?.kind !== "pure" || named.name !== "overridden") return columnOf(value, name);
     // `{ slot, ...entry }`: the entry's own `slot` would win.
     const [first, ...by] = named.args;
-    const isKept = by.every((one) => {
+    const survives = by.every((one) => {
       const field = fieldOfEntry(one, from);
       return field !== undefined && lacksColumn(role, field, name);
     });
-    return isKept ? first : undefined;
+    return survives ? first : undefined;
   }
   // What comes later in a list may stand behind any number of elements that were spread into it.
   const isList = value.kind === "pure" && (value.name === "array" || value.name === "entry");

@@ -31,7 +31,7 @@ export function identifyingColumns(role: Role, field: string): readonly string[]
   const shape = shapeOf(role, field);
   if (shape?.kind !== "map" || shape.value.kind !== "record") return [];
   return Object.keys(shape.value.fields).filter((column) =>
-    isInAll(role, field, column, (key, value) => {
+    holdsForAllWrites(role, field, column, (key, value) => {
       const written = columnOf(value, column);
       return written !== undefined && sameTerm(key, written);
     }),
@@ -40,7 +40,7 @@ export function identifyingColumns(role: Role, field: string): readonly string[]
 
 /** Whether no entry of a field has a column: its type may leave out what is there. */
 export function lacksColumn(role: Role, field: string, column: string): boolean {
-  return isInAll(
+  return holdsForAllWrites(
     role,
     field,
     column,
@@ -49,7 +49,7 @@ export function lacksColumn(role: Role, field: string, column: string): boolean 
 }
 
 /** Whether something holds for all values that handlers put under a key, and none changes that column in place. */
-function isInAll(role: Role, field: string, column: string, holds: (key: Term, value: Term) => boolean): boolean {
+function holdsForAllWrites(role: Role, field: string, column: string, holds: (key: Term, value: Term) => boolean): boolean {
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
   return effects.every((effect) => {
     if (effect.kind !== "write" || effect.cell.field !== field) return true;

@@ -8,7 +8,7 @@ import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
-import { entryList, foreignPart, isOwnKey, type EntryList } from "./entryLists.ts";
+import { entryList, findForeignTerm, isOwnKey, type EntryList } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
@@ -16,14 +16,14 @@ import { causesOfThrow } from "./throwSites.ts";
 export interface ReplicationBlocker {
   readonly handler: string;
   readonly span: Span;
-  readonly flaw: ReplicationFlaw;
+  readonly reason: ReplicationProblem;
 }
 
-export type ReplicationFlaw =
+export type ReplicationProblem =
   /** It touches one entry, by a key; `write` is what makes it run everywhere. */
   | { readonly kind: "keyed"; readonly access: StateAccess; readonly write: StateAccess | undefined }
   /** A copy is changed depending on what each partition has a part of. */
-  | { readonly kind: "copy-from-entries"; readonly effect: Effect }
+  | { readonly kind: "replica-from-entries"; readonly effect: Effect }
   /** A change of entries that is not one of each entry by itself. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
   /** What is sent depends on all entries together. */
@@ -35,7 +35,7 @@ export type ReplicationFlaw =
   /** One message that some statement sends once, and another one for each entry, or with other columns put together. */
   | { readonly kind: "two-ways"; readonly effect: SendEffect; readonly other: SendEffect }
   /** It may touch anything. */
-  | { readonly kind: "dark"; readonly why: string }
+  | { readonly kind: "opaque"; readonly why: string }
   | { readonly kind: "fifo" };
 
 export interface SealedSend {
@@ -44,16 +44,16 @@ export interface SealedSend {
   readonly seals: readonly Seal[];
 }
 
-export interface ReplicatedJudgement {
+export interface ReplicationCheck {
   readonly sends: { readonly [message: string]: ReplicatedSend };
   readonly sealed: readonly SealedSend[];
   readonly blockers: readonly ReplicationBlocker[];
 }
 
 /** @param state What is spread; everything else that the handler touches has copies. */
-export function checkReplicated(handler: Handler, state: PartitionedState): ReplicatedJudgement {
+export function checkReplicated(handler: Handler, state: PartitionedState): ReplicationCheck {
   const { body } = handler;
-  const found = (span: Span, flaw: ReplicationFlaw): ReplicationBlocker => ({ handler: handler.name, span, flaw });
+  const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({ handler: handler.name, span, reason });
   const blockers: ReplicationBlocker[] = [];
   if (handler.trigger.kind === "message" && handler.trigger.fifo)
     blockers.push(found(handler.nameSpan, { kind: "fifo" }));
@@ -62,7 +62,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
     return {
       sends: {},
       sealed: [],
-      blockers: [...blockers, ...opaque.map(({ why, span }) => found(span, { kind: "dark", why }))],
+      blockers: [...blockers, ...opaque.map(({ why, span }) => found(span, { kind: "opaque", why }))],
     };
   }
   const keyed = keyedAccess(handler, state);
@@ -72,19 +72,19 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
   const sealed: SealedSend[] = [];
   for (const effect of body.effects) {
     if (effect.kind === "send") {
-      const judged = checkSend(effect, state);
-      if ("flaw" in judged) blockers.push(found(effect.span, judged.flaw));
+      const result = checkSend(effect, state);
+      if ("reason" in result) blockers.push(found(effect.span, result.reason));
       else {
-        sent.push({ effect, as: judged.as });
-        if (judged.seals.length > 0) sealed.push({ handler: handler.name, effect, seals: judged.seals });
+        sent.push({ effect, as: result.as });
+        if (result.seals.length > 0) sealed.push({ handler: handler.name, effect, seals: result.seals });
       }
     } else {
-      const flaw = flawOfChange(effect, state);
-      if (flaw !== undefined) blockers.push(found(effect.span, flaw));
+      const reason = checkChange(effect, state);
+      if (reason !== undefined) blockers.push(found(effect.span, reason));
     }
   }
   blockers.push(
-    ...sentTwoWays(sent).map((flaw) => found(flaw.effect.span, flaw)),
+    ...sentTwoWays(sent).map((reason) => found(reason.effect.span, reason)),
     ...body.throws
       .filter((site) => causesOfThrow(body, site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
       .map((site) => found(site.span, { kind: "throws", site })),
@@ -104,7 +104,7 @@ function messagesOf({ roles, message }: SendEffect): readonly string[] {
 function keyedAccess(
   handler: Handler,
   state: PartitionedState,
-): Extract<ReplicationFlaw, { readonly kind: "keyed" }> | undefined {
+): Extract<ReplicationProblem, { readonly kind: "keyed" }> | undefined {
   const { accesses } = inferFootprint(state.role, handler);
   const access = accesses.find(({ cell }) => isKeyed(cell, state));
   const write = accesses.find(({ cell, write: by }) => by !== undefined && !state.fields.has(cell.field));
@@ -117,7 +117,7 @@ export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean
   return state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state);
 }
 
-function flawOfChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationFlaw | undefined {
+function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationProblem | undefined {
   switch (effect.kind) {
     case "append":
       return { kind: "journal", effect };
@@ -129,7 +129,7 @@ function flawOfChange(effect: Exclude<Effect, SendEffect>, state: PartitionedSta
     case "write": {
       const { field, keys } = effect.cell;
       if (!state.fields.has(field)) {
-        return touches(effect, state) ? { kind: "copy-from-entries", effect } : undefined;
+        return touches(effect, state) ? { kind: "replica-from-entries", effect } : undefined;
       }
       if (isWhole(effect.cell)) {
         const empties = effect.value === undefined || isEmpty(effect.value);
@@ -146,23 +146,23 @@ function flawOfChange(effect: Exclude<Effect, SendEffect>, state: PartitionedSta
 function checkSend(
   effect: SendEffect,
   state: PartitionedState,
-): { readonly flaw: ReplicationFlaw } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
+): { readonly reason: ReplicationProblem } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
   if (!touches(effect, state)) return { as: { kind: "once" }, seals: [] };
   const loop = loopAround(effect, state);
   if (loop !== undefined) {
     const isByEntry = foreignIn(effect, loop, state) === undefined && isAboutElement(effect, loop);
-    return isByEntry ? { as: { kind: "each" }, seals: [] } : { flaw: { kind: "sent-by-entries", effect } };
+    return isByEntry ? { as: { kind: "each" }, seals: [] } : { reason: { kind: "sent-by-entries", effect } };
   }
   const around = [
     ...effect.guard.map(({ term }) => term),
     ...(effect.destination.kind === "one" ? [effect.destination.id] : []),
   ];
-  if (around.some((term) => dependsOnPartitioned(term, state))) return { flaw: { kind: "sent-by-entries", effect } };
-  if (effect.payload === undefined) return { flaw: { kind: "not-a-union", effect, column: undefined } };
+  if (around.some((term) => dependsOnPartitioned(term, state))) return { reason: { kind: "sent-by-entries", effect } };
+  if (effect.payload === undefined) return { reason: { kind: "not-a-union", effect, column: undefined } };
   const { seals, others } = findSeals(effect.payload, state);
   const [bad] = others;
   if (bad !== undefined || seals.length === 0) {
-    return { flaw: { kind: "not-a-union", effect, column: bad?.path } };
+    return { reason: { kind: "not-a-union", effect, column: bad?.path } };
   }
   return { as: { kind: "sealed", columns: seals.map(({ column }) => column) }, seals };
 }
@@ -186,7 +186,7 @@ function loopAround(effect: Effect, state: PartitionedState): EntryList | undefi
 /** What in an effect is not about the entry of its turn. */
 function foreignIn(effect: Effect, loop: EntryList, state: PartitionedState): Term | undefined {
   const terms = termsOf(effect).filter((term) => term !== loop.over);
-  return terms.flatMap((term) => foreignPart(term, loop, state) ?? [])[0];
+  return terms.flatMap((term) => findForeignTerm(term, loop, state) ?? [])[0];
 }
 
 /** A loop over a list that was made before: that it is not the list's presence that is asked for shows in what is used of it. */
@@ -200,7 +200,7 @@ function mentions(term: Term, over: Term): boolean {
 
 function sentTwoWays(
   sent: readonly { readonly effect: SendEffect; readonly as: ReplicatedSend }[],
-): readonly Extract<ReplicationFlaw, { readonly kind: "two-ways" }>[] {
+): readonly Extract<ReplicationProblem, { readonly kind: "two-ways" }>[] {
   const first = new Map<string, (typeof sent)[number]>();
   return sent.flatMap((one) =>
     messagesOf(one.effect).flatMap((message) => {
@@ -221,21 +221,21 @@ function frozenChanges({ effects }: HandlerBody, { role, fields }: PartitionedSt
     const isFrozen = writes.some(({ cell, value }) => {
       const onTheWay = keys.slice(cell.keys.length, -1);
       const isAbove = cell.field === field && cell.keys.length > 0 && cell.keys.length < keys.length;
-      return isAbove && value !== undefined && isOfMessage(value, onTheWay);
+      return isAbove && value !== undefined && mayAliasPayload(value, onTheWay);
     });
     return isFrozen ? [{ why: "what arrived in a message is frozen, and may be kept there", span: effect.span }] : [];
   });
 }
 
-const MADE_HERE: ReadonlySet<string> = new Set(["map", "set", "array", "Array.from", ".map", ".filter", ".flatMap"]);
+const FRESH_COLLECTIONS: ReadonlySet<string> = new Set(["map", "set", "array", "Array.from", ".map", ".filter", ".flatMap"]);
 
 /** Whether an object that is reached by these keys from a value may be one that arrived in a message. */
-function isOfMessage(value: Term, [key, ...deeper]: readonly Term[]): boolean {
+function mayAliasPayload(value: Term, [key, ...deeper]: readonly Term[]): boolean {
   if (value.kind === "payload") return true;
-  if (value.kind === "pure" && key === undefined && MADE_HERE.has(value.name)) return false;
-  if (value.kind !== "record") return subterms(value).some((part) => isOfMessage(part, []));
+  if (value.kind === "pure" && key === undefined && FRESH_COLLECTIONS.has(value.name)) return false;
+  if (value.kind !== "record") return subterms(value).some((subterm) => mayAliasPayload(subterm, []));
   if (key === undefined) return false;
   const name = writtenKey(key);
   const named = name === undefined ? undefined : value.fields[name];
-  return named === undefined ? subterms(value).some((part) => isOfMessage(part, deeper)) : isOfMessage(named, deeper);
+  return named === undefined ? subterms(value).some((subterm) => mayAliasPayload(subterm, deeper)) : mayAliasPayload(named, deeper);
 }

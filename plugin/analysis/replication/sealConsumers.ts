@@ -17,7 +17,7 @@ import type { Seal } from "./seals.ts";
 import { shapeOf } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
-export interface OrderSeen {
+export interface OrderDependence {
   readonly handler: string;
   readonly span: Span;
   /** A field that has taken over the order of the column; undefined: the column itself. */
@@ -30,19 +30,19 @@ type Source =
   | { readonly kind: "field"; readonly field: string; readonly isMap: boolean };
 
 /** @param seal The column that was put together. */
-export function findOrderSeen(
+export function findOrderDependence(
   protocol: Protocol,
   role: Role,
   handler: Handler,
   { column: { path }, isList, isKey }: Seal,
-): OrderSeen | undefined {
+): OrderDependence | undefined {
   const fields = new Set<string>();
-  const first = consumption(protocol, role, handler, { kind: "column", path, isList, isKey }, fields);
+  const first = findOrderUse(protocol, role, handler, { kind: "column", path, isList, isKey }, fields);
   if (first !== undefined) return { handler: handler.name, span: first, field: undefined };
   for (const field of fields) {
     const source: Source = { kind: "field", field, isMap: shapeOf(role, field)?.kind === "map" };
     for (const other of role.handlers) {
-      const span = consumption(protocol, role, other, source, fields);
+      const span = findOrderUse(protocol, role, other, source, fields);
       if (span !== undefined) return { handler: other.name, span, field };
     }
   }
@@ -50,25 +50,25 @@ export function findOrderSeen(
 }
 
 /** Where a handler sees the order of a source; adds the fields that take it over. */
-function consumption(
+function findOrderUse(
   protocol: Protocol,
   role: Role,
   handler: Handler,
   source: Source,
-  taken: Set<string>,
+  orderedFields: Set<string>,
 ): Span | undefined {
   // It may look at the order of everything.
   const [opaque] = inferFootprint(role, handler).everything;
   if (opaque !== undefined) return opaque.span;
   const { body } = handler;
   if (body === undefined) return undefined;
-  const iterations: Turn[] = [];
+  const iterations: LoopEffect[] = [];
   for (const effect of body.effects) {
     const loops = effect.guard.filter(({ term, negated }) => !negated && isList(term, source));
     const [loop, inner] = loops;
-    const isFine =
+    const isSafe =
       loop === undefined ? termsOf(effect).every((term) => isOrderFree(term, source)) : inner === undefined;
-    if (!isFine) return effect.span;
+    if (!isSafe) return effect.span;
     if (loop !== undefined) iterations.push({ effect, loop: loop.term });
   }
   const thrown = body.throws.find(
@@ -79,7 +79,7 @@ function consumption(
   if (seen !== undefined) return seen;
   for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
-    if (writes !== undefined && writes.keys.length > 0) taken.add(writes.field);
+    if (writes !== undefined && writes.keys.length > 0) orderedFields.add(writes.field);
   }
   return undefined;
 }
@@ -96,7 +96,7 @@ function isSourceRead(field: string, depth: number, source: Source): boolean {
 }
 
 /** An effect in a loop over the source. */
-interface Turn {
+interface LoopEffect {
   readonly effect: Effect;
   readonly loop: Term;
 }
@@ -105,23 +105,23 @@ interface Turn {
  * Where it shows which turn comes first. What one turn changes, no other may see: it is kept under the own element's key, or it
  * is a join, and nobody looks at it before all turns are over.
  */
-function checkIterations(iterations: readonly Turn[], source: Source): Span | undefined {
-  const isOwn = ({ loop }: Turn, [key]: readonly Term[]): boolean =>
+function checkIterations(iterations: readonly LoopEffect[], source: Source): Span | undefined {
+  const isOwn = ({ loop }: LoopEffect, [key]: readonly Term[]): boolean =>
     key !== undefined && isIdentifying(key, loop, source);
   const joins = new Map<string, string | undefined>();
   const changed = new Set<string>();
-  for (const turn of iterations) {
-    const { writes } = inferEffectFootprint(turn.effect);
+  for (const iteration of iterations) {
+    const { writes } = inferEffectFootprint(iteration.effect);
     if (writes === undefined) continue;
     changed.add(writes.field);
-    if (!isOwn(turn, writes.keys)) joins.set(writes.field, joinOf(turn.effect));
+    if (!isOwn(iteration, writes.keys)) joins.set(writes.field, joinOf(iteration.effect));
   }
-  for (const turn of iterations) {
-    const { effect, loop } = turn;
+  for (const iteration of iterations) {
+    const { effect, loop } = iteration;
     const { reads, writes } = inferEffectFootprint(effect);
-    const isApart = termsOf(effect).every((term) => term === loop || isOfOwnIteration(term, loop, source));
+    const isIndependent = termsOf(effect).every((term) => term === loop || isOfOwnIteration(term, loop, source));
     // Records of a journal stand one after another.
-    if (!isApart || effect.kind === "append") return effect.span;
+    if (!isIndependent || effect.kind === "append") return effect.span;
     const join = joinOf(effect);
     if (writes !== undefined && joins.has(writes.field) && (join === undefined || join !== joins.get(writes.field)))
       return effect.span;
@@ -129,7 +129,7 @@ function checkIterations(iterations: readonly Turn[], source: Source): Span | un
     const foreign = reads.find(({ cell }) => {
       const { field, keys } = cell;
       if (joins.has(field)) return field !== writes?.field;
-      return changed.has(field) && !isOwn(turn, keys) && !listed.includes(cell);
+      return changed.has(field) && !isOwn(iteration, keys) && !listed.includes(cell);
     });
     if (foreign !== undefined) return foreign.span;
   }
@@ -143,12 +143,12 @@ function checkIterations(iterations: readonly Turn[], source: Source): Span | un
 function joinOf(effect: Effect): string | undefined {
   if (effect.kind !== "write") return undefined;
   const { operation, cell, value } = effect;
-  const isKept = (term: Term): boolean =>
+  const isCurrentValue = (term: Term): boolean =>
     term.kind === "read" && term.cell.field === cell.field && term.cell.keys.length === 0;
   const isExtreme = cell.keys.length === 0 && value?.kind === "pure" && EXTREMES.has(value.name);
-  const extreme = isExtreme && value.args.some(isKept) ? value : undefined;
+  const extreme = isExtreme && value.args.some(isCurrentValue) ? value : undefined;
   const others = termsOf(effect).flatMap((term) =>
-    term === extreme ? extreme.args.filter((arg) => !isKept(arg)) : [term],
+    term === extreme ? extreme.args.filter((arg) => !isCurrentValue(arg)) : [term],
   );
   if (others.flatMap(cellsRead).some(({ field }) => field === cell.field)) return undefined;
   // Nested deeper, the order would be that of a piece of the field, which is not followed.
@@ -200,16 +200,16 @@ function isOrderFree(term: Term, source: Source): boolean {
       return others.length <= 1 && others.every((one) => isOfOwnIteration(one, list, source));
     }
     if (EXTREMES.has(term.name)) {
-      return term.args.every((one) => isOrderFree(one, source) || isPartitionedList(one, source));
+      return term.args.every((one) => isOrderFree(one, source) || isSpreadOfSource(one, source));
     }
     return term.args.every((one) => isOrderFree(one, source));
   }
-  if (term.kind === "record") return subterms(term).every((part) => isOrderFree(part, source));
+  if (term.kind === "record") return subterms(term).every((subterm) => isOrderFree(subterm, source));
   return false;
 }
 
 /** `...list`, as arguments. */
-function isPartitionedList(term: Term, source: Source): boolean {
+function isSpreadOfSource(term: Term, source: Source): boolean {
   if (term.kind !== "pure" || term.name !== "...") return false;
   const [list] = term.args;
   return list !== undefined && isList(list, source);
@@ -221,7 +221,7 @@ function isOfOwnIteration(term: Term, loop: Term, source: Source): boolean {
   // What is mixed may be about earlier turns.
   if (term.kind === "mixed") return false;
   if (isOrderFree(term, source)) return true;
-  return subterms(term).length > 0 && subterms(term).every((part) => isOfOwnIteration(part, loop, source));
+  return subterms(term).length > 0 && subterms(term).every((subterm) => isOfOwnIteration(subterm, loop, source));
 }
 
 function isSameRead(one: Term, other: Term): boolean {
@@ -231,11 +231,11 @@ function isSameRead(one: Term, other: Term): boolean {
 /** Whether a value is different for each element of the source. */
 function isIdentifying(term: Term, loop: Term, source: Source): boolean {
   const path = columnsOf(term, loop);
-  return path !== undefined && tellsApart(path, loop, source);
+  return path !== undefined && isUniqueAt(path, loop, source);
 }
 
 /** Whether elements of a list have something different each at this path. Those of a list of values have nothing. */
-function tellsApart(path: readonly string[], loop: Term, source: Source): boolean {
+function isUniqueAt(path: readonly string[], loop: Term, source: Source): boolean {
   // Iterating a map of the state directly, lowering gives its keys for the elements, not pairs.
   if (loop.kind !== "pure") return source.kind === "field" ? path.length === 0 : source.isKey(path);
   const [first] = loop.args;
@@ -243,7 +243,7 @@ function tellsApart(path: readonly string[], loop: Term, source: Source): boolea
     case "array":
     case ".filter":
       if (first?.kind === "read") return isPath(path, source.kind === "field" && source.isMap ? ["0"] : []);
-      return first !== undefined && tellsApart(path, first, source);
+      return first !== undefined && isUniqueAt(path, first, source);
     case ".keys":
     case "Object.keys":
       return isPath(path, []);
@@ -271,7 +271,7 @@ function mentions(term: Term, source: Source): boolean {
     return isPath(term.path.slice(0, length), source.path.slice(0, length));
   }
   if (term.kind === "read" && isSourceRead(term.cell.field, term.cell.keys.length, source)) return true;
-  return subterms(term).some((part) => mentions(part, source));
+  return subterms(term).some((subterm) => mentions(subterm, source));
 }
 
 function isPath(one: readonly string[], other: readonly string[]): boolean {

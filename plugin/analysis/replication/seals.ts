@@ -16,7 +16,7 @@ export interface Seal {
 }
 
 /** A column that depends on what is spread, and is no union of what the partitions have. */
-export interface NoSeal {
+export interface UnsealableColumn {
   readonly path: readonly string[];
   readonly term: Term;
 }
@@ -25,7 +25,7 @@ export interface NoSeal {
 export function findSeals(
   payload: Term,
   state: PartitionedState,
-): { readonly seals: readonly Seal[]; readonly others: readonly NoSeal[] } {
+): { readonly seals: readonly Seal[]; readonly others: readonly UnsealableColumn[] } {
   const found = sealsIn(payload, [], state);
   return {
     seals: found.flatMap((one) => ("column" in one ? [one] : [])),
@@ -33,7 +33,7 @@ export function findSeals(
   };
 }
 
-function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | NoSeal)[] {
+function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | UnsealableColumn)[] {
   if (!dependsOnPartitioned(term, state)) return [];
   if (path.length > 0) {
     const seal = sealOf(term, path, state);

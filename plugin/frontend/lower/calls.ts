@@ -7,8 +7,7 @@ import {
   type Identifier,
   type MethodDeclaration,
 } from "ts-morph";
-import { leavesOf, replaceTerm } from "../../analysis/dependencies/equations.ts";
-import { KEY } from "../../analysis/dependencies/key.ts";
+import { KEY, leavesOf, replaceTerm } from "../../analysis/dependencies/equations.ts";
 import { isPrintable, unexportedIn } from "../../analysis/dependencies/printableKey.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { sameTerm, type Primitive, type Term } from "../../model/term.ts";

@@ -1,5 +1,5 @@
 import { Node, type CallExpression } from "ts-morph";
-import { HALVES } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
 import type { Term } from "../../model/term.ts";
 import { callPerElement } from "./callbacks.ts";
 import type { Frame } from "./frames.ts";
@@ -50,7 +50,7 @@ export function callOnData(
     return callPerElement(interpreter, data(term), method, args, call);
   }
   if (THROWING.has(method)) context.mayThrow(`${method} throws for some arguments`, call);
-  if (callMayCut(call)) context.mayThrow(HALVES, call);
+  if (callMayCut(call)) context.mayThrow(SPLITS_SURROGATE_PAIR, call);
   const result = pure(`.${method}`, [term, ...args.map((arg) => interpreter.observe(arg, call))]);
   return ARRAY_MAKING.has(method) && call.getType().isArray()
     ? freshArray(result, context.currentGuard())

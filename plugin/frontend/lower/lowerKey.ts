@@ -1,6 +1,6 @@
 /** A key that is given as a function of the message and its sender, as terms. */
 import type { ArrowFunction, ClassDeclaration, FunctionExpression, Node, SourceFile } from "ts-morph";
-import { HALVES } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { askAnew } from "../syntax/ask.ts";
@@ -38,15 +38,15 @@ export function lowerKey(
     value.object.spreads.length === 0;
   const values = isTuple ? [...value.object.fields.values()] : [value];
   const parts = values.map((part) => (part.kind === "fresh" ? termOf(part) : interpreter.observe(part, key)));
-  const { effects, throws, notUnderstood } = context.collected();
+  const { effects, throws, opaque } = context.collected();
   return {
     parts,
     problems: [
-      ...notUnderstood,
+      ...opaque,
       ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
       // Half a character cannot be sent, but it can be hashed.
       ...throws
-        .filter(({ why }) => why !== HALVES)
+        .filter(({ why }) => why !== SPLITS_SURROGATE_PAIR)
         .map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
     ],
   };

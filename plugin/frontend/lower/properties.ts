@@ -1,5 +1,5 @@
 import { Node, type ElementAccessExpression, type Expression } from "ts-morph";
-import { HALVES } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
 import { writtenKey, type Term } from "../../model/term.ts";
 import { instanceGetter } from "../syntax/lineage.ts";
 import type { Frame } from "./frames.ts";
@@ -128,7 +128,7 @@ export function readProperty(interpreter: Interpreter, receiver: Value, name: st
 /** `receiver[key]` */
 export function readElement(interpreter: Interpreter, receiver: Value, key: Term, node: Node): Value {
   if (Node.isElementAccessExpression(node) && elementMayBeHalf(node.getExpression())) {
-    interpreter.context.mayThrow(HALVES, node);
+    interpreter.context.mayThrow(SPLITS_SURROGATE_PAIR, node);
   }
   if (key.kind === "literal" && (typeof key.value === "string" || typeof key.value === "number")) {
     if (receiver.kind === "data" || receiver.kind === "fresh")

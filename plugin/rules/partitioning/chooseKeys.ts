@@ -3,16 +3,16 @@ import { solveKeys, type KeyAnalysis, type KeyGroup, type KeyPolicy } from "../.
 import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import type { KeyBlocker } from "../../analysis/keys/keyBlockers.ts";
 import {
-  columnFlaw,
+  findRoutingProblem,
   isRouteTerm,
   narrowness,
   routableKeys,
-  toKeyTerm,
+  toRouteTerm,
   type KeyTerm,
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
-import { printOwnership } from "../../analysis/dependencies/ownership.ts";
-import { byPartitioning } from "../../analysis/keys/partitioning.ts";
+import { ownershipId } from "../../analysis/dependencies/ownership.ts";
+import { rankByCardinality } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import type { Forward } from "../../model/component.ts";
@@ -40,7 +40,7 @@ export interface ChosenKeys {
 
 /** Why a key cannot be had: for reasons of state, or because the piece of a handler that is routed does not see it. */
 export type Blocker =
-  KeyBlocker | RecoveryBlocker | { readonly kind: "out-of-reach"; readonly forward: Forward; readonly key: RouteTerm };
+  KeyBlocker | RecoveryBlocker | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm };
 
 export function chooseKeys(step: Spreading, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
   const solved = analysis.groups.map((group) => solveGroup(step, problem, group));
@@ -110,7 +110,7 @@ function startingEntries(protocol: Protocol, role: Role, handler: Handler): Reco
         kind: "recovery",
         handler: handler.name,
         span: access.span,
-        flaw: { kind: "starts-with", field: access.cell.field },
+        reason: { kind: "initial-entries", field: access.cell.field },
       };
 }
 
@@ -122,13 +122,13 @@ function otherPartition(
 ): RecoveryBlocker | undefined {
   // For each column of the key, one of the groups of handlers has the field.
   const ownerOf = (field: string): string =>
-    policies.map((groups) => groups.flatMap(({ through }) => through[field] ?? []).map(printOwnership)).join("; ");
+    policies.map((groups) => groups.flatMap(({ through }) => through[field] ?? []).map(ownershipId)).join("; ");
   const { accesses } = inferFootprint(role, handler);
   const [first] = accesses;
   const access = accesses.find(({ cell }) => first !== undefined && ownerOf(cell.field) !== ownerOf(first.cell.field));
   return access === undefined
     ? undefined
-    : { kind: "recovery", handler: handler.name, span: access.span, flaw: { kind: "other-entry", access } };
+    : { kind: "recovery", handler: handler.name, span: access.span, reason: { kind: "other-entry", access } };
 }
 
 interface Solved {
@@ -139,11 +139,11 @@ interface Solved {
 
 function solveGroup(step: Spreading, problem: KeyProblem, group: KeyGroup): Solved {
   const messages = group.handlers.filter((name) => findHandler(step.role, name)?.trigger.kind === "message");
-  const wanted = messages.map((name) => ({ name, key: requestedFor(step, name) }));
-  const width = Math.max(0, ...wanted.map(({ key }) => key?.length ?? 0));
+  const requested = messages.map((name) => ({ name, key: requestedFor(step, name) }));
+  const width = Math.max(0, ...requested.map(({ key }) => key?.length ?? 0));
   if (width === 0) return chooseForGroup(step, group);
   const solutions = Array.from({ length: width }, (_, i) => {
-    const column = wanted.flatMap(({ name, key }) => (key?.[i] === undefined ? [] : [[name, key[i]] as const]));
+    const column = requested.flatMap(({ name, key }) => (key?.[i] === undefined ? [] : [[name, key[i]] as const]));
     return solveKeys(problem, group.handlers, new Map(column));
   });
   return {
@@ -189,44 +189,44 @@ interface FreeKey {
 
 function keyOfStateless(step: Spreading, handler: Handler | undefined): FreeKey {
   if (handler === undefined) return { key: [], blockers: [] };
-  const wanted = requestedFor(step, handler.name);
-  return wanted === undefined ? { key: anyKey(handler), blockers: [] } : freeKey(step.original, handler, wanted);
+  const requested = requestedFor(step, handler.name);
+  return requested === undefined ? { key: anyKey(handler), blockers: [] } : freeKey(step.original, handler, requested);
 }
 
 function keyOfForward(step: Spreading, forward: Forward): FreeKey {
   const handler = findHandler(step.original, forward.handler);
   if (handler === undefined) return { key: [], blockers: [] };
-  const wanted = requestedFor(step, forward.name);
-  if (wanted === undefined) {
+  const requested = requestedFor(step, forward.name);
+  if (requested === undefined) {
     return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
   }
-  const free = freeKey(step.original, handler, wanted);
+  const free = freeKey(step.original, handler, requested);
   return { ...free, blockers: [...free.blockers, ...unreachable(step, forward, free.key)] };
 }
 
 /** The parts of a key that the statement which was forwarded does not see. */
 function unreachable({ original }: Spreading, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
   const handler = findHandler(original, forward.handler);
-  return key.flatMap((part) =>
-    handler === undefined || !isRouteTerm(part) || keyReachesForward(handler, forward, part)
+  return key.flatMap((segment) =>
+    handler === undefined || !isRouteTerm(segment) || keyReachesForward(handler, forward, segment)
       ? []
-      : [{ kind: "out-of-reach", forward, key: part } as const],
+      : [{ kind: "out-of-scope", forward, key: segment } as const],
   );
 }
 
 /** The key that is asked for; none when the message lacks a column of it, since there is no state that would need it. */
-function freeKey(role: Role, handler: Handler, wanted: readonly RouteTerm[]): FreeKey {
-  const flaws = wanted.map((key) => ({ key, flaw: columnFlaw(handler, key, role) }));
-  if (flaws.some(({ flaw }) => flaw?.kind === "missing")) return { key: [], blockers: [] };
-  const blockers = flaws.flatMap(({ key, flaw }) =>
-    flaw === undefined ? [] : [{ kind: "column", handler: handler.name, key, flaw, access: undefined } as const],
+function freeKey(role: Role, handler: Handler, requested: readonly RouteTerm[]): FreeKey {
+  const reasons = requested.map((key) => ({ key, reason: findRoutingProblem(handler, key, role) }));
+  if (reasons.some(({ reason }) => reason?.kind === "missing")) return { key: [], blockers: [] };
+  const blockers = reasons.flatMap(({ key, reason }) =>
+    reason === undefined ? [] : [{ kind: "column", handler: handler.name, key, reason, access: undefined } as const],
   );
-  return { key: wanted, blockers };
+  return { key: requested, blockers };
 }
 
 function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => true): readonly RouteTerm[] {
   if (isFifo(handler)) return [{ kind: "sender" }];
-  const [best] = byPartitioning(handler, routableKeys(handler).filter(isUsable));
+  const [best] = rankByCardinality(handler, routableKeys(handler).filter(isUsable));
   return best === undefined ? [] : [best];
 }
 
@@ -234,5 +234,5 @@ function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => 
 function requestedFor({ by }: Spreading, name: string): readonly RouteTerm[] | undefined {
   if (by === undefined) return undefined;
   const key: RequestedKey | undefined = by.kind === "everywhere" ? by.key : by.keys[name];
-  return key?.map(toKeyTerm);
+  return key?.map(toRouteTerm);
 }

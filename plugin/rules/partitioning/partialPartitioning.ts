@@ -45,10 +45,10 @@ import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { divisionsOf, type Division } from "../../analysis/replication/divideState.ts";
-import { checkReplicated, type ReplicatedJudgement } from "../../analysis/replication/replicatedHandler.ts";
+import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
 import {
   findStartingEntries,
-  findUnspreadable,
+  findDivisionBlockers,
   type DivisionBlocker,
 } from "../../analysis/replication/divisionBlockers.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -106,7 +106,7 @@ function* attempts(step: Spreading): Generator<Attempt> {
 /** Undefined: what is left when the copies are left out cannot be spread by keys either. */
 function tryDivision(step: Spreading, division: Division): Attempt | undefined {
   const judged = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
-  const isKeyed = (one: ReplicatedJudgement): boolean => one.blockers.some(({ flaw }) => flaw.kind === "keyed");
+  const isKeyed = (one: ReplicationCheck): boolean => one.blockers.some(({ reason }) => reason.kind === "keyed");
   const everywhere = judged.filter((one) => !isKeyed(one));
   const torn = judged.filter(isKeyed);
   // A handler with a key is judged as if it did not write the copies: whether that alone is the matter.
@@ -117,7 +117,7 @@ function tryDivision(step: Spreading, division: Division): Attempt | undefined {
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
   const divided: readonly DivisionBlocker[] = [
-    ...findUnspreadable(division, rest.outcome),
+    ...findDivisionBlockers(division, rest.outcome),
     ...findStartingEntries(step.protocol, division),
     ...runsElsewhere(step, division),
   ];
@@ -131,23 +131,23 @@ function tryDivision(step: Spreading, division: Division): Attempt | undefined {
     refusals,
     isAlmost: isMeant(division, everywhere),
     proof: prove(step, division, rest.proof, everywhere),
-    outcome: { ...rest.outcome, replication: { coordinator: "coordinator", fields: [...division.copies], handlers } },
+    outcome: { ...rest.outcome, replication: { coordinator: "coordinator", fields: [...division.replicas], handlers } },
   };
 }
 
 function isMeant(
-  { copies }: Division,
-  everywhere: readonly (ReplicatedJudgement & { readonly handler: Handler })[],
+  { replicas: copies }: Division,
+  everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
 ): boolean {
   // A timer without a key cannot be had in any division: it is better to say that by itself.
-  if (everywhere.some(({ blockers }) => blockers.some(({ flaw }) => flaw.kind === "timer"))) return false;
+  if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   return everywhere.some(
     ({ handler, sealed }) => sealed.length > 0 || (copies.size > 0 && handler.trigger.kind === "message"),
   );
 }
 
 /** What is in all partitions is the same for all activations between two that change it: like configuration. */
-function withoutCopies(step: Spreading, { copies }: Division, handlers: readonly Handler[]): Spreading {
+function withoutCopies(step: Spreading, { replicas: copies }: Division, handlers: readonly Handler[]): Spreading {
   const mine = new Set(handlers.map(({ name }) => name));
   const fields = step.role.fields.map((field) =>
     copies.has(field.name) ? { ...field, is: { kind: "configuration" } as const } : field,
@@ -191,9 +191,9 @@ function distinctSeals(blockers: readonly SealBlocker[]): readonly SealBlocker[]
 
 function prove(
   step: Spreading,
-  { copies, others }: Division,
+  { replicas: copies, others }: Division,
   keyed: Proof,
-  everywhere: readonly (ReplicatedJudgement & { readonly handler: Handler })[],
+  everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
 ): Proof {
   const fields = [...copies];
   const together = everywhere.map(({ handler }) => handler.name);

@@ -88,9 +88,9 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
       const access = [...problem.footprints.values()]
         .flatMap(({ accesses }) => accesses)
         .find(({ cell }) => cell.field === field);
-      const wanted =
+      const route =
         access === undefined ? undefined : policies[0]?.flatMap(({ keys }) => keys[access.handler] ?? [])[0];
-      return access === undefined || wanted === undefined ? [] : [{ kind: "owner-unknown", access, wanted }];
+      return access === undefined || route === undefined ? [] : [{ kind: "owner-unknown", access, route }];
     }),
   };
 }

@@ -20,7 +20,7 @@
  * So conflict order is that of partial partitioning. External order: the message leaves after τ(a), and an external receiver
  * gets exactly the original's payload, iteration order included. Channel order: a `@Fifo` handler takes no sealed message.
  */
-import { findOrderSeen, type OrderSeen } from "../../analysis/replication/sealConsumers.ts";
+import { findOrderDependence, type OrderDependence } from "../../analysis/replication/sealConsumers.ts";
 import type { SealedSend } from "../../analysis/replication/replicatedHandler.ts";
 import type { Seal } from "../../analysis/replication/seals.ts";
 import { findHandler, findRole, type Protocol } from "../../model/protocol.ts";
@@ -30,7 +30,7 @@ export interface SealBlocker {
   readonly seal: Seal;
   readonly receiver: string;
   /** Undefined: the receiver is outside of the system, where anything may be seen. */
-  readonly seen: OrderSeen | undefined;
+  readonly seen: OrderDependence | undefined;
 }
 
 export function checkSealing(protocol: Protocol, send: SealedSend): readonly SealBlocker[] {
@@ -44,6 +44,6 @@ function checkSeal(protocol: Protocol, send: SealedSend, seal: Seal, receiver: s
   const role = findRole(protocol, receiver);
   const handler = role === undefined ? undefined : findHandler(role, send.effect.message);
   if (role === undefined || role.external || handler === undefined) return { send, seal, receiver, seen: undefined };
-  const seen = findOrderSeen(protocol, role, handler, seal);
+  const seen = findOrderDependence(protocol, role, handler, seal);
   return seen === undefined ? undefined : { send, seal, receiver, seen };
 }

@@ -2,7 +2,7 @@
 import { inferMessageFlow, sendersOf, type Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
 import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
-import { printKey, routableKeys, type ColumnFlaw } from "../../../analysis/keys/keyTerms.ts";
+import { printKey, routableKeys, type RoutingProblem } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
@@ -13,17 +13,17 @@ import { quoteAccess, verbOf } from "../../wording.ts";
 
 export function columnReason(step: Spreading, blocker: Extract<KeyBlocker, { kind: "column" }>): KeyReason {
   const { role } = step;
-  const { key, flaw, access } = blocker;
+  const { key, reason, access } = blocker;
   const handler = findHandler(role, blocker.handler);
   const span = handler?.payload?.span ?? handler?.nameSpan ?? role.nameSpan;
   const name = printKey(key);
-  switch (flaw.kind) {
+  switch (reason.kind) {
     case "missing":
       return isForwarded(key) ? forwarded(step, blocker) : missing(step, blocker);
     case "not-a-key":
       return {
         code: "RVN310",
-        because: `\`${name}\` of \`${blocker.handler}\` has type \`${flaw.type}\`; only strings, numbers, bigints and booleans are keys.`,
+        because: `\`${name}\` of \`${blocker.handler}\` has type \`${reason.type}\`; only strings, numbers, bigints and booleans are keys.`,
         span,
         scenario: [
           "Two messages carry objects that look alike and are two objects: whether they are one key is not defined.",
@@ -44,14 +44,14 @@ export function columnReason(step: Spreading, blocker: Extract<KeyBlocker, { kin
     case "unexported":
     case "throws":
     case "not-computable":
-      return unevaluable(blocker, flaw, span, name);
+      return unevaluable(blocker, reason, span, name);
   }
 }
 
 /** The senders would have to evaluate a function, and cannot. */
 function unevaluable(
   { handler, access }: Extract<KeyBlocker, { kind: "column" }>,
-  flaw: Extract<ColumnFlaw, { readonly kind: "unexported" | "throws" | "not-computable" }>,
+  reason: Extract<RoutingProblem, { readonly kind: "unexported" | "throws" | "not-computable" }>,
   span: Span,
   name: string,
 ): KeyReason {
@@ -60,9 +60,9 @@ function unevaluable(
     span: access?.span ?? span,
     related: [{ message: `The message of \`${handler}\`.`, span }],
   } as const;
-  switch (flaw.kind) {
+  switch (reason.kind) {
     case "unexported": {
-      const distinct = [...new Set(flaw.functions)];
+      const distinct = [...new Set(reason.functions)];
       const functions = names(distinct);
       return {
         ...common,
@@ -77,7 +77,7 @@ function unevaluable(
       return {
         ...common,
         because: `the senders of \`${handler}\` would have to compute \`${name}\`, which may throw, or not come to an end.`,
-        related: [...common.related, { message: "Here it may fail.", span: flaw.span }],
+        related: [...common.related, { message: "Here it may fail.", span: reason.span }],
         scenario: [
           `A message comes for which \`${name}\` fails: as written, \`${handler}\` fails, and its sender knows nothing of it.`,
           "Computed by the sender, it is the sender that fails, and all that it did for another message is undone.",

@@ -1,5 +1,5 @@
 /** Why keys that are functions of columns do not agree: what they are, and what is missing. */
-import type { PartFlaw } from "../../../analysis/dependencies/compoundKeys.ts";
+import type { Ambiguity } from "../../../analysis/dependencies/compoundKeys.ts";
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
 import type { Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
@@ -33,25 +33,25 @@ export function functionReason(step: Spreading, blocker: FunctionBlocker): KeyRe
 
 function compositeReason(
   { protocol }: Spreading,
-  { access, key, wanted, flaw }: Extract<FunctionBlocker, { kind: "composite" }>,
+  { access, key, route, reason }: Extract<FunctionBlocker, { kind: "composite" }>,
 ): KeyReason {
   const { field } = access.cell;
-  const part = printKey(wanted);
+  const part = printKey(route);
   return {
     code: "RVN321",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, from which \`${part}\` cannot be told: ${whyNotTold(flaw)}.`,
+    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, from which \`${part}\` cannot be told: ${whyNotTold(reason)}.`,
     span: access.span,
     scenario: [
-      `Two messages differ in \`${part}\`, and what is put together from their columns is one key: ${exampleOf(flaw)}.`,
+      `Two messages differ in \`${part}\`, and what is put together from their columns is one key: ${exampleOf(reason)}.`,
       `They are routed to two partitions, so one entry of \`${field}\` exists twice.`,
     ],
-    help: `Use nested maps, \`${field}\` by \`${part}\` and then by the rest; or partition by \`${print(key)}\` as a whole, if every access allows that.${mendOf(flaw)}`,
+    help: `Use nested maps, \`${field}\` by \`${part}\` and then by the rest; or partition by \`${print(key)}\` as a whole, if every access allows that.${mendOf(reason)}`,
   };
 }
 
-function whyNotTold(flaw: PartFlaw): string {
-  switch (flaw) {
-    case "two-texts":
+function whyNotTold(reason: Ambiguity): string {
+  switch (reason) {
+    case "two-strings":
       return "more than one of its parts may be any text, so where one ends is not certain";
     case "no-separator":
       return "what stands between its parts could belong to one of them";
@@ -62,9 +62,9 @@ function whyNotTold(flaw: PartFlaw): string {
   }
 }
 
-function exampleOf(flaw: PartFlaw): string {
-  switch (flaw) {
-    case "two-texts":
+function exampleOf(reason: Ambiguity): string {
+  switch (reason) {
+    case "two-strings":
       return '"a" and "bc" joined are "ab" and "c" joined';
     case "no-separator":
       return "1 and 23 joined are 12 and 3 joined";
@@ -75,9 +75,9 @@ function exampleOf(flaw: PartFlaw): string {
   }
 }
 
-function mendOf(flaw: PartFlaw): string {
-  switch (flaw) {
-    case "two-texts":
+function mendOf(reason: Ambiguity): string {
+  switch (reason) {
+    case "two-strings":
       return " `JSON.stringify([a, b])` keeps texts apart.";
     case "no-separator":
       return " A separator that no number has, such as `/`, keeps numbers apart.";
@@ -90,16 +90,16 @@ function mendOf(flaw: PartFlaw): string {
 
 function otherFunctionReason(
   { protocol }: Spreading,
-  { access, key, wanted, other }: Extract<FunctionBlocker, { kind: "other-function" }>,
+  { access, key, route, other }: Extract<FunctionBlocker, { kind: "other-function" }>,
 ): KeyReason {
   const { field } = access.cell;
   return {
     code: "RVN322",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, and the messages would be routed by \`${printKey(wanted)}\`, which is another function, or of something else.`,
+    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, and the messages would be routed by \`${printKey(route)}\`, which is another function, or of something else.`,
     span: access.span,
     related: other === undefined ? [] : [{ message: `\`${other.handler}\` uses \`${field}\` here.`, span: other.span }],
     scenario: [
-      `Two messages have one value of \`${print(key)}\`, and two of \`${printKey(wanted)}\`: they go to two partitions.`,
+      `Two messages have one value of \`${print(key)}\`, and two of \`${printKey(route)}\`: they go to two partitions.`,
       `Each finds a \`${field}\` without what the other did there.`,
     ],
     help: `Key all that one message touches by one function of the same columns, and partition by that.`,
@@ -108,10 +108,10 @@ function otherFunctionReason(
 
 function twoFormsReason(
   { protocol }: Spreading,
-  { access, wanted, other }: Extract<FunctionBlocker, { kind: "two-forms" }>,
+  { access, route, other }: Extract<FunctionBlocker, { kind: "two-forms" }>,
 ): KeyReason {
   const { field } = access.cell;
-  const column = printKey(wanted);
+  const column = printKey(route);
   const computed = other.cell.keys.map(print).join(", ");
   return {
     code: "RVN322",
@@ -128,12 +128,12 @@ function twoFormsReason(
 
 function unreliableReason(
   step: Spreading,
-  { access, key, wanted, equation }: Extract<FunctionBlocker, { kind: "unreliable" }>,
+  { access, key, route, equation }: Extract<FunctionBlocker, { kind: "unreliable" }>,
 ): KeyReason {
   const { protocol } = step;
   const { field } = access.cell;
-  const place = `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, and the messages would be routed by \`${printKey(wanted)}\``;
-  if (equation.why.kind === "rests") return restsReason(step, place, access, equation.why);
+  const place = `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, and the messages would be routed by \`${printKey(route)}\``;
+  if (equation.why.kind === "circular") return restsReason(step, place, access, equation.why);
   const { by } = equation.why;
   const known = `\`${print(equation.of)}\` is \`${print(equation.is)}\``;
   return {
@@ -155,7 +155,7 @@ function restsReason(
   { component, role }: Spreading,
   place: string,
   access: FunctionBlocker["access"],
-  { from, to, path }: Extract<UnreliableEquation["why"], { kind: "rests" }>,
+  { from, to, path }: Extract<UnreliableEquation["why"], { kind: "circular" }>,
 ): KeyReason {
   const [first] = path;
   const way = list(
@@ -182,17 +182,17 @@ function restsReason(
 
 function ownerReason(
   { protocol }: Spreading,
-  { access, wanted }: Extract<FunctionBlocker, { kind: "owner-unknown" }>,
+  { access, route }: Extract<FunctionBlocker, { kind: "owner-unknown" }>,
 ): KeyReason {
   const { field } = access.cell;
   return {
     code: "RVN325",
-    because: `\`${field}\` is durable, and from the key of ${quoteAccess(protocol, access)} in \`${access.handler}\` nobody can compute \`${printKey(wanted)}\`, so entries could not be found, or moved, on storage.`,
+    because: `\`${field}\` is durable, and from the key of ${quoteAccess(protocol, access)} in \`${access.handler}\` nobody can compute \`${printKey(route)}\`, so entries could not be found, or moved, on storage.`,
     span: access.span,
     scenario: [
-      `The number of partitions is changed: every entry of \`${field}\` has to go to the partition of its \`${printKey(wanted)}\`, which its key does not tell.`,
+      `The number of partitions is changed: every entry of \`${field}\` has to go to the partition of its \`${printKey(route)}\`, which its key does not tell.`,
     ],
-    help: `Keep \`${field}\` under \`${printKey(wanted)}\` first, in nested maps; or do not make it durable.`,
+    help: `Keep \`${field}\` under \`${printKey(route)}\` first, in nested maps; or do not make it durable.`,
   };
 }
 

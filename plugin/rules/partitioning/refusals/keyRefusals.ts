@@ -90,7 +90,7 @@ export function refuseMissingKey(step: Spreading): Diagnostic {
 
 function reasonOf(step: Spreading, blocker: Blocker): KeyReason {
   switch (blocker.kind) {
-    case "out-of-reach":
+    case "out-of-scope":
       return {
         code: "RVN305",
         because: `the statement of \`${blocker.forward.handler}\` that moved there does not see \`${printKey(blocker.key)}\`, so the message that is forwarded cannot be routed by it.`,
@@ -203,19 +203,19 @@ function twoKeysReason(
 }
 
 function otherKeyReason({ protocol, role }: Spreading, blocker: Extract<Blocker, { kind: "other-key" }>): KeyReason {
-  const { access, key, wanted, other } = blocker;
+  const { access, key, route, other } = blocker;
   const handler = findHandler(role, access.handler);
   const { field } = access.cell;
   return {
     code: "RVN304",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${printIn(handler, key)}\`, and the messages would be routed by \`${printIn(handler, wanted)}\`.`,
+    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${printIn(handler, key)}\`, and the messages would be routed by \`${printIn(handler, route)}\`.`,
     span: access.span,
     related: other === undefined ? [] : [{ message: `\`${other.handler}\` uses \`${field}\` here.`, span: other.span }],
     scenario: [
-      `Two messages for ${exampleCell(handler, access.cell)} have different values of \`${printIn(handler, wanted)}\`, so they go to two partitions.`,
+      `Two messages for ${exampleCell(handler, access.cell)} have different values of \`${printIn(handler, route)}\`, so they go to two partitions.`,
       `Each finds a \`${field}\` without what the other did there: what belongs together never meets.`,
     ],
-    help: `Partition by \`${key.kind === "payload" || key.kind === "sender" ? printKey(key) : printTerm(key)}\`, if every access allows that, or key \`${field}\` by \`${printIn(handler, wanted)}\`.`,
+    help: `Partition by \`${key.kind === "payload" || key.kind === "sender" ? printKey(key) : printTerm(key)}\`, if every access allows that, or key \`${field}\` by \`${printIn(handler, route)}\`.`,
   };
 }
 
@@ -337,7 +337,7 @@ function wantedBy(blocker: Blocker): string | undefined {
   switch (blocker.kind) {
     case "column":
       return isForwarded(blocker.key) ? undefined : printKey(blocker.key);
-    case "out-of-reach":
+    case "out-of-scope":
       return printKey(blocker.key);
     case "other-key":
     case "composite":
@@ -345,13 +345,13 @@ function wantedBy(blocker: Blocker): string | undefined {
     case "two-forms":
     case "unreliable":
     case "owner-unknown":
-      return printKey(blocker.wanted);
+      return printKey(blocker.route);
     case "derived":
     case "from-state":
     case "per-element":
     case "constant":
     case "unknown":
-      return blocker.wanted === undefined ? undefined : printKey(blocker.wanted);
+      return blocker.route === undefined ? undefined : printKey(blocker.route);
     case "timer":
     case "keyless":
     case "whole":

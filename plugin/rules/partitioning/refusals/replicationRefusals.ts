@@ -25,9 +25,9 @@ interface Reason {
 }
 
 export function refuseReplication(step: Spreading, division: Division, blocker: ReplicationBlocker): Diagnostic {
-  const { flaw, span, handler } = blocker;
-  if (flaw.kind === "dark") return refuseOpaquePartitioning(step, { why: flaw.why, span, handler });
-  return refuse(step, span, reasonOf(step, division, handler, flaw));
+  const { reason, span, handler } = blocker;
+  if (reason.kind === "opaque") return refuseOpaquePartitioning(step, { why: reason.why, span, handler });
+  return refuse(step, span, reasonOf(step, division, handler, reason));
 }
 
 function refuse(step: Spreading, span: Span, { code, because, related = [], scenario, help }: Reason): Diagnostic {
@@ -38,24 +38,24 @@ function refuse(step: Spreading, span: Span, { code, because, related = [], scen
   });
 }
 
-type Understood = Exclude<ReplicationBlocker["flaw"], { readonly kind: "dark" }>;
+type Understood = Exclude<ReplicationBlocker["reason"], { readonly kind: "opaque" }>;
 
-function reasonOf(step: Spreading, division: Division, handler: string, flaw: Understood): Reason {
+function reasonOf(step: Spreading, division: Division, handler: string, reason: Understood): Reason {
   const everywhere = `\`${handler}\` ${whyEverywhere(step, division, handler)}, so every partition runs it`;
   const { protocol } = step;
-  switch (flaw.kind) {
+  switch (reason.kind) {
     case "keyed": {
-      const copy = flaw.write?.cell.field ?? "";
-      const entry = quoteAccess(protocol, flaw.access);
+      const copy = reason.write?.cell.field ?? "";
+      const entry = quoteAccess(protocol, reason.access);
       return {
         code: "RVN330",
         because:
           `\`${copy}\` would be a copy on every partition, and \`${handler}\` changes it whenever it comes to ${entry}, which is on one: ` +
           "every such message would run on all partitions, and nothing would be spread.",
         related:
-          flaw.write === undefined
+          reason.write === undefined
             ? []
-            : [{ message: `This changes \`${copy}\`, of which the node has one.`, span: flaw.write.span }],
+            : [{ message: `This changes \`${copy}\`, of which the node has one.`, span: reason.write.span }],
         scenario: [
           `\`${handler}\` runs on partition 0 and changes \`${copy}\` there; partition 1 does not hear of it.`,
           `\`${handler}\` runs on partition 1, for another key, and still finds the old \`${copy}\`: one node would have found the new one.`,
@@ -65,11 +65,11 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
           `what is below is ignored, and where it could be above, answer with a rejection instead of changing \`${copy}\`.`,
       };
     }
-    case "copy-from-entries": {
-      const copy = flaw.effect.kind === "write" ? flaw.effect.cell.field : "";
+    case "replica-from-entries": {
+      const copy = reason.effect.kind === "write" ? reason.effect.cell.field : "";
       return {
         code: "RVN331",
-        because: `${everywhere}, and ${quote(protocol, flaw.effect.span, printEffect(flaw.effect))} makes \`${copy}\` depend on entries, of which each partition has its own.`,
+        because: `${everywhere}, and ${quote(protocol, reason.effect.span, printEffect(reason.effect))} makes \`${copy}\` depend on entries, of which each partition has its own.`,
         scenario: [
           `\`${handler}\` runs on partition 0, and on partition 1; each looks at its own entries.`,
           `\`${copy}\` has two values from then on.`,
@@ -79,31 +79,31 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
     }
     case "not-a-union": {
       const column =
-        flaw.column === undefined || flaw.column.length === 0 ? "the payload" : `\`${flaw.column.join(".")}\``;
+        reason.column === undefined || reason.column.length === 0 ? "the payload" : `\`${reason.column.join(".")}\``;
       return {
         code: "RVN332",
-        because: `${everywhere}, and ${column} of ${quote(protocol, flaw.effect.span, flaw.effect.message)} is no list of entries that could be put together from those of the partitions.`,
+        because: `${everywhere}, and ${column} of ${quote(protocol, reason.effect.span, reason.effect.message)} is no list of entries that could be put together from those of the partitions.`,
         scenario: [
           `\`${handler}\` runs on partition 0 and on partition 1; each has a part of the entries.`,
-          `What they know of ${column} does not add up to what one node would have sent as \`${flaw.effect.message}\`.`,
+          `What they know of ${column} does not add up to what one node would have sent as \`${reason.effect.message}\`.`,
         ],
-        help: `Send the entries themselves, one element for each (\`[...entries.values()]\`, a map, a record), and let \`${flaw.effect.roles.join("` or `")}\` compute the rest.`,
+        help: `Send the entries themselves, one element for each (\`[...entries.values()]\`, a map, a record), and let \`${reason.effect.roles.join("` or `")}\` compute the rest.`,
       };
     }
     case "sent-by-entries":
       return {
         code: "RVN333",
-        because: `${everywhere}, and whether, to whom or what ${quote(protocol, flaw.effect.span, flaw.effect.message)} sends depends on several entries together, of which each partition has its own.`,
+        because: `${everywhere}, and whether, to whom or what ${quote(protocol, reason.effect.span, reason.effect.message)} sends depends on several entries together, of which each partition has its own.`,
         scenario: [
           `\`${handler}\` runs on partition 0, where there are such entries, and on partition 1, where there are none.`,
-          `One sends \`${flaw.effect.message}\` and the other does not; one node would have decided once.`,
+          `One sends \`${reason.effect.message}\` and the other does not; one node would have decided once.`,
         ],
-        help: `Send \`${flaw.effect.message}\` whatever the entries are, or one for each entry in a loop over all.`,
+        help: `Send \`${reason.effect.message}\` whatever the entries are, or one for each entry in a loop over all.`,
       };
     case "other-entry":
       return {
         code: "RVN334",
-        because: `${everywhere}, each for its own entries, and ${quote(protocol, flaw.effect.span, printEffect(flaw.effect))} is not about the entry of one turn of a loop over them.`,
+        because: `${everywhere}, each for its own entries, and ${quote(protocol, reason.effect.span, printEffect(reason.effect))} is not about the entry of one turn of a loop over them.`,
         scenario: [
           `\`${handler}\` runs on partition 0, which changes an entry that belongs to partition 1.`,
           "Partition 1 keeps what it had; partition 0 has an entry that nobody asks for.",
@@ -113,7 +113,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
     case "throws":
       return {
         code: "RVN337",
-        because: `${everywhere}, and this may throw on one of them and not on another (${flaw.site.why}).`,
+        because: `${everywhere}, and this may throw on one of them and not on another (${reason.site.why}).`,
         scenario: [
           `\`${handler}\` runs on partition 0, where it throws and is undone, and on partition 1, where it does not.`,
           "The two differ from then on; one node would have done all of it, or nothing.",
@@ -122,7 +122,7 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
       };
     case "journal":
     case "timer":
-      return onceReason(step, everywhere, handler, quote(protocol, flaw.effect.span, printEffect(flaw.effect)));
+      return onceReason(step, everywhere, handler, quote(protocol, reason.effect.span, printEffect(reason.effect)));
     case "fifo":
       return {
         code: "RVN312",
@@ -136,18 +136,18 @@ function reasonOf(step: Spreading, division: Division, handler: string, flaw: Un
     case "two-ways":
       return {
         code: "RVN339",
-        because: `${everywhere}, and \`${flaw.effect.message}\` is sent by one of them in one place, and by each in another.`,
-        related: [{ message: "The same message is sent here in another way.", span: flaw.other.span }],
+        because: `${everywhere}, and \`${reason.effect.message}\` is sent by one of them in one place, and by each in another.`,
+        related: [{ message: "The same message is sent here in another way.", span: reason.other.span }],
         scenario: [
-          `\`${handler}\` sends \`${flaw.effect.message}\`: once for the node, or once for each partition.`,
+          `\`${handler}\` sends \`${reason.effect.message}\`: once for the node, or once for each partition.`,
           "By its name alone nobody can tell a whole message from a part of one.",
         ],
-        help: `Give one of the two another name than \`${flaw.effect.message}\`.`,
+        help: `Give one of the two another name than \`${reason.effect.message}\`.`,
       };
   }
 }
 
-function whyEverywhere({ role }: Spreading, { copies }: Division, name: string): string {
+function whyEverywhere({ role }: Spreading, { replicas: copies }: Division, name: string): string {
   const handler = findHandler(role, name);
   const written =
     handler === undefined ? [] : inferFootprint(role, handler).accesses.filter(({ write }) => write !== undefined);
@@ -204,7 +204,7 @@ function divisionReason(step: Spreading, division: Division, blocker: DivisionBl
         ],
         help: "Keep both under the same key.",
       };
-    case "starts-with":
+    case "initial-entries":
       return {
         code: "RVN340",
         because: `\`${blocker.field}\` does not start empty, and ${together} ${division.replicated.length === 1 ? "goes" : "go"} through all of it on every partition.`,

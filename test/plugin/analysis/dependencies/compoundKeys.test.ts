@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { compoundOf, readPart } from "../../../../plugin/analysis/dependencies/compoundKeys.ts";
+import { compoundOf, readSegment } from "../../../../plugin/analysis/dependencies/compoundKeys.ts";
 import type { Column } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler } from "../../../support/model.ts";
@@ -30,7 +30,7 @@ function template(texts: readonly string[]): Term {
 }
 
 function flawsOf(texts: readonly string[], types: readonly Type[]): readonly (string | undefined)[] | undefined {
-  return compoundOf(handlerOf(types), template(texts))?.parts.map(({ flaw }) => flaw);
+  return compoundOf(handlerOf(types), template(texts))?.segments.map(({ reason }) => reason);
 }
 
 describe("compoundOf", () => {
@@ -73,7 +73,7 @@ describe("compoundOf", () => {
     [
       ["", "/", ""],
       ["string", "string"],
-      ["two-texts", "two-texts"],
+      ["two-strings", "two-strings"],
     ],
     [
       ["a", "/", ":", "z"],
@@ -90,8 +90,8 @@ describe("compoundOf", () => {
       ["number", "boolean"],
       ["no-separator", "no-separator"],
     ],
-  ])("judges %j of %j", (texts, types, flaws) => {
-    expect(flawsOf(texts, types)).toEqual(flaws);
+  ])("judges %j of %j", (texts, types, reasons) => {
+    expect(flawsOf(texts, types)).toEqual(reasons);
   });
 
   it("takes texts that are added up for a template", () => {
@@ -102,13 +102,13 @@ describe("compoundOf", () => {
 
   it("does not take a sum of numbers before a text for their texts", () => {
     const sum = pure("+", [pure("+", [column("c0"), column("c1")]), column("c2")]);
-    expect(compoundOf(handlerOf(["number", "number", "string"]), sum)?.parts).toHaveLength(2);
+    expect(compoundOf(handlerOf(["number", "number", "string"]), sum)?.segments).toHaveLength(2);
   });
 
   it("tells texts in JSON, but no numbers, of which some are null there", () => {
     const json = pure("JSON.stringify", [pure("array", [column("c0"), column("c1")])]);
-    const parts = compoundOf(handlerOf(["string", "number"]), json)?.parts.map(({ flaw }) => flaw);
-    expect(parts).toEqual([undefined, "number-in-json"]);
+    const segments = compoundOf(handlerOf(["string", "number"]), json)?.segments.map(({ reason }) => reason);
+    expect(segments).toEqual([undefined, "number-in-json"]);
   });
 
   it.each<[readonly Type[], readonly (string | undefined)[]]>([
@@ -124,9 +124,9 @@ describe("compoundOf", () => {
       ["string", "bigint"],
       ["type", "type"],
     ],
-  ])("judges the parts of JSON by all of their types: %j", (types, flaws) => {
+  ])("judges the parts of JSON by all of their types: %j", (types, reasons) => {
     const json = pure("JSON.stringify", [pure("array", [column("c0"), column("c1")])]);
-    expect(compoundOf(handlerOf(types), json)?.parts.map(({ flaw }) => flaw)).toEqual(flaws);
+    expect(compoundOf(handlerOf(types), json)?.segments.map(({ reason }) => reason)).toEqual(reasons);
   });
 
   const id = (term: Term): string | undefined => compoundOf(handlerOf(["string", "number"]), term)?.id;
@@ -162,8 +162,8 @@ describe("compoundOf", () => {
   it("can read no part of what a promised function or JSON has put together", () => {
     for (const term of [pure("f", [column("c0")], true), pure("JSON.stringify", [pure("array", [column("c0")])])]) {
       const compound = compoundOf(handlerOf(["string"]), term);
-      expect(compound?.parts).toHaveLength(1);
-      expect(compound === undefined ? column() : readPart(compound, 0, column())).toBeUndefined();
+      expect(compound?.segments).toHaveLength(1);
+      expect(compound === undefined ? column() : readSegment(compound, 0, column())).toBeUndefined();
     }
   });
 
@@ -219,13 +219,13 @@ describe("parts that can be told", () => {
         const compound = compoundOf(handlerOf(types), template(texts));
         const write = (row: readonly unknown[]): string =>
           texts.slice(1).reduce<string>((text, next, i) => `${text}${String(row[i])}${next}`, texts[0] ?? "");
-        compound?.parts.forEach(({ flaw }, i) => {
-          if (flaw !== undefined) return;
+        compound?.segments.forEach(({ reason }, i) => {
+          if (reason !== undefined) return;
           // Equal as keys are: 0 and -0 are one key.
           if (write(one) === write(other)) expect(one[i] === other[i]).toBe(true);
-          const part = readPart(compound, i, { kind: "payload", path: ["0"] });
-          expect(part).toBeDefined();
-          if (part !== undefined) expect(evaluate(part, write(one)) === one[i]).toBe(true);
+          const segment = readSegment(compound, i, { kind: "payload", path: ["0"] });
+          expect(segment).toBeDefined();
+          if (segment !== undefined) expect(evaluate(segment, write(one)) === one[i]).toBe(true);
         });
       }),
       { numRuns: 2000 },

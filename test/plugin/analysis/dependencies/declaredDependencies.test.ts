@@ -1,8 +1,8 @@
-import { restsOn } from "../../../../plugin/analysis/dependencies/declaredDependencies.ts";
+import { findStateDependentPath } from "../../../../plugin/analysis/dependencies/declaredDependencies.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
 /** Whether what this class body sends can lead to its message `ask`, depending on the state that these handlers touch. */
-function rests(body: string, handlers: readonly string[]): boolean {
+function circular(body: string, handlers: readonly string[]): boolean {
   const { protocol } = readSource(`
 @Role({ external: true }) export abstract class Client { abstract told(m: { value: string }): void; }
 @Role() export class Silent { @On() hear(m: { value: string }): void {} }
@@ -16,12 +16,12 @@ function rests(body: string, handlers: readonly string[]): boolean {
   ${body}
 }`);
   const role = roleOf(protocol, "Node");
-  return restsOn({ protocol, role, original: role, handlers }, "ask") !== undefined;
+  return findStateDependentPath({ protocol, role, original: role, handlers }, "ask") !== undefined;
 }
 
 const TELL = "for (const client of this.clients) client.told(m);";
 
-describe("restsOn", () => {
+describe("findStateDependentPath", () => {
   it.each([
     ["its guard", `@On() tell(m: { value: string }): void { if (this.known.has(m.value)) ${TELL} }`],
     [
@@ -48,7 +48,7 @@ describe("restsOn", () => {
        @After("late") tell(): void { const m = { value: "late" }; ${TELL} }`,
     ],
   ])("sees that what is sent depends on the state by %s", (_, body) => {
-    expect(rests(body, ["ask"])).toBe(true);
+    expect(circular(body, ["ask"])).toBe(true);
   });
 
   it.each([
@@ -68,13 +68,13 @@ describe("restsOn", () => {
     ],
     ["leads nowhere", "@On() tell(m: { value: string }): void { if (this.known.has(m.value)) this.silent.hear(m); }"],
   ])("does not mind what %s", (_, body) => {
-    expect(rests(body, ["ask"])).toBe(false);
+    expect(circular(body, ["ask"])).toBe(false);
   });
 
   it("counts what a timer of the component sends, which is pending or not", () => {
     const body = `@On() keep(m: { value: string }): void { this.timers.late.set(10); }
        @After("late") tell(): void { const m = { value: "late" }; ${TELL} }`;
-    expect(rests(body, ["ask"])).toBe(false);
-    expect(rests(body, ["ask", "keep", "tell"])).toBe(true);
+    expect(circular(body, ["ask"])).toBe(false);
+    expect(circular(body, ["ask", "keep", "tell"])).toBe(true);
   });
 });

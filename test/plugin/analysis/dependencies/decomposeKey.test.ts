@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { takenApart } from "../../../../plugin/analysis/dependencies/decomposeKey.ts";
+import { decompose } from "../../../../plugin/analysis/dependencies/decomposeKey.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler } from "../../../support/model.ts";
 
@@ -28,22 +28,22 @@ function upTo(id: Term, find: string): Term {
   return pure(".slice", id, text(0), pure(find, id, text(":")));
 }
 
-describe("takenApart", () => {
+describe("decompose", () => {
   it("reads a free text up to the last separator", () => {
-    expect(takenApart(put, upTo(SHARD_FIRST, ".lastIndexOf"))).toEqual(SHARD);
+    expect(decompose(put, upTo(SHARD_FIRST, ".lastIndexOf"))).toEqual(SHARD);
   });
 
   it("does not read a free text up to the first separator, which may be in it", () => {
     const term = upTo(SHARD_FIRST, ".indexOf");
-    expect(takenApart(put, term)).toBe(term);
+    expect(decompose(put, term)).toBe(term);
     const split = pure(".0", pure(".split", SHARD_FIRST, text(":")));
-    expect(takenApart(put, split)).toBe(split);
+    expect(decompose(put, split)).toBe(split);
   });
 
   it("reads the text of a number up to the first separator, and the number from that", () => {
     for (const read of [upTo(NUMBER_FIRST, ".indexOf"), pure(".0", pure(".split", NUMBER_FIRST, text(":")))]) {
-      expect(takenApart(put, read)).toEqual(pure("String", NUMBER));
-      expect(takenApart(put, pure("Number", read))).toEqual(NUMBER);
+      expect(decompose(put, read)).toEqual(pure("String", NUMBER));
+      expect(decompose(put, pure("Number", read))).toEqual(NUMBER);
     }
   });
 
@@ -53,7 +53,7 @@ describe("takenApart", () => {
     const id = pure("`${}:${}`", SHARD, counted);
     const means = upTo({ kind: "payload", path: [] }, ".lastIndexOf");
     const shardOf: Term = { kind: "pure", name: "protocol.ts#shardOf", args: [id], injective: false, means };
-    expect(takenApart(put, shardOf)).toEqual(SHARD);
+    expect(decompose(put, shardOf)).toEqual(SHARD);
   });
 
   it("leaves functions of modules alone that take nothing apart, or that are not followed to the end", () => {
@@ -61,7 +61,7 @@ describe("takenApart", () => {
     const [key, shard] = [column(), upTo(column(), ".lastIndexOf")];
     for (const means of [pure(".trim", key), pure("??", shard, key)]) {
       const call: Term = { kind: "pure", name: "protocol.ts#shardOf", args: [id], injective: false, means };
-      expect(takenApart(put, call)).toBe(call);
+      expect(decompose(put, call)).toBe(call);
     }
   });
 
@@ -76,8 +76,8 @@ describe("takenApart", () => {
       pure("String", NUMBER),
     ],
     ["the text of a number", pure("+", pure("String", NUMBER)), NUMBER],
-  ])("reads %s", (_, term, part) => {
-    expect(takenApart(put, term)).toEqual(part);
+  ])("reads %s", (_, term, segment) => {
+    expect(decompose(put, term)).toEqual(segment);
   });
 
   it.each([
@@ -99,14 +99,14 @@ describe("takenApart", () => {
     ],
     ["a sum of texts", pure("+", pure("String", NUMBER), text("0"))],
   ])("does not take %s for a part", (_, term) => {
-    expect(takenApart(put, term)).toBe(term);
+    expect(decompose(put, term)).toBe(term);
   });
 
   it("takes a value for its default only where that is certain", () => {
     const read = upTo(SHARD_FIRST, ".lastIndexOf");
     const term = pure("??", read, text(""));
-    expect(takenApart(put, { ...term, certain: true } as Term)).toEqual(SHARD);
-    expect(takenApart(put, term)).toEqual(pure("??", SHARD, text("")));
+    expect(decompose(put, { ...term, certain: true } as Term)).toEqual(SHARD);
+    expect(decompose(put, term)).toEqual(pure("??", SHARD, text("")));
   });
 
   it("reads what the language reads", () => {

@@ -16,8 +16,8 @@ export const sized = (text: string, unit?: string): number => text.length * (uni
 @Role() export class Node { @On() keep(m: ${keep}, _from: Ref<Door>): void {} }
 @Role() export class Door { private readonly node = peer(() => Node); private readonly me = self(); ${door} }
 @Role() export class Gate { private readonly door = peer(() => Door); ${gate} }`);
-  const { kept = [], refuted = [] } = inferDependencies(protocol).get("Node.keep") ?? {};
-  return [...kept.map(print), ...refuted.map((one) => `not ${print(one)}`)];
+  const { established: established = [], refuted = [] } = inferDependencies(protocol).get("Node.keep") ?? {};
+  return [...established.map(print), ...refuted.map((one) => `not ${print(one)}`)];
 }
 
 const MARKED = "{ text: string; mark: number }";

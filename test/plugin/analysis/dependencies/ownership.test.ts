@@ -1,11 +1,11 @@
 import { compoundOf } from "../../../../plugin/analysis/dependencies/compoundKeys.ts";
-import { KEY } from "../../../../plugin/analysis/dependencies/key.ts";
+import { KEY } from "../../../../plugin/analysis/dependencies/equations.ts";
 import {
   applyOwnership,
   isSameOwnership,
-  ITSELF,
+  IDENTITY,
   ownershipsFor,
-  printOwnership,
+  ownershipId,
   toOwner,
 } from "../../../../plugin/analysis/dependencies/ownership.ts";
 import { keySegmentOf } from "../../../../plugin/analysis/keys/keyTerms.ts";
@@ -21,12 +21,12 @@ const HASH = "protocol.ts#hash";
 const KEPT = pure("`${}/${}`", A, N);
 
 const idOf = (term: Term): string => compoundOf(put, term)?.id ?? "";
-const first = { parts: [{ id: idOf(KEPT), index: 0 }], image: KEY };
+const first = { segments: [{ id: idOf(KEPT), index: 0 }], image: KEY };
 
 describe("ownershipsFor", () => {
   it("finds the key itself, a function of it, a part of it, and a function of that", () => {
-    expect(ownershipsFor(put, A, A, [])).toEqual([ITSELF]);
-    expect(ownershipsFor(put, A, pure(HASH, A), [])).toEqual([{ parts: [], image: pure(HASH, KEY) }]);
+    expect(ownershipsFor(put, A, A, [])).toEqual([IDENTITY]);
+    expect(ownershipsFor(put, A, pure(HASH, A), [])).toEqual([{ segments: [], image: pure(HASH, KEY) }]);
     expect(ownershipsFor(put, KEPT, A, [])).toEqual([first]);
     expect(ownershipsFor(put, KEPT, pure(HASH, A), [])).toEqual([{ ...first, image: pure(HASH, KEY) }]);
   });
@@ -36,7 +36,7 @@ describe("ownershipsFor", () => {
       { of: B, is: A },
       { of: A, is: B },
     ];
-    expect(ownershipsFor(put, A, B, equations)).toEqual([ITSELF]);
+    expect(ownershipsFor(put, A, B, equations)).toEqual([IDENTITY]);
   });
 
   it("finds none for what is about something else too, or about nothing", () => {
@@ -46,11 +46,11 @@ describe("ownershipsFor", () => {
 });
 
 it("tells ownerships apart by what they take and by the function, not by its name alone", () => {
-  const hashed = { parts: [], image: pure(HASH, KEY) };
+  const hashed = { segments: [], image: pure(HASH, KEY) };
   expect(isSameOwnership(hashed, { ...hashed })).toBe(true);
   expect(isSameOwnership(hashed, { ...hashed, image: pure("other.ts#hash", KEY) })).toBe(false);
-  expect(isSameOwnership(ITSELF, first)).toBe(false);
-  expect([ITSELF, hashed, first, { ...first, image: pure(HASH, KEY) }].map(printOwnership)).toEqual([
+  expect(isSameOwnership(IDENTITY, first)).toBe(false);
+  expect([IDENTITY, hashed, first, { ...first, image: pure(HASH, KEY) }].map(ownershipId)).toEqual([
     "",
     "hash(m)",
     "part 0 of `${}/${}` of string, number",
@@ -73,7 +73,7 @@ describe("applyOwnership", () => {
 
 it("reads the part of the form of a key that an ownership is about", () => {
   const numbers = pure("`${}/${}`", N, N);
-  const ownership = { parts: [{ id: idOf(numbers), index: 0 }], image: KEY };
+  const ownership = { segments: [{ id: idOf(numbers), index: 0 }], image: KEY };
   expect(toOwner(ownership, 0, put, KEPT, [{ of: A, is: N }], keySegmentOf)).toMatchObject({ name: "Number" });
   expect(toOwner(ownership, 0, put, KEPT, [], keySegmentOf)).toBeUndefined();
 });

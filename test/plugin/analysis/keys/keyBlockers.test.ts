@@ -48,7 +48,7 @@ describe("a column that messages do not have", () => {
     expect(blockerTo(ID, { columns: ["id"], writes: [write("store", ID)] }, { get })).toMatchObject({
       kind: "column",
       handler: "get",
-      flaw: { kind: "optional" },
+      reason: { kind: "optional" },
     });
   });
 });
@@ -79,7 +79,7 @@ it("blames what is kept under another key than the rest", () => {
 });
 
 it("speaks of what cannot be relied on only where that would be enough", () => {
-  const scope = functions({ of: B, is: HASH, why: { kind: "rests", from: "a", to: "b", path: [] } });
+  const scope = functions({ of: B, is: HASH, why: { kind: "circular", from: "a", to: "b", path: [] } });
   const reads = (...others: readonly ReturnType<typeof read>[]): HandlerSketch => ({
     columns: ["a", "b", "c"],
     reads: [read("store", HASH, B), ...others],

@@ -1,5 +1,5 @@
 import {
-  columnFlaw,
+  findRoutingProblem,
   hasKeysAt,
   isKeyTerm,
   narrowness,
@@ -50,7 +50,7 @@ it("routes by columns, the sender, and functions of these", () => {
   expect(printKey(TIMER)).toBe("the timer's key");
 });
 
-describe("columnFlaw", () => {
+describe("findRoutingProblem", () => {
   const orElse = (value: Term, other: Term): KeyTerm => ({ ...pure("??", value, other), certain: true });
 
   it.each<readonly [KeyTerm | undefined, string | undefined]>([
@@ -71,14 +71,14 @@ describe("columnFlaw", () => {
     [pure("protocol.ts#(hash)", column("id")), "unexported"],
     [pure("protocol.ts#(hash)", text("a")), "unexported"],
     [pure("BigInt", column("id")), "not-computable"],
-  ])("of %j is %s", (key, flaw) => {
-    expect(key === undefined ? undefined : columnFlaw(put, key)?.kind).toBe(flaw);
+  ])("of %j is %s", (key, reason) => {
+    expect(key === undefined ? undefined : findRoutingProblem(put, key)?.kind).toBe(reason);
   });
 
   it("lets timers have the key that they were armed with, and nothing else", () => {
-    expect(columnFlaw(late, TIMER)).toBeUndefined();
-    expect(columnFlaw(late, pure("protocol.ts#(hash)", TIMER))).toBeUndefined();
-    expect(columnFlaw(late, sender as KeyTerm)).toEqual({ kind: "missing" });
+    expect(findRoutingProblem(late, TIMER)).toBeUndefined();
+    expect(findRoutingProblem(late, pure("protocol.ts#(hash)", TIMER))).toBeUndefined();
+    expect(findRoutingProblem(late, sender as KeyTerm)).toEqual({ kind: "missing" });
     expect(routableKeys(late)).toEqual([]);
     expect(routableKeys(put)).toEqual([ID, N, column("kind"), column("order", "sku"), sender]);
   });

@@ -29,10 +29,10 @@ const IN_PIECES: readonly string[] = [
   `const few = ["a"]; void [[...this.tags, ...few].join(), this.tags.forEach((id) => { ${TELL} })];`,
 ];
 
-const AS_ONE: readonly (readonly [body: string, flaw: string, at: string, positions?: KeyPositions])[] = [
+const AS_ONE: readonly (readonly [body: string, reason: string, at: string, positions?: KeyPositions])[] = [
   ['this.members.at("a").tell({ id: "a", n: 0 });', "outside-loop", "this.members"],
   [`for (const id of this.tags) { ${TELL} if (id === "x") throw new Error("x"); }`, "throws", "throw"],
-  ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.count });", "not-spread", "this.count"],
+  ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.count });", "not-partitioned", "this.count"],
   ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.tags.size });", "other-entry", "this.tags.size"],
   ['for (const id of this.tags) this.rows.delete(id + "x");', "other-entry", "this.rows"],
   ["for (const id of Object.keys(this.counts)) this.rows.delete(id);", "other-entry", "this.rows"],
@@ -44,31 +44,31 @@ const AS_ONE: readonly (readonly [body: string, flaw: string, at: string, positi
   ["for (const id of this.tags) this.journal.append({ id });", "writes", "this.journal"],
   ["for (const id of this.tags) for (const n of this.rows.keys()) this.rows.delete(n);", "pairs", "this.rows"],
   // What is there of other entries.
-  ["for (const id of this.tags) this.members.at(id).tell({ id: [...this.tags].join(), n: 0 });", "other-turns", "this"],
+  ["for (const id of this.tags) this.members.at(id).tell({ id: [...this.tags].join(), n: 0 });", "cross-iteration", "this"],
   [
     "for (const id of this.tags) this.members.at(id).tell({ id: [id].map(String).join(), n: 0 });",
-    "other-turns",
+    "cross-iteration",
     "this",
   ],
   // What one turn leaves behind for the next.
   [
     `let n = 0; for (const id of this.tags) { n += 1; const cells = this.grid.get(id); if (cells) if (cells.has(String(n))) ${TELL} }`,
-    "other-turns",
+    "cross-iteration",
     "this.members",
   ],
   [
     `let last = ""; for (const id of this.tags) { ${TELL} last = id; } for (const id of this.rows.keys()) ${TELL}`,
-    "other-turns",
+    "cross-iteration",
     "for",
   ],
-  ["let n = 0; for (const id of this.tags) { n += 1; this.members.at(id).tell({ id, n }); }", "other-turns", ""],
-  [`for (const id of this.tags) { if (id === "x") break; ${TELL} }`, "other-turns", ""],
-  [`let last = ""; for (const id of this.tags) { ${TELL} last = id; }`, "other-turns", "for"],
-  [`let last = ""; this.tags.forEach((id) => { ${TELL} last = id; });`, "other-turns", ""],
-  [`let n = 0; ["x"].forEach((a) => { n += a.length; for (const id of this.tags) ${TELL} });`, "other-turns", ""],
-  [`let last = ""; for (const a of ["x"]) for (const id of this.tags) { ${TELL} last = id + a; }`, "other-turns", ""],
-  [`const all: string[] = []; for (const id of this.tags) { ${TELL} all.push(id); }`, "other-turns", ""],
-  [`const say = (id: string): string => id; for (const id of this.tags) { ${TELL} say(id); }`, "other-turns", ""],
+  ["let n = 0; for (const id of this.tags) { n += 1; this.members.at(id).tell({ id, n }); }", "cross-iteration", ""],
+  [`for (const id of this.tags) { if (id === "x") break; ${TELL} }`, "cross-iteration", ""],
+  [`let last = ""; for (const id of this.tags) { ${TELL} last = id; }`, "cross-iteration", "for"],
+  [`let last = ""; this.tags.forEach((id) => { ${TELL} last = id; });`, "cross-iteration", ""],
+  [`let n = 0; ["x"].forEach((a) => { n += a.length; for (const id of this.tags) ${TELL} });`, "cross-iteration", ""],
+  [`let last = ""; for (const a of ["x"]) for (const id of this.tags) { ${TELL} last = id + a; }`, "cross-iteration", ""],
+  [`const all: string[] = []; for (const id of this.tags) { ${TELL} all.push(id); }`, "cross-iteration", ""],
+  [`const say = (id: string): string => id; for (const id of this.tags) { ${TELL} say(id); }`, "cross-iteration", ""],
 ];
 
 const bodies = [...IN_PIECES, ...AS_ONE.map(([body]) => body)];
@@ -98,7 +98,7 @@ const role = roleOf(protocol, "Node");
 function blockerOf(body: string, positions = SPREAD): readonly [string, string] | undefined {
   const handler = handlerOf(role, `again${String(bodies.indexOf(body))}`);
   const found = findRecoveryBlocker(role, handler, positions);
-  return found && [found.flaw.kind, textAt(protocol, found.span)];
+  return found && [found.reason.kind, textAt(protocol, found.span)];
 }
 
 describe("findRecoveryBlocker", () => {
@@ -107,7 +107,7 @@ describe("findRecoveryBlocker", () => {
   });
 
   it.each(AS_ONE.map(([body, ...rest]) => [body, rest] as const))("finds something in %s", (body, rest) => {
-    const [flaw, at, positions] = rest;
-    expect(blockerOf(body, positions)).toEqual([flaw, expect.stringMatching(new RegExp(`^${at}`))]);
+    const [reason, at, positions] = rest;
+    expect(blockerOf(body, positions)).toEqual([reason, expect.stringMatching(new RegExp(`^${at}`))]);
   });
 });

@@ -60,12 +60,12 @@ it.each([
     "copies three containers at most",
     ["four"],
     ["a", "b", "c", "d", "a b", "a c", "a d", "b c", "b d", "c d", "a b c", "a b d", "a c d", "b c d"].map(
-      (copies) => `${copies}: four`,
+      (replicas) => `${replicas}: four`,
     ),
   ],
 ])("%s", (_what, handlers, expected) => {
   const found = divisionsOf(STORE, handlers).map(
-    ({ copies, replicated }) => `${[...copies].join(" ")}: ${replicated.map(({ name }) => name).join(" ")}`,
+    ({ replicas, replicated }) => `${[...replicas].join(" ")}: ${replicated.map(({ name }) => name).join(" ")}`,
   );
   expect(found).toEqual(expected);
 });

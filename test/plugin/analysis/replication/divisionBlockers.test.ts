@@ -1,5 +1,5 @@
 import type { Division } from "../../../../plugin/analysis/replication/divideState.ts";
-import { findStartingEntries, findUnspreadable } from "../../../../plugin/analysis/replication/divisionBlockers.ts";
+import { findStartingEntries, findDivisionBlockers } from "../../../../plugin/analysis/replication/divisionBlockers.ts";
 import type { Partitioning } from "../../../../plugin/model/component.ts";
 import { handlerOf, readSource, roleOf, type Read } from "../../../support/protocolInMemory.ts";
 
@@ -29,7 +29,7 @@ export class Store {
 function divisionOf({ protocol }: Read, replicated: readonly string[], others: readonly string[]): Division {
   const role = roleOf(protocol, "Store");
   return {
-    copies: new Set(["epoch"]),
+    replicas: new Set(["epoch"]),
     state: { role, fields: new Set(["rows", "tags", "full", "timers.due"]) },
     replicated: replicated.map((name) => handlerOf(role, name)),
     others: others.map((name) => handlerOf(role, name)),
@@ -59,7 +59,7 @@ describe("entries that are used together are told apart by their first keys", ()
   ])("%s", (_what, replicated, others, positions, owners, expected) => {
     const division = divisionOf(store("for (const _ of this.rows) this.rows.clear();"), replicated, others);
     const outcome = { partitions: 2, keys: {}, positions, ...(owners === undefined ? {} : { owners }) };
-    const found = findUnspreadable(division, outcome).map(({ kind }) => kind);
+    const found = findDivisionBlockers(division, outcome).map(({ kind }) => kind);
     expect(found).toEqual(expected);
   });
 });
@@ -78,7 +78,7 @@ describe("a partition that comes back does what concerns its own entries", () =>
     ["changes a copy for each", "for (const key of this.rows.keys()) this.epoch = key.length;", ["recovery"]],
   ])("%s", (_what, recovery, expected) => {
     const outcome = { partitions: 2, keys: {}, positions: { ...FIRST, "timers.due": [0] } };
-    const found = findUnspreadable(divisionOf(store(recovery), [], ["back", "put"]), outcome);
+    const found = findDivisionBlockers(divisionOf(store(recovery), [], ["back", "put"]), outcome);
     expect(found.map(({ kind }) => kind)).toEqual(expected);
   });
 });

@@ -37,7 +37,7 @@ function judge(body: string): ReturnType<typeof checkReplicated> {
 }
 
 function flawsOf(body: string): readonly string[] {
-  return [...new Set(judge(body).blockers.map(({ flaw }) => flaw.kind))];
+  return [...new Set(judge(body).blockers.map(({ reason }) => reason.kind))];
 }
 
 describe("what every partition can do, each for its own entries", () => {
@@ -88,18 +88,18 @@ describe("what they cannot do", () => {
   it.each([
     ["keyed", "touch one entry", "this.epoch += 1; this.rows.delete(String(m.n));"],
     [
-      "copy-from-entries",
+      "replica-from-entries",
       "compute a copy from entries",
       "this.epoch = Math.max(0, ...[...this.rows.values()].map((row) => row.value));",
     ],
     [
-      "copy-from-entries",
+      "replica-from-entries",
       "change a copy for each entry",
       "for (const row of this.rows.values()) if (row.value > 0) this.epoch += 1;",
     ],
-    ["copy-from-entries", "change a copy if there are none", "for (const _ of this.rows) return; this.epoch += 1;"],
+    ["replica-from-entries", "change a copy if there are none", "for (const _ of this.rows) return; this.epoch += 1;"],
     [
-      "copy-from-entries",
+      "replica-from-entries",
       "change a copy if a helper finds one",
       "const isAny = (): boolean => { for (const _ of this.rows) return true; return false; }; if (isAny()) this.epoch += 1;",
     ],
@@ -188,9 +188,9 @@ describe("what they cannot do", () => {
       "send one message once and for each entry",
       'for (const row of this.rows.values()) from.row(row); from.row({ key: "", value: 0 });',
     ],
-    ["dark", "jump", "outer: for (const row of this.rows.values()) { for (;;) continue outer; }"],
-  ])("%s: %s", (flaw, _what, body) => {
-    expect(flawsOf(body)).toContain(flaw);
+    ["opaque", "jump", "outer: for (const row of this.rows.values()) { for (;;) continue outer; }"],
+  ])("%s: %s", (reason, _what, body) => {
+    expect(flawsOf(body)).toContain(reason);
   });
 
   it("keep the order of who sends", () => {
@@ -199,7 +199,7 @@ describe("what they cannot do", () => {
       "Store",
     );
     const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
-    expect(blockers.map(({ flaw }) => flaw.kind)).toEqual(["fifo"]);
+    expect(blockers.map(({ reason }) => reason.kind)).toEqual(["fifo"]);
   });
 });
 
@@ -240,6 +240,6 @@ describe("what arrived in a message is frozen, so partitions cannot change it in
   ])("kept as %s, with %s", (entry, change, isFrozen) => {
     const role = roleOf(readSource(keeper(entry, change)).protocol, "Keeper");
     const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
-    expect(blockers.map(({ flaw }) => flaw.kind)).toEqual(isFrozen ? ["throws"] : []);
+    expect(blockers.map(({ reason }) => reason.kind)).toEqual(isFrozen ? ["throws"] : []);
   });
 });

@@ -1,4 +1,4 @@
-import { findOrderSeen } from "../../../../plugin/analysis/replication/sealConsumers.ts";
+import { findOrderDependence } from "../../../../plugin/analysis/replication/sealConsumers.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
 interface Column {
@@ -54,7 +54,7 @@ export class Mirror {
 function orderSeen(body: string, members = "", column = ROWS): string | undefined {
   const { protocol } = readSource(mirror(body, members, column));
   const role = roleOf(protocol, "Mirror");
-  const seen = findOrderSeen(protocol, role, handlerOf(role, "load"), {
+  const seen = findOrderDependence(protocol, role, handlerOf(role, "load"), {
     column: { path: ["rows"] },
     isList: column.isList,
     isKey: (path) => path.join(".") === column.key,

@@ -4,7 +4,7 @@ import { cell, handler, mapField, role, somewhere } from "../../../../support/mo
 import { spreading } from "../../refusals/steps.ts";
 
 it.each([
-  ["not-spread", "`epoch` reads `epoch`, which is not spread by the key."],
+  ["not-partitioned", "`epoch` reads `epoch`, which is not spread by the key."],
   ["other-entry", "`epoch` reads more of `epoch` than the entry that a turn of a loop is about."],
 ] as const)("%s", (kind, text) => {
   const span = somewhere();
@@ -14,7 +14,7 @@ it.each([
     kind: "recovery",
     handler: "back",
     span,
-    flaw: { kind, access },
+    reason: { kind, access },
   });
   expect(because).toContain(text);
 });

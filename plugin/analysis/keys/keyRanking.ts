@@ -4,7 +4,7 @@ import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { narrowness, type RouteTerm } from "./keyTerms.ts";
 
 /** The keys, the one first that is likely to have the most values. */
-export function byPartitioning(handler: Handler, keys: readonly RouteTerm[]): readonly RouteTerm[] {
+export function rankByCardinality(handler: Handler, keys: readonly RouteTerm[]): readonly RouteTerm[] {
   return keys.toSorted(
     (a, b) => narrowness(handler, a) - narrowness(handler, b) || rank(handler, a) - rank(handler, b),
   );

@@ -1,4 +1,4 @@
-import { byPartitioning } from "../../../../plugin/analysis/keys/partitioning.ts";
+import { rankByCardinality } from "../../../../plugin/analysis/keys/keyRanking.ts";
 import { printKey, routableKeys } from "../../../../plugin/analysis/keys/keyTerms.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
@@ -13,10 +13,10 @@ function ranked(body: string): string {
   @On() put(m: { a: string; b: string }): void { ${body} }
 }`);
   const put = handlerOf(roleOf(protocol, "Node"), "put");
-  return byPartitioning(put, routableKeys(put)).map(printKey).join(" ");
+  return rankByCardinality(put, routableKeys(put)).map(printKey).join(" ");
 }
 
-describe("byPartitioning", () => {
+describe("rankByCardinality", () => {
   it.each([
     ["what state is written by", 'this.views.set("all", m.a); this.log.set(m.b, m.a);'],
     ["what state is read by", 'const old = this.log.get(m.b); this.views.set("all", old ?? "");'],

@@ -7,7 +7,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { explore, type Exploration, type ExploreOptions } from "../tools/simulator/index.ts";
+import { modelCheck, type ModelCheckResult, type ModelCheckOptions } from "../tools/simulator/index.ts";
 import type { SystemDefinition } from "../runtime/system/system.ts";
 import { paxosRegister } from "../test/fixtures/explorer/paxosRegister.ts";
 import { linearizabilityTester } from "../test/fixtures/explorer/registerClient.ts";
@@ -17,14 +17,14 @@ import { rewrittenVoting, voting } from "../test/fixtures/verify/voting.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 
 /** As Stateright counts; see test/tools/simulator/modelcheck/counts.test.ts. */
-const PUBLISHED: ExploreOptions = {
+const PUBLISHED: ModelCheckOptions = {
   operations: 2,
   issue: "at once",
   deliveries: "effective",
   history: linearizabilityTester,
 };
 
-const MODELS: readonly (readonly [name: string, system: SystemDefinition, options: ExploreOptions])[] = [
+const MODELS: readonly (readonly [name: string, system: SystemDefinition, options: ModelCheckOptions])[] = [
   ["Paxos, 2 clients, 3 servers", paxosRegister(3), { ...PUBLISHED, clients: 2 }],
   ["Paxos, 3 clients, 3 servers", paxosRegister(3), { ...PUBLISHED, clients: 3 }],
   ["ABD, 2 clients, 3 servers", sharedRegister(3), { ...PUBLISHED, clients: 2 }],
@@ -34,7 +34,7 @@ const MODELS: readonly (readonly [name: string, system: SystemDefinition, option
   ["two-phase commit in one node, 4 managers", twoPhaseCommit(4), { clients: 1, operations: 0, firings: Infinity }],
 ];
 
-interface Result extends Pick<Exploration, "verdict" | "distinct" | "generated" | "depth" | "seconds" | "bytes"> {
+interface Result extends Pick<ModelCheckResult, "verdict" | "distinct" | "generated" | "depth" | "seconds" | "bytes"> {
   readonly model: string;
   readonly reactions: number;
   readonly residentBytes: number;
@@ -42,7 +42,7 @@ interface Result extends Pick<Exploration, "verdict" | "distinct" | "generated" 
 
 function run(index: number): Result {
   const [model, system, options] = MODELS[index] ?? failsAt(index);
-  const { verdict, distinct, generated, depth, seconds, bytes, parts } = explore(system, {
+  const { verdict, distinct, generated, depth, seconds, bytes, tableSizes: parts } = modelCheck(system, {
     ...options,
     bound: { states: 5_000_000 },
     onProgress: ({ distinct: states, statesPerSecond, queue, depth: at }) =>

@@ -31,7 +31,7 @@ export class Activations {
   create(id: number, { node }: DeployedInstance, handler: string, cause: Cause): Activation {
     const incarnation = this.#incarnations.incarnationOf(node);
     const ran = { fragments: [], undone: [], redone: [] };
-    return { id, node, incarnation, handler, cause, ...ran, lostForwards: 0, isCutShort: false, missed: [] };
+    return { id, node, incarnation, handler, cause, ...ran, lostForwards: 0, isInterrupted: false, missed: [] };
   }
 
   /** A start or recovery handler runs on several instances of a node, for each its part: one activation. */
@@ -52,8 +52,8 @@ export class Activations {
     for (const activation of this.#all) {
       settle(activation);
       const { fragments, undone } = activation;
-      if (fragments.length > 0 && undone.some(({ instance }) => this.#incarnations.keepsNothingElse(instance)))
-        activation.isCutShort = true;
+      if (fragments.length > 0 && undone.some(({ instance }) => this.#incarnations.isFullyLogged(instance)))
+        activation.isInterrupted = true;
       if (this.#wasInterrupted(activation)) activation.lostForwards++;
     }
     return this.#all;

@@ -10,9 +10,9 @@ import {
 } from "../../runtime/index.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import { FlawedCommits } from "./faults/flawedCommits.ts";
-import type { Forwards } from "./faults/forwards.ts";
+import type { Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
-import type { Network, Travelling } from "./network.ts";
+import type { Network, Packet } from "./network.ts";
 import type { Rounds } from "./rounds.ts";
 import type { Flaws } from "./options.ts";
 import type { Trace } from "./trace/trace.ts";
@@ -29,7 +29,7 @@ interface Channels {
 export interface ArrivalsOptions {
   readonly deployment: Deployment;
   readonly scheduler: Scheduler;
-  readonly stage: Channels;
+  readonly cluster: Channels;
   readonly network: Network;
   readonly forwards: Forwards;
   readonly incarnations: Incarnations;
@@ -56,12 +56,12 @@ export class Arrivals {
   }
 
   /** What is to be handled now that this has arrived, one after another. */
-  accept(travelling: Travelling, outgoing: Outgoing): readonly Incoming[] {
-    const { stage, network, forwards, rounds, trace, flaws } = this.#options;
-    const { destination } = travelling;
-    if (forwards.repeats(travelling)) network.send(travelling);
-    if (travelling.isCopy === true) return [outgoing];
-    if (this.#isCopied(travelling, outgoing)) network.send({ ...travelling, isCopy: true });
+  accept(packet: Packet, outgoing: Outgoing): readonly Incoming[] {
+    const { cluster: stage, network, forwards, rounds, trace, flaws } = this.#options;
+    const { destination } = packet;
+    if (forwards.isDuplicated(packet)) network.send(packet);
+    if (packet.isCopy === true) return [outgoing];
+    if (this.#isCopied(packet, outgoing)) network.send({ ...packet, isCopy: true });
     const { stamp } = outgoing;
     if (stamp !== undefined && stamp.channel !== "repeatable") {
       if (flaws.acknowledgesEarly === true) this.#send(destination, acknowledgementOf(stamp, destination));
@@ -80,7 +80,7 @@ export class Arrivals {
 
   /** What has waited at an instance, and is to be handled now that something else was. */
   takeWoken(instance: DeployedInstance): readonly Incoming[] {
-    const { stage, flaws } = this.#options;
+    const { cluster: stage, flaws } = this.#options;
     const woken = stage.takeWoken(instance);
     if (flaws.wakesNobody !== true || woken.length === 0) return woken;
     this.#forgotten.set(instance, [...(this.#forgotten.get(instance) ?? []), ...woken]);
@@ -89,12 +89,12 @@ export class Arrivals {
 
   /** What waits at an instance for an entry that nobody has made. */
   parked(instance: DeployedInstance): readonly Incoming[] {
-    return [...(this.#forgotten.get(instance) ?? []), ...this.#options.stage.parked(instance)];
+    return [...(this.#forgotten.get(instance) ?? []), ...this.#options.cluster.parked(instance)];
   }
 
   /** An instance tells others what it has applied of theirs. */
   acknowledge(instance: DeployedInstance): void {
-    for (const acknowledgement of this.#options.stage.takeAcknowledgements(instance))
+    for (const acknowledgement of this.#options.cluster.takeAcknowledgements(instance))
       this.#send(instance, acknowledgement);
   }
 
@@ -109,10 +109,10 @@ export class Arrivals {
     const destination = deployment.instances[acknowledgement.sender];
     if (destination === undefined) throw new Error(`Nobody is number ${String(acknowledgement.sender)}.`);
     const incarnation = incarnations.incarnationOf(origin.node);
-    network.send({ destination, origin, incarnation, carries: { kind: "acknowledgement", acknowledgement } });
+    network.send({ destination, origin, incarnation, content: { kind: "acknowledgement", acknowledgement } });
   }
 
-  #isCopied({ carries }: Travelling, { stamp }: Outgoing): boolean {
+  #isCopied({ content: carries }: Packet, { stamp }: Outgoing): boolean {
     const { flaws, scheduler } = this.#options;
     const isFlawed = flaws.repeatsForwards === true && carries.kind === "forward" && stamp?.channel !== "repeatable";
     if (!isFlawed && !(flaws.repeatsMessages === true && carries.kind === "message")) return false;

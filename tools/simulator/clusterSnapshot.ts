@@ -6,21 +6,21 @@ import { type DeployedInstance, type Deployment, roleOf } from "../../runtime/in
 /** One for a whole run: after each step it is told what the step may have changed. */
 export class ClusterSnapshot implements Snapshot {
   readonly #deployment: Deployment;
-  readonly #look: (instance: DeployedInstance) => object;
+  readonly #inspect: (instance: DeployedInstance) => object;
   readonly #views = new Map<DeployedInstance, object>();
 
   /**
    * @param deployment a system as written: a node of a rewritten role is several instances, and none of them has its class
-   * @param look what an instance looks like now
+   * @param inspect what an instance looks like now
    * @param history a list that grows
    */
   constructor(
     deployment: Deployment,
-    look: (instance: DeployedInstance) => object,
+    inspect: (instance: DeployedInstance) => object,
     readonly history: readonly ExternalEvent[],
   ) {
     this.#deployment = deployment;
-    this.#look = look;
+    this.#inspect = inspect;
   }
 
   all<Role extends object>(role: RoleClass<Role>): readonly NodeSnapshot<Role>[] {
@@ -38,12 +38,12 @@ export class ClusterSnapshot implements Snapshot {
   }
 
   /** An instance is no longer what it was. */
-  changed(instance: DeployedInstance): void {
+  invalidate(instance: DeployedInstance): void {
     this.#views.delete(instance);
   }
 
   #viewOf(instance: DeployedInstance): object {
-    const known = this.#views.get(instance) ?? this.#look(instance);
+    const known = this.#views.get(instance) ?? this.#inspect(instance);
     this.#views.set(instance, known);
     return known;
   }

@@ -11,9 +11,9 @@ import {
 import type { Activations } from "./activations.ts";
 import { acknowledgementOf } from "./arrivals.ts";
 import { misroute, nameAfterPartition } from "./faults/flawedRouting.ts";
-import type { Forwards } from "./faults/forwards.ts";
+import type { Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
-import type { Network, Travelling } from "./network.ts";
+import type { Network, Packet } from "./network.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import { SealedSends } from "./trace/sealedSends.ts";
 import type { Flaws } from "./options.ts";
@@ -65,7 +65,7 @@ export class Departures {
 
   #forward(outgoing: Outgoing, origin: DeployedInstance, activation: Activation | undefined): void {
     if (activation === undefined) throw new Error(`${printInstance(origin)} cannot forward ${outgoing.handler}.`);
-    this.#put(outgoing, origin, { kind: "forward", outgoing, activation });
+    this.#transmit(outgoing, origin, { kind: "forward", outgoing, activation });
   }
 
   #sendWhole(
@@ -80,7 +80,7 @@ export class Departures {
     if (flaws.misroutes?.(origin) === true) flawed = misroute(deployment, flawed);
     if (flaws.mergesNothing === true) flawed = { ...flawed, fragment: undefined };
     if (flaws.physicalNames === true) flawed = nameAfterPartition(flawed, origin);
-    this.#put(flawed, origin, { kind: "message", outgoing: flawed, message });
+    this.#transmit(flawed, origin, { kind: "message", outgoing: flawed, message });
     return message;
   }
 
@@ -96,7 +96,7 @@ export class Departures {
       const payload = this.#merge(fragments, origin);
       send.message = this.#createMessage(outgoing, payload, origin, sender, now);
     }
-    this.#put(outgoing, origin, { kind: "fragment", outgoing, send });
+    this.#transmit(outgoing, origin, { kind: "fragment", outgoing, send });
     return send.message;
   }
 
@@ -122,7 +122,7 @@ export class Departures {
     payload: Uint8Array,
     origin: DeployedInstance,
     sender: Activation | undefined,
-    left: number,
+    sentAt: number,
   ): LogicalMessage {
     return {
       id: this.#options.activations.nextId(),
@@ -132,16 +132,16 @@ export class Departures {
       payload,
       sender,
       origin,
-      left,
+      sentAt,
     };
   }
 
-  #put(outgoing: Outgoing, origin: DeployedInstance, carries: Travelling["carries"]): void {
+  #transmit(outgoing: Outgoing, origin: DeployedInstance, carries: Packet["content"]): void {
     const { forwards, network, incarnations, flaws, hear } = this.#options;
     const { destination, stamp } = outgoing;
-    const travelling = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), carries };
-    forwards.noteSent(travelling);
-    network.send(travelling);
+    const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), carries };
+    forwards.noteSent(packet);
+    network.send(packet);
     if (stamp !== undefined && flaws.holdsNothing === true) hear(origin, acknowledgementOf(stamp, destination));
   }
 }

@@ -3,8 +3,8 @@ export { simulate } from "./simulate.ts";
 export { type FaultOptions, type Flaws, type SimulationOptions, type Watch } from "./options.ts";
 export type { Alternative, Scheduler, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
 export { bytesScheduler, drawBytes } from "./schedulers/bytesScheduler.ts";
-export { exhaust, type Exhausted, type ExhaustOptions } from "./schedulers/exhaust.ts";
-export { edgesOf, fuzz, type Fuzzed, type FuzzedRun, type FuzzOptions } from "./schedulers/fuzz.ts";
+export { exhaust, type ExhaustResult, type ExhaustOptions } from "./schedulers/exhaust.ts";
+export { edgesOf, fuzz, type FuzzResult, type FuzzedRun, type FuzzOptions } from "./schedulers/fuzz.ts";
 export { laggingScheduler } from "./schedulers/laggingScheduler.ts";
 export { pctScheduler, type PctOptions } from "./schedulers/pctScheduler.ts";
 export { posScheduler } from "./schedulers/posScheduler.ts";
@@ -13,14 +13,14 @@ export { recordChoices, replayScheduler } from "./schedulers/replayScheduler.ts"
 export { streamsOf } from "./schedulers/streams.ts";
 export { swarmScheduler } from "./schedulers/swarmScheduler.ts";
 export {
-  explore,
-  type Exploration,
-  type ExploreOptions,
+  modelCheck,
+  type ModelCheckResult,
+  type ModelCheckOptions,
   type Progress,
   type TraceStep,
   type Violation,
-} from "./modelcheck/explore.ts";
-export { exploredSystem, type ExploredSystem } from "./modelcheck/exploredSystem.ts";
+} from "./modelcheck/modelCheck.ts";
+export { createStateSpace, type StateSpace } from "./modelcheck/stateSpace.ts";
 export type { Bound } from "./modelcheck/breadthFirst.ts";
 export type { HistorySummary } from "./modelcheck/histories.ts";
 export type { StateSpaceOptions } from "./modelcheck/options.ts";
@@ -28,7 +28,7 @@ export type { FaultBudget } from "./modelcheck/world.ts";
 export type { StateNumber, Transition, TransitionSystem } from "./modelcheck/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
 export { isRunaway, monitorActivations, withWatchdog } from "./host/watchdog.ts";
-export { SimulatedCluster, type Order } from "./simulatedCluster.ts";
+export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
 export { type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";

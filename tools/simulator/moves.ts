@@ -3,7 +3,7 @@ import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { Alternative, Scheduler } from "./schedulers/scheduler.ts";
 import type { FaultInjector } from "./faults/faultInjector.ts";
 import type { EventIds } from "./trace/eventIds.ts";
-import type { Forwards } from "./faults/forwards.ts";
+import type { Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { Arrival, Network } from "./network.ts";
 import type { OneShots } from "./host/oneShots.ts";
@@ -18,12 +18,12 @@ export type Move =
   | (Alternative & { readonly kind: "resend" | "heal" })
   | (Alternative & { readonly kind: "operation"; readonly client: SimulatedClient })
   | (Alternative & { readonly kind: "sync" | "start"; readonly instance: DeployedInstance })
-  | (Alternative & { readonly kind: "timer"; readonly timer: SimulatedTimer; readonly atRest: boolean })
+  | (Alternative & { readonly kind: "timer"; readonly timer: SimulatedTimer; readonly atQuiescence: boolean })
   | (Alternative & {
       readonly kind: "oneShot";
       readonly instance: DeployedInstance;
       readonly timer: PendingTimer;
-      readonly atRest: boolean;
+      readonly atQuiescence: boolean;
     });
 
 /** What the processes have to do. */
@@ -38,7 +38,7 @@ export interface MovesOptions {
   readonly deployment: Deployment;
   readonly scheduler: Scheduler;
   readonly ids: EventIds;
-  readonly stage: Processes;
+  readonly cluster: Processes;
   readonly network: Network;
   readonly forwards: Forwards;
   readonly incarnations: Incarnations;
@@ -51,16 +51,16 @@ export class Moves {
   readonly #options: MovesOptions;
   readonly #timers: readonly SimulatedTimer[];
   /** Those that store anything. */
-  readonly #storing: readonly DeployedInstance[];
+  readonly #withStorage: readonly DeployedInstance[];
   /** Those that may set one-shot timers. */
-  readonly #waiting: readonly DeployedInstance[];
+  readonly #withOneShots: readonly DeployedInstance[];
 
   constructor(options: MovesOptions) {
-    const { deployment, stage } = options;
+    const { deployment, cluster: stage } = options;
     this.#options = options;
     this.#timers = timersOf(deployment, stage);
-    this.#storing = deployment.instances.filter((instance) => stage.storageOf(instance).length > 0);
-    this.#waiting = deployment.instances.filter(({ role }) =>
+    this.#withStorage = deployment.instances.filter((instance) => stage.storageOf(instance).length > 0);
+    this.#withOneShots = deployment.instances.filter(({ role }) =>
       [...(deployment.roles.get(role)?.timers.values() ?? [])].some(({ trigger }) => trigger.kind === "after"),
     );
   }
@@ -68,7 +68,7 @@ export class Moves {
   /** Undefined when nothing can happen any more. */
   choose(): Move | undefined {
     const { scheduler, ids } = this.#options;
-    const moves = this.#possible();
+    const moves = this.#enabled();
     if (moves.length === 0) return undefined;
     const chosen = moves[scheduler.choose(moves.length, "schedule", moves)];
     if (chosen === undefined) throw new Error("What was chosen is not there.");
@@ -77,8 +77,8 @@ export class Moves {
   }
 
   /** Messages first, in the order in which they were sent: always taking the first one is a run of its own. */
-  #possible(): readonly Move[] {
-    const { ids, network, forwards, clients, incarnations, injector: disasters, stage } = this.#options;
+  #enabled(): readonly Move[] {
+    const { ids, network, forwards, clients, incarnations, injector: disasters, cluster: stage } = this.#options;
     const moves: Move[] = network.arrivals();
     if (forwards.resendable.length > 0) moves.push({ id: ids.of(forwards), kind: "resend", place: undefined });
     for (const client of clients) if (client.mayIssue) moves.push(this.#operation(client));
@@ -90,16 +90,16 @@ export class Moves {
     // Generated clients do not know which messages get a reply, so they give up even when nothing was lost.
     const mayGoUnanswered = disasters !== undefined || this.#options.deployment.system.generated !== undefined;
     if (moves.length === 0 && mayGoUnanswered) this.#giveUp(moves);
-    const isQuiet = moves.length === 0;
-    const atRest = isQuiet && disasters?.areOver !== false;
-    if (isQuiet && !atRest) moves.push({ id: ids.of(incarnations), kind: "heal", place: undefined });
-    if (isQuiet || disasters?.letTimersFire() !== false) this.#addTimers(moves, atRest);
+    const isIdle = moves.length === 0;
+    const atQuiescence = isIdle && disasters?.isOver !== false;
+    if (isIdle && !atQuiescence) moves.push({ id: ids.of(incarnations), kind: "heal", place: undefined });
+    if (isIdle || disasters?.letTimersFire() !== false) this.#addTimers(moves, atQuiescence);
     return moves;
   }
 
   #addSyncs(moves: Move[]): void {
-    const { ids, incarnations, stage } = this.#options;
-    for (const instance of this.#storing) {
+    const { ids, incarnations, cluster: stage } = this.#options;
+    for (const instance of this.#withStorage) {
       const storage = stage.storageOf(instance);
       if (!incarnations.isUp(instance) || !storage.mayEndSync) continue;
       moves.push({ id: ids.of(storage), kind: "sync", place: instance.number, instance });
@@ -115,27 +115,27 @@ export class Moves {
     return { id: this.#options.ids.of(client), kind: "operation", place: client.instance.number, client };
   }
 
-  #addTimers(moves: Move[], atRest: boolean): void {
-    const { ids, oneShots, stage } = this.#options;
+  #addTimers(moves: Move[], atQuiescence: boolean): void {
+    const { ids, oneShots, cluster: stage } = this.#options;
     for (const timer of this.#timers) {
       const { instance, handler } = timer;
-      if (!timer.mayFire(atRest) || !this.#mayFireAt(instance)) continue;
-      moves.push({ id: ids.of(timer), kind: "timer", place: instance.number, handler, timer, atRest });
+      if (!timer.mayFire(atQuiescence) || !this.#mayFireAt(instance)) continue;
+      moves.push({ id: ids.of(timer), kind: "timer", place: instance.number, handler, timer, atQuiescence });
     }
-    for (const instance of this.#waiting) {
+    for (const instance of this.#withOneShots) {
       const pending = stage.pendingTimers(instance);
       if (pending.length === 0 || !this.#mayFireAt(instance)) continue;
       for (const timer of pending) {
-        if (!oneShots.mayFire(instance, timer, atRest)) continue;
+        if (!oneShots.mayFire(instance, timer, atQuiescence)) continue;
         const { handler } = timer;
-        moves.push({ id: ids.of(timer), kind: "oneShot", place: instance.number, handler, instance, timer, atRest });
+        moves.push({ id: ids.of(timer), kind: "oneShot", place: instance.number, handler, instance, timer, atQuiescence });
       }
     }
   }
 
   /** A timer may be slow: it does not fire at an instance that is stopped. */
   #mayFireAt(instance: DeployedInstance): boolean {
-    const { incarnations, stage } = this.#options;
+    const { incarnations, cluster: stage } = this.#options;
     return incarnations.isUp(instance) && !stage.isStopped(instance);
   }
 }

@@ -12,18 +12,18 @@ import type { Activation, LogicalMessage } from "./trace/run.ts";
 import type { SealedSend } from "./trace/sealedSends.ts";
 
 /** Something under way to an instance. */
-export interface Travelling {
+export interface Packet {
   readonly destination: DeployedInstance;
   /** The instance that sent it. */
   readonly origin: DeployedInstance;
   /** The incarnation of the node that sent it. */
   readonly incarnation: number;
-  readonly carries: Payload;
+  readonly content: PacketContent;
   /** Only of a flawed machinery: it has arrived before, and nobody shall notice. */
   readonly isCopy?: boolean;
 }
 
-export type Payload =
+export type PacketContent =
   /** Its delivery is a fragment of the activation that forwarded it. */
   | { readonly kind: "forward"; readonly outgoing: Outgoing; readonly activation: Activation }
   /** Its delivery starts an activation. */
@@ -52,7 +52,7 @@ export function matches({ origins, destinations }: Clog, { origin, destination }
 /** A message is under way, and may arrive. */
 export interface Arrival extends Alternative {
   readonly kind: "arrival";
-  readonly travelling: Travelling;
+  readonly packet: Packet;
   readonly fifo: boolean;
   /** The step before which it does not arrive. */
   due: number;
@@ -63,11 +63,11 @@ type Delay = (link: Link, now: number) => number;
 
 export class Network {
   readonly #ids: EventIds;
-  readonly #fifo: (travelling: Travelling) => boolean;
+  readonly #fifo: (packet: Packet) => boolean;
   #clogs: readonly Clog[] = [];
   /** Whether anything of which the order matters has been sent. */
-  #keepsOrder = false;
-  readonly #underway: Arrival[] = [];
+  #hasFifoTraffic = false;
+  readonly #inFlight: Arrival[] = [];
   #delay: Delay | undefined;
   #now = 0;
 
@@ -93,69 +93,69 @@ export class Network {
   }
 
   /** What is under way from an instance does not arrive before a step. */
-  detain(origin: DeployedInstance, until: number): void {
-    for (const arrival of this.#underway) if (arrival.travelling.origin === origin) arrival.due = until;
+  delayFrom(origin: DeployedInstance, until: number): void {
+    for (const arrival of this.#inFlight) if (arrival.packet.origin === origin) arrival.due = until;
   }
 
   /** Nothing is late any more. */
-  hurry(): void {
+  clearDelays(): void {
     this.#delay = undefined;
-    for (const arrival of this.#underway) arrival.due = 0;
+    for (const arrival of this.#inFlight) arrival.due = 0;
   }
 
   /** Where messages are under way that can arrive. */
   get links(): readonly Link[] {
-    return this.arrivals().map(({ travelling: { origin, destination } }) => ({ origin, destination }));
+    return this.arrivals().map(({ packet: { origin, destination } }) => ({ origin, destination }));
   }
 
-  send(travelling: Travelling): void {
-    const { origin, destination, carries } = travelling;
-    const fifo = this.#fifo(travelling);
-    this.#keepsOrder ||= fifo;
-    this.#underway.push({
+  send(packet: Packet): void {
+    const { origin, destination, content: carries } = packet;
+    const fifo = this.#fifo(packet);
+    this.#hasFifoTraffic ||= fifo;
+    this.#inFlight.push({
       id: this.#ids.next(),
       kind: "arrival",
       place: destination.number,
       origin: origin.number,
       isForward: carries.kind !== "message" && origin.node === destination.node,
       handler: carries.kind === "acknowledgement" ? undefined : carries.outgoing.handler,
-      travelling,
+      packet,
       fifo,
-      due: this.#delay?.(travelling, this.#now) ?? 0,
+      due: this.#delay?.(packet, this.#now) ?? 0,
     });
   }
 
   /** What can arrive next, the oldest first: anything, but for the order that `@Fifo` handlers rely on. */
   arrivals(): Arrival[] {
-    if (this.#clogs.length === 0 && !this.#keepsOrder && this.#delay === undefined) return [...this.#underway];
-    return this.#underway.filter(
+    if (this.#clogs.length === 0 && !this.#hasFifoTraffic && this.#delay === undefined) return [...this.#inFlight];
+    return this.#inFlight.filter(
       (arrival, index) =>
         arrival.due <= this.#now &&
-        !this.#isClogged(arrival.travelling) &&
+        !this.#isClogged(arrival.packet) &&
         !(arrival.fifo && this.#isHeldBack(arrival, index)),
     );
   }
 
   /** It arrives. */
-  take(arrival: Arrival): Travelling {
-    this.#underway.splice(this.#underway.indexOf(arrival), 1);
-    return arrival.travelling;
+  take(arrival: Arrival): Packet {
+    this.#inFlight.splice(this.#inFlight.indexOf(arrival), 1);
+    return arrival.packet;
   }
 
-  #isClogged(travelling: Travelling): boolean {
-    return this.#clogs.some((clog) => matches(clog, travelling));
+  #isClogged(packet: Packet): boolean {
+    return this.#clogs.some((clog) => matches(clog, packet));
   }
 
   /** Real connections keep order between two instances, so that is what the order can be relied upon for. */
   #isHeldBack({ place, origin }: Arrival, index: number): boolean {
-    return this.#underway
+    return this.#inFlight
       .slice(0, index)
       .some((earlier) => earlier.fifo && earlier.origin === origin && earlier.place === place);
   }
 }
 
 /** Whether a message goes to a handler that relies on order. Rewritten components carry no markers, their roles do. */
-function fifoHandlers(deployment: Deployment): (travelling: Travelling) => boolean {
+function fifoHandlers(deployment: Deployment): (packet: Packet) => boolean {
   const byRole = new Map<string, ReadonlySet<string>>();
   for (const role of deployment.roles.values()) {
     const handlers = [...triggersOf(role.roleClass)].filter(
@@ -163,6 +163,6 @@ function fifoHandlers(deployment: Deployment): (travelling: Travelling) => boole
     );
     byRole.set(role.name, new Set(handlers.map(([name]) => name)));
   }
-  return ({ destination, carries }) =>
+  return ({ destination, content: carries }) =>
     carries.kind !== "acknowledgement" && byRole.get(destination.role)?.has(carries.outgoing.handler) === true;
 }

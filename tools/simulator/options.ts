@@ -23,7 +23,7 @@ export interface SimulationOptions {
  * Is told before each step, and before the end, what number it has; `look` shows an instance as it is then, to be looked at
  * at once and not changed.
  */
-export type Watch = (step: number, deployment: Deployment, look: (instance: DeployedInstance) => object) => void;
+export type Watch = (step: number, deployment: Deployment, inspect: (instance: DeployedInstance) => object) => void;
 
 /** All kinds of faults, or none, or those that are named. */
 export type FaultOptions =

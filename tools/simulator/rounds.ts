@@ -2,9 +2,9 @@
 import type { DeployedInstance, DeployedNode, Deployment, HostCoordination } from "../../runtime/index.ts";
 import type { Activation, CoordinationCounts } from "./trace/run.ts";
 
-interface Account {
+interface CoordinatorRounds {
   /** Rounds that have begun in this life of the coordinator, and were not decided in it. */
-  underway: number;
+  inFlight: number;
   /** How many rounds its coordinator said were decided, after what it handled last in this life. */
   decided: number | undefined;
   /** By round, for those that were decided. */
@@ -18,14 +18,14 @@ interface Processes {
 
 export class Rounds {
   readonly #processes: Processes;
-  readonly #accounts = new Map<DeployedInstance, Account>();
+  readonly #coordinators = new Map<DeployedInstance, CoordinatorRounds>();
   readonly #counts = { begun: 0, decided: 0, overlapping: 0, repeated: 0, stopped: 0, merged: 0 };
 
   constructor({ instances, table }: Deployment, processes: Processes) {
     this.#processes = processes;
     for (const instance of instances) {
       if (table.roles[instance.role]?.components[instance.component]?.coordinates === undefined) continue;
-      this.#accounts.set(instance, { underway: 0, decided: undefined, activations: new Map() });
+      this.#coordinators.set(instance, { inFlight: 0, decided: undefined, activations: new Map() });
     }
   }
 
@@ -35,28 +35,28 @@ export class Rounds {
 
   /** An instance has handled something, as a fragment of this activation. */
   noteFragment(instance: DeployedInstance, activation: Activation): void {
-    const account = this.#accounts.get(instance);
-    if (account === undefined) return;
-    const before = account.decided;
+    const rounds = this.#coordinators.get(instance);
+    if (rounds === undefined) return;
+    const before = rounds.decided;
     const decided = this.#processes.coordinationOf(instance)?.decided ?? 0;
-    account.decided = decided;
+    rounds.decided = decided;
     if (before === undefined || decided <= before) return;
-    account.underway--;
-    account.activations.set(decided, activation);
+    rounds.inFlight--;
+    rounds.activations.set(decided, activation);
     this.#counts.decided++;
   }
 
   /** An activation begins at an instance, which may be a coordinator. */
   noteBegun(instance: DeployedInstance): void {
-    const account = this.#accounts.get(instance);
-    if (account === undefined) return;
+    const rounds = this.#coordinators.get(instance);
+    if (rounds === undefined) return;
     this.#counts.begun++;
-    if (account.underway++ > 0) this.#counts.overlapping++;
+    if (rounds.inFlight++ > 0) this.#counts.overlapping++;
   }
 
   /** The activation that a round belongs to, which a coordinator repeats after its node came back. */
   repeated(coordinator: DeployedInstance, round: number): Activation {
-    const activation = this.#accounts.get(coordinator)?.activations.get(round);
+    const activation = this.#coordinators.get(coordinator)?.activations.get(round);
     if (activation === undefined) throw new Error(`Nobody has decided round ${String(round)}.`);
     this.#counts.repeated++;
     return activation;
@@ -73,11 +73,11 @@ export class Rounds {
   }
 
   /** A node has come back: what its coordinators have not decided, they never will. */
-  noteComeback(node: DeployedNode): void {
-    for (const [coordinator, account] of this.#accounts) {
+  noteRestart(node: DeployedNode): void {
+    for (const [coordinator, rounds] of this.#coordinators) {
       if (coordinator.node !== node) continue;
-      account.underway = 0;
-      account.decided = undefined;
+      rounds.inFlight = 0;
+      rounds.decided = undefined;
     }
   }
 }

@@ -26,7 +26,7 @@ export class SimulatedClient {
     return this.issued++;
   }
 
-  issuedAs(operation: string): void {
+  track(operation: string): void {
     this.#inFlight.add(operation);
   }
 

@@ -23,7 +23,7 @@ import { currentGuard, isRunaway } from "./host/watchdog.ts";
 import type { DurableFields, Step } from "./trace/run.ts";
 
 /** What an instance is to do: handle a message, run a handler, expire a one-shot timer, or (drivers) issue an operation. */
-export type Order =
+export type Command =
   | { readonly kind: "deliver"; readonly incoming: Incoming }
   | { readonly kind: "fire"; readonly handler: string }
   /** A coordinator forwards once more what was decided in an earlier life. */
@@ -42,15 +42,15 @@ const RUNAWAY_ACCESSES = 1000;
 
 type StageFlaws = Pick<Flaws, "hasty" | "hastyWhenSlow" | "keepsTimers">;
 
-interface Part<Owner> {
+interface Slot<Owner> {
   readonly storage: SimulatedStorage<Owner | undefined>;
   /** The process of the day. */
-  life: Life<Owner>;
+  current: RunningProcess<Owner>;
   /** The durable fields, and where the last record of each ends. */
   readonly durable: Map<string, number>;
 }
 
-interface Life<Owner> {
+interface RunningProcess<Owner> {
   readonly host: ComponentHost;
   readonly clock: SimulatedClock;
   /** Who performed which activation of the host, by its ordinal. */
@@ -62,10 +62,10 @@ export class SimulatedCluster<Owner> {
   /** One sentence about each message that its handler did not accept. */
   readonly rejections: string[] = [];
   readonly #deployment: Deployment;
-  readonly #parts: ReadonlyMap<DeployedInstance, Part<Owner>>;
+  readonly #slots: ReadonlyMap<DeployedInstance, Slot<Owner>>;
   readonly #recorder = new Recorder();
   #running: Owner | undefined;
-  #order: Order | undefined;
+  #command: Command | undefined;
   #released: Release<Owner>[] = [];
   #deadLetters: DeadLetter[] = [];
   #failure: { readonly error: unknown } | undefined;
@@ -82,12 +82,12 @@ export class SimulatedCluster<Owner> {
   constructor(deployment: Deployment, instances: readonly DeployedInstance[], flaws: StageFlaws = {}) {
     this.#deployment = deployment;
     this.#flaws = flaws;
-    this.#parts = new Map(instances.map((instance) => [instance, this.#createPart(instance)]));
+    this.#slots = new Map(instances.map((instance) => [instance, this.#createSlot(instance)]));
     this.#recorder.take();
   }
 
-  perform(instance: DeployedInstance, order: Order, owner: Owner): Step {
-    const { life, storage, durable } = this.#partOf(instance);
+  perform(instance: DeployedInstance, command: Command, owner: Owner): Step {
+    const { current: life, storage, durable } = this.#slotOf(instance);
     this.#running = owner;
     this.#released = [];
     this.#deadLetters = [];
@@ -96,20 +96,20 @@ export class SimulatedCluster<Owner> {
     const before = storage.length;
     const others = storage.isAwaited;
     const sentBefore = life.host.counters.sent;
-    if (order.kind === "expire") this.#expire(instance, life.clock, order.timer);
+    if (command.kind === "expire") this.#expire(instance, life.clock, command.timer);
     const firing = this.#recorder.take();
-    this.#order = order;
-    const returned = carryOut(life.host, order);
-    this.#order = undefined;
+    this.#command = command;
+    const returned = execute(life.host, command);
+    this.#command = undefined;
     life.owners.set(life.host.counters.activations, owner);
     this.#running = undefined;
     const { hasty, hastyWhenSlow } = this.#flaws;
-    if (hasty === true || (hastyWhenSlow === true && storage.isBusy && !others)) storage.callBack(storage.length);
+    if (hasty === true || (hastyWhenSlow === true && storage.isBusy && !others)) storage.notifyWaiters(storage.length);
     const accesses = this.#recorder.take();
     const failure = this.#failure as { readonly error: unknown } | undefined;
     if (isRunaway(failure?.error)) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
     if (failure?.error instanceof HostCallError)
-      failure.error.site ??= { role: instance.role, handler: handlerOf(order) };
+      failure.error.site ??= { role: instance.role, handler: handlerOf(command) };
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
     return {
@@ -126,27 +126,27 @@ export class SimulatedCluster<Owner> {
   }
 
   storageOf(instance: DeployedInstance): SimulatedStorage<Owner | undefined> {
-    return this.#partOf(instance).storage;
+    return this.#slotOf(instance).storage;
   }
 
   /** Takes what has arrived at an instance, and gives what it is to handle now, one after another. */
   accept(instance: DeployedInstance, incoming: Incoming): readonly Incoming[] {
-    return this.#partOf(instance).life.host.channels?.accept(incoming) ?? [incoming];
+    return this.#slotOf(instance).current.host.channels?.accept(incoming) ?? [incoming];
   }
 
   /** What has waited at an instance, and is to be handled now that something else was. */
   takeWoken(instance: DeployedInstance): readonly Incoming[] {
-    return this.#partOf(instance).life.host.channels?.takeWoken() ?? [];
+    return this.#slotOf(instance).current.host.channels?.takeWoken() ?? [];
   }
 
   /** What waits at an instance for an entry that nobody has made yet. */
   parked(instance: DeployedInstance): readonly Incoming[] {
-    return this.#partOf(instance).life.host.channels?.parked ?? [];
+    return this.#slotOf(instance).current.host.channels?.parked ?? [];
   }
 
   /** What a host says of coordination; undefined when it takes no part in any. */
   coordinationOf(instance: DeployedInstance): HostCoordination | undefined {
-    return this.#partOf(instance).life.host.coordination;
+    return this.#slotOf(instance).current.host.coordination;
   }
 
   /** Whether an instance handles nothing but what its coordinator says. */
@@ -155,71 +155,71 @@ export class SimulatedCluster<Owner> {
   }
 
   /** What waits at an instance because it is stopped. */
-  kept(instance: DeployedInstance): readonly Incoming[] {
-    return this.#partOf(instance).life.host.channels?.stopped ?? [];
+  deferred(instance: DeployedInstance): readonly Incoming[] {
+    return this.#slotOf(instance).current.host.channels?.stopped ?? [];
   }
 
   /** The repeated timers that an instance runs. */
   repeatedTimers(instance: DeployedInstance): readonly string[] {
-    return this.#partOf(instance).life.host.timers.map(({ handler }) => handler);
+    return this.#slotOf(instance).current.host.timers.map(({ handler }) => handler);
   }
 
   /** What channels have made wait, in all lives. */
   get channelCounters(): { readonly held: number; readonly parked: number } {
-    const incarnations = [...this.#parts.values()].map(({ life }) => life.host.counters);
+    const incarnations = [...this.#slots.values()].map(({ current: life }) => life.host.counters);
     const sum = (count: "held" | "parked"): number =>
       incarnations.reduce((total, counters) => total + counters[count], this.#countedBefore[count]);
     return { held: sum("held"), parked: sum("parked") };
   }
 
   takeAcknowledgements(instance: DeployedInstance): readonly Acknowledgement[] {
-    return this.#partOf(instance).life.host.channels?.takeAcknowledgements() ?? [];
+    return this.#slotOf(instance).current.host.channels?.takeAcknowledgements() ?? [];
   }
 
   /** An instance hears that its forwards were applied. Gives what may leave now. */
   acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): readonly Release<Owner>[] {
     this.#released = [];
-    this.#partOf(instance).life.host.channels?.acknowledge(acknowledgement);
+    this.#slotOf(instance).current.host.channels?.acknowledge(acknowledgement);
     return this.#released;
   }
 
   /** A sync of an instance has ended: everything up to a position is stable. Gives what may leave now. */
   sync(instance: DeployedInstance, position: number): readonly Release<Owner>[] {
     this.#released = [];
-    this.#partOf(instance).storage.endSync(position);
+    this.#slotOf(instance).storage.endSync(position);
     return this.#released;
   }
 
   /** What the log of an instance says of its durable fields. */
   durableFields(instance: DeployedInstance): DurableFields {
-    const { storage, durable } = this.#partOf(instance);
+    const { storage, durable } = this.#slotOf(instance);
     const replay = new DurableReplay();
     for (const record of storage.recover()) replay.apply(decodeRecord(record));
     return new Map([...durable.keys()].map((field) => [field, replay.fields.get(field)]));
   }
 
   /** An instance as it is between two steps, to be looked at only. */
-  look(instance: DeployedInstance): object {
-    return this.#partOf(instance).life.host.look();
+  inspect(instance: DeployedInstance): object {
+    return this.#slotOf(instance).current.host.look();
   }
 
   /** What an instance has to run before anything else. */
   startHandlers(instance: DeployedInstance): readonly string[] {
-    return this.#partOf(instance).life.host.startHandlers;
+    return this.#slotOf(instance).current.host.startHandlers;
   }
 
   hasVolatileState(instance: DeployedInstance): boolean {
-    return this.#partOf(instance).life.host.hasVolatileState;
+    return this.#slotOf(instance).current.host.hasVolatileState;
   }
 
   /** The timers of an instance that are set. */
   pendingTimers(instance: DeployedInstance): readonly PendingTimer[] {
-    return this.#partOf(instance).life.clock.pending;
+    return this.#slotOf(instance).current.clock.pending;
   }
 
   /** Has an instance crash, and come back with so many records. */
-  crash(instance: DeployedInstance, left: number): void {
-    this.#partOf(instance).storage.crash(left);
+  crash(instance: DeployedInstance, survivors: number): void {
+    this.#slotOf(instance).storage.crash(survivors);
     this.restart(instance);
   }
 
@@ -229,40 +229,40 @@ export class SimulatedCluster<Owner> {
    * @param incarnation how often its node has lost its volatile state
    */
   restart(instance: DeployedInstance, incarnation = 0): void {
-    const part = this.#partOf(instance);
-    this.#countedBefore.held += part.life.host.counters.held;
-    this.#countedBefore.parked += part.life.host.counters.parked;
-    part.storage.owner = undefined;
-    for (const field of part.durable.keys()) part.durable.set(field, 0);
-    const { pending } = part.life.clock;
-    part.life = this.#createLife(instance, part.storage, incarnation);
-    if (this.#flaws.keepsTimers === true) for (const { handler, key } of pending) part.life.clock.set(handler, key);
+    const slot = this.#slotOf(instance);
+    this.#countedBefore.held += slot.current.host.counters.held;
+    this.#countedBefore.parked += slot.current.host.counters.parked;
+    slot.storage.owner = undefined;
+    for (const field of slot.durable.keys()) slot.durable.set(field, 0);
+    const { pending } = slot.current.clock;
+    slot.current = this.#boot(instance, slot.storage, incarnation);
+    if (this.#flaws.keepsTimers === true) for (const { handler, key } of pending) slot.current.clock.set(handler, key);
     // A process is up when the first thing that it writes down is stable.
-    part.storage.endSync(part.storage.length);
+    slot.storage.endSync(slot.storage.length);
     this.#recorder.take();
   }
 
   /** A process that is to take the place of one that died has recovered, and what it writes down is not stable yet. */
   beginRestart(instance: DeployedInstance, incarnation: number): void {
-    const { storage } = this.#partOf(instance);
+    const { storage } = this.#slotOf(instance);
     storage.owner = undefined;
-    this.#createLife(instance, storage, incarnation);
+    this.#boot(instance, storage, incarnation);
     this.#recorder.take();
   }
 
-  #partOf(instance: DeployedInstance): Part<Owner> {
-    const part = this.#parts.get(instance);
-    if (part === undefined) throw new Error(`Instance ${String(instance.number)} is not on this stage.`);
-    return part;
+  #slotOf(instance: DeployedInstance): Slot<Owner> {
+    const slot = this.#slots.get(instance);
+    if (slot === undefined) throw new Error(`Instance ${String(instance.number)} is not on this stage.`);
+    return slot;
   }
 
-  #createPart(instance: DeployedInstance): Part<Owner> {
+  #createSlot(instance: DeployedInstance): Slot<Owner> {
     const storage = new SimulatedStorage<Owner | undefined>(undefined);
     const components = this.#deployment.roles.get(instance.role)?.components ?? [];
     const durable = components.find(({ name }) => name === instance.component)?.durable ?? [];
-    const life = this.#createLife(instance, storage, 0);
+    const current = this.#boot(instance, storage, 0);
     storage.endSync(storage.length);
-    return { storage, life, durable: new Map(durable.map((field) => [field, 0])) };
+    return { storage, current, durable: new Map(durable.map((field) => [field, 0])) };
   }
 
   /** Firing is an access like any other: it observes that the timer is set, and makes it one that is not. */
@@ -272,11 +272,11 @@ export class SimulatedCluster<Owner> {
     clock.take(timer);
   }
 
-  #createLife(
+  #boot(
     instance: DeployedInstance,
     storage: SimulatedStorage<Owner | undefined>,
     incarnation: number,
-  ): Life<Owner> {
+  ): RunningProcess<Owner> {
     const owners = new Map<number, Owner>();
     const clock = new SimulatedClock((timer, change) => this.#recorder.timer(instance, timer, "write", change));
     const host = new ComponentHost({
@@ -286,7 +286,7 @@ export class SimulatedCluster<Owner> {
       storage: () => storage,
       clock,
       incarnation,
-      guard: currentGuard(() => this.#order && identify(this.#deployment, instance, this.#order)),
+      guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
       emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
       onFailure: ({ error }) => (this.#failure = { error }),
       onDeadLetter: (letter) => this.#deadLetters.push(letter),
@@ -321,39 +321,39 @@ function journalEntries(record: Uint8Array): readonly JournalEntry[] {
   return decoded.kind === "changes" ? decoded.journals : [];
 }
 
-function handlerOf(order: Order): string {
-  switch (order.kind) {
+function handlerOf(command: Command): string {
+  switch (command.kind) {
     case "deliver":
-      return order.incoming.handler;
+      return command.incoming.handler;
     case "fire":
-      return order.handler;
+      return command.handler;
     case "expire":
-      return order.timer.handler;
+      return command.timer.handler;
     case "repeat":
     case "request":
-      return order.kind;
+      return command.kind;
   }
 }
 
 /** Identifies an activation in a way that is the same when a verification is repeated in another process. */
-function identify({ rewritten }: Deployment, { role }: DeployedInstance, order: Order): [string, Uint8Array | string] {
-  return [`${String(rewritten)} ${role}.${handlerOf(order)}`, order.kind === "deliver" ? order.incoming.payload : ""];
+function identify({ rewritten }: Deployment, { role }: DeployedInstance, command: Command): [string, Uint8Array | string] {
+  return [`${String(rewritten)} ${role}.${handlerOf(command)}`, command.kind === "deliver" ? command.incoming.payload : ""];
 }
 
-function carryOut(host: ComponentHost, order: Order): unknown {
-  switch (order.kind) {
+function execute(host: ComponentHost, command: Command): unknown {
+  switch (command.kind) {
     case "deliver":
-      return host.deliver(order.incoming);
+      return host.deliver(command.incoming);
     case "fire":
-      host.fire(order.handler);
+      host.fire(command.handler);
       return undefined;
     case "expire":
-      host.expire(order.timer.handler, order.timer.key);
+      host.expire(command.timer.handler, command.timer.key);
       return undefined;
     case "repeat":
-      host.coordination?.repeat(order.round);
+      host.coordination?.repeat(command.round);
       return undefined;
     case "request":
-      return host.request(order.operation, order.choose);
+      return host.request(command.operation, command.choose);
   }
 }

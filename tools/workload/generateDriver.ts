@@ -46,7 +46,7 @@ const LOAD: Profile = { waits: true, keys: 64, variety: 2, memory: 16 };
 /** The model checker has no choices to offer, and its state space grows with whatever a client remembers. */
 const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
 /** Operations without a reply stay pending, so the list needs a bound. */
-const MOST_PENDING = 10_000;
+const MAX_PENDING = 10_000;
 
 /**
  * Creates a class that extends `external` and sends generated messages.
@@ -102,7 +102,7 @@ export function generateDriver(
     }
     send(rivenPeers.get(role), choose, handler, payload);
     if (!profile.waits) return undefined;
-    if (state.pending.push(fresh) > MOST_PENDING) state.pending.shift();
+    if (state.pending.push(fresh) > MAX_PENDING) state.pending.shift();
     return fresh;
   }
 

@@ -30,7 +30,7 @@ const DEEPEST = 24;
 export function generateValue(schema: Schema, source: ValueSource, depth = 0): unknown {
   if (depth > DEEPEST) throw new UninhabitedError("The type has no finite value.");
   const { choose } = source;
-  const inner = (part: Schema): unknown => generateValue(part, source, depth + 1);
+  const inner = (child: Schema): unknown => generateValue(child, source, depth + 1);
   const several = <T>(make: () => T): T[] => Array.from({ length: depth < SHALLOW ? pick(choose, SIZES) : 0 }, make);
   const elements = (element: Schema): unknown[] => (isNever(element) ? [] : several(() => inner(element)));
   switch (schema.kind) {

@@ -8,7 +8,7 @@ import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Deployment } from "../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
 import type { DeployedInstance, DeployedNode } from "../../../runtime/wire/address.ts";
-import { randomScheduler, SimulatedCluster, withoutHostCalls, type Order } from "../../../tools/simulator/index.ts";
+import { randomScheduler, SimulatedCluster, withoutHostCalls, type Command } from "../../../tools/simulator/index.ts";
 import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
 
 const STEPS = 150;
@@ -107,8 +107,8 @@ class Attack {
     }
     const node = this.#pick(this.#happens(REPLICA_RARITY) ? this.#nodesOf("Replica") : proposers);
     const orders = [
-      ...this.#stage.repeatedTimers(node).map((handler): Order => ({ kind: "fire", handler })),
-      ...this.#stage.pendingTimers(node).map((timer): Order => ({ kind: "expire", timer })),
+      ...this.#stage.repeatedTimers(node).map((handler): Command => ({ kind: "fire", handler })),
+      ...this.#stage.pendingTimers(node).map((timer): Command => ({ kind: "expire", timer })),
     ];
     if (orders.length > 0) this.#perform(node, this.#pick(orders));
   }
@@ -120,7 +120,7 @@ class Attack {
     this.#perform(destination, { kind: "deliver", incoming: { handler, from: origin, payload } });
   }
 
-  #perform(node: DeployedInstance, order: Order): void {
+  #perform(node: DeployedInstance, order: Command): void {
     const { sent, failure } = this.#stage.perform(node, order, true);
     if (failure !== undefined) throw failure.error;
     for (const message of sent) this.#send(message);

@@ -5,25 +5,25 @@ import { Audit, Rota, rota, shiftsByShift } from "../../fixtures/verify/rota.ts"
 import { Role } from "../../../decorators/index.ts";
 
 const original = deploy(rota, { clients: 1 });
-const lookAtNothing = (): object => ({});
+const inspectNothing = (): object => ({});
 
 test("the nodes of a role come in the order of the system, and are looked at anew only when they have changed", () => {
-  const looks: string[] = [];
-  const look = ({ id }: { readonly id: string }): object => {
-    looks.push(id);
+  const inspected: string[] = [];
+  const inspect = ({ id }: { readonly id: string }): object => {
+    inspected.push(id);
     return { id };
   };
-  const snapshot = new ClusterSnapshot(original, look, []);
+  const snapshot = new ClusterSnapshot(original, inspect, []);
   const ids = (): readonly string[] => snapshot.all(Audit).map(({ id }) => id);
   expect([ids(), ids()]).toEqual([
     ["audit-1", "audit-2"],
     ["audit-1", "audit-2"],
   ]);
-  expect(looks).toEqual(["audit-1", "audit-2"]);
+  expect(inspected).toEqual(["audit-1", "audit-2"]);
   const second = original.instances.find(({ id }) => id === "audit-2");
-  if (second !== undefined) snapshot.changed(second);
+  if (second !== undefined) snapshot.invalidate(second);
   ids();
-  expect(looks).toEqual(["audit-1", "audit-2", "audit-2"]);
+  expect(inspected).toEqual(["audit-1", "audit-2", "audit-2"]);
 });
 
 test("what has no nodes of its class is refused", () => {
@@ -31,9 +31,9 @@ test("what has no nodes of its class is refused", () => {
   class Other {
     readonly nothing = 0;
   }
-  const snapshot = new ClusterSnapshot(original, lookAtNothing, []);
+  const snapshot = new ClusterSnapshot(original, inspectNothing, []);
   expect(() => snapshot.all(Other)).toThrow("The system has no role Other.");
   expect(() => externalClientsOf(rota).map(({ driver }) => snapshot.all(driver))).toThrow("Worker is external");
-  const rewritten = new ClusterSnapshot(deploy(rota, { rewritten: shiftsByShift, clients: 1 }), lookAtNothing, []);
+  const rewritten = new ClusterSnapshot(deploy(rota, { rewritten: shiftsByShift, clients: 1 }), inspectNothing, []);
   expect(() => rewritten.all(Rota)).toThrow("Rota is rewritten here");
 });

@@ -4,31 +4,31 @@
  */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 import type { Link, Network } from "../network.ts";
-import type { Faults } from "./faults.ts";
+import type { FaultProfile } from "./faultProfile.ts";
 
-export class Lateness {
-  readonly #faults: Faults;
+export class Delays {
+  readonly #faults: FaultProfile;
   readonly #network: Network;
   /** By the numbers of two nodes: the step until which nothing arrives that one has sent to the other. */
-  readonly #opening = new Map<string, number>();
+  readonly #stalledUntil = new Map<string, number>();
 
-  constructor(faults: Faults, network: Network) {
+  constructor(faults: FaultProfile, network: Network) {
     this.#faults = faults;
     this.#network = network;
     network.delayBy((link, now) => this.#until(link, now));
   }
 
   /** A process has died. */
-  detain(instance: DeployedInstance, now: number): void {
-    const steps = this.#faults.echo();
-    if (steps > 0) this.#network.detain(instance, now + steps);
+  noteCrash(instance: DeployedInstance, now: number): void {
+    const steps = this.#faults.delayAfterCrash();
+    if (steps > 0) this.#network.delayFrom(instance, now + steps);
   }
 
   #until({ origin, destination }: Link, now: number): number {
-    if (!this.#faults.areOn) return 0;
+    if (!this.#faults.isActive) return 0;
     const link = `${String(origin.node.number)} ${String(destination.node.number)}`;
-    let until = this.#opening.get(link);
-    if (until === undefined) this.#opening.set(link, (until = now + this.#faults.standstill()));
+    let until = this.#stalledUntil.get(link);
+    if (until === undefined) this.#stalledUntil.set(link, (until = now + this.#faults.linkStall()));
     return until;
   }
 }

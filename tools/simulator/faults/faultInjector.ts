@@ -6,8 +6,8 @@ import {
   printInstance,
   printLogical,
 } from "../../../runtime/index.ts";
-import type { Faults, Strike } from "./faults.ts";
-import { Lateness } from "./delays.ts";
+import type { FaultProfile, CrashScope } from "./faultProfile.ts";
+import { Delays } from "./delays.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Incarnations } from "./incarnations.ts";
 import type { Link, Network } from "../network.ts";
@@ -26,27 +26,27 @@ interface Processes {
 
 export interface FaultInjectorOptions {
   readonly deployment: Deployment;
-  readonly faults: Faults;
-  readonly stage: Processes;
+  readonly faults: FaultProfile;
+  readonly cluster: Processes;
   readonly network: Network;
   readonly incarnations: Incarnations;
   readonly ledger: Ledger;
   readonly flaws: Flaws;
   /** A node has begun its next incarnation. */
-  readonly onComeback: (node: DeployedNode) => void;
+  readonly onRestart: (node: DeployedNode) => void;
 }
 
 /** How often in a row a process dies while it recovers. */
-const MOST_RELAPSES = 3;
+const MAX_RECOVERY_CRASHES = 3;
 
 export class FaultInjector {
-  readonly comebacks: Restart[] = [];
+  readonly restarts: Restart[] = [];
   readonly #options: FaultInjectorOptions;
   readonly #networkFaults: NetworkFaults;
   readonly #slowDisks: SlowDisks;
-  readonly #lateness: Lateness;
+  readonly #delays: Delays;
   /** Who has sent something in the last step, and from which handler. */
-  #spoke: { readonly instance: DeployedInstance; readonly handler: string } | undefined;
+  #lastSender: { readonly instance: DeployedInstance; readonly handler: string } | undefined;
   /** How many whole records there were where a flawed reader may have found more. */
   readonly #whole = new Map<DeployedInstance, number>();
   #crashes = 0;
@@ -56,25 +56,25 @@ export class FaultInjector {
 
   constructor(options: FaultInjectorOptions) {
     this.#options = options;
-    const { deployment, faults, network, stage } = options;
+    const { deployment, faults, network, cluster: stage } = options;
     this.#networkFaults = new NetworkFaults(deployment, faults, network);
-    this.#lateness = new Lateness(faults, network);
+    this.#delays = new Delays(faults, network);
     this.#slowDisks = new SlowDisks(faults, deployment.instances, (instance) => stage.storageOf(instance));
   }
 
-  get areOver(): boolean {
-    return this.#options.faults.areOver;
+  get isOver(): boolean {
+    return this.#options.faults.isOver;
   }
 
   /** Whether timers can fire in this step although something else can happen. */
   letTimersFire(): boolean {
-    return this.areOver || this.#options.faults.letTimersFire();
+    return this.isOver || this.#options.faults.letTimersFire();
   }
 
   get counts(): FaultCounts {
     return {
       crashes: this.#crashes,
-      comebacks: this.comebacks.length,
+      restarts: this.restarts.length,
       replacements: this.#replacements,
       losses: this.#losses,
       tornWrites: this.#tornWrites,
@@ -85,27 +85,27 @@ export class FaultInjector {
 
   /** Something that an instance has sent to others has left. */
   noteSent(instance: DeployedInstance, handler: string): void {
-    this.#spoke = { instance, handler };
+    this.#lastSender = { instance, handler };
   }
 
   /** What goes wrong, or is repaired, before the next step. */
   strike(now: number): readonly string[] {
     const { faults, incarnations, network } = this.#options;
-    const spoke = this.#spoke;
-    this.#spoke = undefined;
+    const lastSender = this.#lastSender;
+    this.#lastSender = undefined;
     network.advance(now);
-    if (!faults.areOnAt(now)) return [];
-    this.#slowDisks.turn(now);
+    if (!faults.isActiveAt(now)) return [];
+    this.#slowDisks.advance(now);
     const events: string[] = [];
-    const { mortal } = incarnations;
-    if (spoke !== undefined && mortal.includes(spoke.instance.node) && faults.killsAfter(spoke.handler)) {
-      const parts = this.#struck(faults.pick(["node", "instance"]), this.#alive(spoke.instance.node));
-      for (const instance of parts) events.push(this.#crash(instance, now));
+    const { crashable: mortal } = incarnations;
+    if (lastSender !== undefined && mortal.includes(lastSender.instance.node) && faults.crashesAfter(lastSender.handler)) {
+      const instances = this.#selectVictims(faults.pick(["node", "instance"]), this.#alive(lastSender.instance.node));
+      for (const instance of instances) events.push(this.#crash(instance, now));
     } else if (mortal.length > 0 && faults.happens("crashes")) {
       for (const instance of this.#victims(mortal)) events.push(this.#crash(instance, now));
     }
-    events.push(...this.#networkFaults.strike());
-    const broken = [...incarnations.dead, ...this.#networkFaults.standing];
+    events.push(...this.#networkFaults.inject());
+    const broken = [...incarnations.dead, ...this.#networkFaults.active];
     if (broken.length > 0 && faults.repairs()) events.push(this.#repair(faults.pick(broken), now));
     return events;
   }
@@ -125,11 +125,11 @@ export class FaultInjector {
    */
   heal(now: number): boolean {
     const { faults, incarnations, network } = this.#options;
-    if (faults.areOver) return false;
+    if (faults.isOver) return false;
     if (this.#slowDisks.release()) return true;
-    if (faults.pause()) network.hurry();
+    if (faults.endPeriod()) network.clearDelays();
     this.#networkFaults.clear();
-    for (const { node } of incarnations.dead) this.#bringBack(node, now);
+    for (const { node } of incarnations.dead) this.#restartNode(node, now);
     return true;
   }
 
@@ -138,33 +138,33 @@ export class FaultInjector {
     while (this.heal(now));
   }
 
-  #victims(mortal: readonly DeployedNode[]): readonly DeployedInstance[] {
+  #victims(crashable: readonly DeployedNode[]): readonly DeployedInstance[] {
     const { faults } = this.#options;
-    const strike = faults.strike();
-    if (strike === "everything") return mortal.flatMap((node) => this.#alive(node));
-    const exposed = faults.aims ? mortal.filter((node) => this.#alive(node).some((one) => this.#hasUnsynced(one))) : [];
-    return this.#struck(strike, this.#alive(faults.pick(exposed.length > 0 ? exposed : mortal)));
+    const strike = faults.crashScope();
+    if (strike === "everything") return crashable.flatMap((node) => this.#alive(node));
+    const exposed = faults.targetsUnsynced ? crashable.filter((node) => this.#alive(node).some((one) => this.#hasUnsynced(one))) : [];
+    return this.#selectVictims(strike, this.#alive(faults.pick(exposed.length > 0 ? exposed : crashable)));
   }
 
-  #struck(strike: Exclude<Strike, "everything">, parts: readonly DeployedInstance[]): readonly DeployedInstance[] {
+  #selectVictims(strike: Exclude<CrashScope, "everything">, instances: readonly DeployedInstance[]): readonly DeployedInstance[] {
     const { faults } = this.#options;
     switch (strike) {
       case "node":
-        return parts;
+        return instances;
       case "instance":
-        return [faults.pick(parts)];
+        return [faults.pick(instances)];
       case "some":
-        return faults.pickSome(parts);
+        return faults.pickSome(instances);
     }
   }
 
   #alive(node: DeployedNode): readonly DeployedInstance[] {
     const { incarnations } = this.#options;
-    return incarnations.partsOf(node).filter((instance) => incarnations.isUp(instance));
+    return incarnations.instancesOf(node).filter((instance) => incarnations.isUp(instance));
   }
 
   #hasUnsynced(instance: DeployedInstance): boolean {
-    const { length, stable } = this.#options.stage.storageOf(instance);
+    const { length, stable } = this.#options.cluster.storageOf(instance);
     return length > stable;
   }
 
@@ -173,23 +173,23 @@ export class FaultInjector {
     const storage = this.#tear(instance);
     if (flaws.forgetful?.(instance) === true) storage.truncate(0);
     if (flaws.losesStable === true) storage.truncate(Math.max(1, storage.length - 1));
-    const leavesNothing = incarnations.restartsAlone(instance) || incarnations.keepsNothingElse(instance);
-    ledger.close(instance, storage.length, now, leavesNothing);
-    incarnations.bury(instance);
-    this.#lateness.detain(instance, now);
+    const undoesLostWork = incarnations.restartsAlone(instance) || incarnations.isFullyLogged(instance);
+    ledger.close(instance, storage.length, now, undoesLostWork);
+    incarnations.markDown(instance);
+    this.#delays.noteCrash(instance, now);
     this.#crashes++;
     return `${printInstance(instance)} dies with ${String(storage.length)} records`;
   }
 
   /** A process dies, and with it what its disk has not taken. */
   #tear(instance: DeployedInstance): SimulatedStorage<unknown> {
-    const { faults, stage, flaws } = this.#options;
+    const { faults, cluster: stage, flaws } = this.#options;
     const storage = stage.storageOf(instance);
-    const left = storage.stable + faults.upTo(storage.length - storage.stable);
-    const tear = faults.tear(storage.bytesAfter(left));
+    const survivors = storage.stable + faults.upTo(storage.length - storage.stable);
+    const tear = faults.tear(storage.bytesAfter(survivors));
     if (tear !== undefined) this.#tornWrites++;
-    storage.crash(left, tear, flaws.trustsTornRecords);
-    this.#whole.set(instance, left);
+    storage.crash(survivors, tear, flaws.trustsTornRecords);
+    this.#whole.set(instance, survivors);
     return storage;
   }
 
@@ -198,7 +198,7 @@ export class FaultInjector {
       this.#networkFaults.remove(broken);
       return "a link is clean again";
     }
-    this.#bringBack(broken.node, now);
+    this.#restartNode(broken.node, now);
     return `${printLogical(broken.node)} is up again`;
   }
 
@@ -206,39 +206,39 @@ export class FaultInjector {
    * Those that died are replaced. When one of them had volatile state all of the node goes back to what is durable: the
    * others die too, and it begins its next incarnation.
    */
-  #bringBack(node: DeployedNode, now: number): void {
-    const { incarnations, onComeback } = this.#options;
-    const parts = incarnations.partsOf(node);
-    const dead = parts.filter((instance) => !incarnations.isUp(instance));
+  #restartNode(node: DeployedNode, now: number): void {
+    const { incarnations, onRestart: onComeback } = this.#options;
+    const instances = incarnations.instancesOf(node);
+    const dead = instances.filter((instance) => !incarnations.isUp(instance));
     if (dead.length === 0) return;
     if (dead.every((instance) => incarnations.restartsAlone(instance))) {
       this.#replacements += dead.length;
       for (const instance of dead) this.#replace(instance);
       return;
     }
-    for (const instance of parts) if (incarnations.isUp(instance)) this.#crash(instance, now);
-    this.comebacks.push({ node, ended: incarnations.incarnationOf(node), at: now });
-    incarnations.comeBack(node);
+    for (const instance of instances) if (incarnations.isUp(instance)) this.#crash(instance, now);
+    this.restarts.push({ node, ended: incarnations.incarnationOf(node), at: now });
+    incarnations.advance(node);
     onComeback(node);
-    if (this.#options.flaws.swapsLogs === true) this.#swapLogs(parts);
-    for (const instance of parts) this.#replace(instance);
-    for (const instance of parts) incarnations.noteStart(instance);
+    if (this.#options.flaws.swapsLogs === true) this.#swapLogs(instances);
+    for (const instance of instances) this.#replace(instance);
+    for (const instance of instances) incarnations.noteStart(instance);
   }
 
   /** What a flawed machinery does that mistakes one partition for another. */
-  #swapLogs(parts: readonly DeployedInstance[]): void {
-    const { stage } = this.#options;
-    const [first, second] = parts.filter(({ partition, component }, _, all) =>
+  #swapLogs(instances: readonly DeployedInstance[]): void {
+    const { cluster: stage } = this.#options;
+    const [first, second] = instances.filter(({ partition, component }, _, all) =>
       all.some((other) => other.component === component && other.partition === partition + (partition === 0 ? 1 : -1)),
     );
     if (first !== undefined && second !== undefined) stage.storageOf(first).exchange(stage.storageOf(second));
   }
 
   #replace(instance: DeployedInstance): void {
-    const { stage, incarnations, faults } = this.#options;
+    const { cluster: stage, incarnations, faults } = this.#options;
     const incarnation = incarnations.incarnationOf(instance.node);
     try {
-      for (let relapses = 0; relapses < MOST_RELAPSES && faults.relapses(); relapses++) {
+      for (let attempts = 0; attempts < MAX_RECOVERY_CRASHES && faults.crashesInRecovery(); attempts++) {
         stage.beginRestart(instance, incarnation);
         this.#tear(instance);
         this.#crashes++;
@@ -250,6 +250,6 @@ export class FaultInjector {
       stage.storageOf(instance).truncate(this.#whole.get(instance) ?? 0);
       stage.restart(instance, incarnation);
     }
-    incarnations.raise(instance);
+    incarnations.markUp(instance);
   }
 }

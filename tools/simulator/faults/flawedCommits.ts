@@ -1,6 +1,6 @@
 /** What a flawed partition does with the commits that its host gives out. */
 import { coordinationKind, type DeployedInstance, type Deployment, type Incoming } from "../../../runtime/index.ts";
-import type { Forwards } from "./forwards.ts";
+import type { Forwards } from "../forwards.ts";
 import type { Flaws } from "../options.ts";
 
 /** A round that every partition has. */

@@ -17,8 +17,8 @@ export class Incarnations {
   readonly #incarnations = new Map<DeployedNode, number>();
   /** Start and recovery handlers that have not run. */
   readonly #unstarted = new Map<DeployedInstance, readonly string[]>();
-  readonly #neverAlone: ReadonlySet<DeployedInstance>;
-  readonly #writingAll: ReadonlySet<DeployedInstance>;
+  readonly #restartingNode: ReadonlySet<DeployedInstance>;
+  readonly #fullyLogged: ReadonlySet<DeployedInstance>;
 
   constructor(
     deployment: Deployment,
@@ -29,10 +29,10 @@ export class Incarnations {
     this.#flaws = flaws;
     this.#deployment = deployment;
     this.#processes = processes;
-    this.#neverAlone = new Set(
-      deployment.instances.filter((instance) => !alone(instance) && takesNodeAlong(deployment, processes, instance)),
+    this.#restartingNode = new Set(
+      deployment.instances.filter((instance) => !alone(instance) && requiresNodeRestart(deployment, processes, instance)),
     );
-    this.#writingAll = new Set(deployment.instances.filter((instance) => writesAll(deployment, instance)));
+    this.#fullyLogged = new Set(deployment.instances.filter((instance) => logsEverything(deployment, instance)));
     for (const instance of deployment.instances) this.noteStart(instance);
   }
 
@@ -53,10 +53,10 @@ export class Incarnations {
    * instance comes back as a whole.
    */
   restartsAlone(instance: DeployedInstance): boolean {
-    return !this.#neverAlone.has(instance);
+    return !this.#restartingNode.has(instance);
   }
 
-  partsOf(node: DeployedNode): readonly DeployedInstance[] {
+  instancesOf(node: DeployedNode): readonly DeployedInstance[] {
     return this.#deployment.roles.get(node.role)?.instances.get(node.id)?.flat() ?? [];
   }
 
@@ -64,7 +64,7 @@ export class Incarnations {
    * The nodes that a crash can strike. What has not run its start handlers has not lived yet; but a node that comes back
    * may crash again before it has come to its recovery handlers, or when some of its parts have and others have not.
    */
-  get mortal(): readonly DeployedNode[] {
+  get crashable(): readonly DeployedNode[] {
     const nodes = new Set<DeployedNode>();
     for (const instance of this.#deployment.instances) {
       if (this.#deployment.roles.get(instance.role)?.external !== true && this.isUp(instance)) nodes.add(instance.node);
@@ -77,22 +77,22 @@ export class Incarnations {
    * Whether a crash leaves nothing of what an instance did but what it has written down: all fields of a component with a
    * coordinator are durable, or none.
    */
-  keepsNothingElse(instance: DeployedInstance): boolean {
-    return this.#writingAll.has(instance);
+  isFullyLogged(instance: DeployedInstance): boolean {
+    return this.#fullyLogged.has(instance);
   }
 
-  bury(instance: DeployedInstance): void {
+  markDown(instance: DeployedInstance): void {
     this.#dead.add(instance);
     this.#unstarted.delete(instance);
   }
 
   /** An instance is up, in the place of one that died. */
-  raise(instance: DeployedInstance): void {
+  markUp(instance: DeployedInstance): void {
     this.#dead.delete(instance);
   }
 
   /** A node begins its next incarnation. */
-  comeBack(node: DeployedNode): void {
+  advance(node: DeployedNode): void {
     this.#incarnations.set(node, this.incarnationOf(node) + 1);
   }
 
@@ -122,17 +122,17 @@ export class Incarnations {
 }
 
 /** Whether an instance that dies takes its node along. A node that is one instance dies with it in any case. */
-function takesNodeAlong(deployment: Deployment, processes: Processes, instance: DeployedInstance): boolean {
+function requiresNodeRestart(deployment: Deployment, processes: Processes, instance: DeployedInstance): boolean {
   const role = deployment.roles.get(instance.role);
-  const parts = role?.instances.get(instance.id)?.flat() ?? [];
-  return parts.length === 1 || processes.hasVolatileState(instance);
+  const instances = role?.instances.get(instance.id)?.flat() ?? [];
+  return instances.length === 1 || processes.hasVolatileState(instance);
 }
 
 function isCoordinated({ table }: Deployment): (instance: DeployedInstance) => boolean {
   return ({ role, component }) => table.roles[role]?.components[component]?.coordinator !== undefined;
 }
 
-function writesAll(deployment: Deployment, instance: DeployedInstance): boolean {
+function logsEverything(deployment: Deployment, instance: DeployedInstance): boolean {
   const { table, roles } = deployment;
   const { durable = [] } = table.roles[instance.role]?.components[instance.component] ?? {};
   const timers = [...(roles.get(instance.role)?.timers.values() ?? [])];

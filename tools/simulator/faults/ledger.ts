@@ -9,7 +9,7 @@ export class Ledger {
   /** Of a fragment that has just run. */
   open(step: Step): Durability {
     const { position, wroteRecord, appended, held } = step;
-    return { position, wroteRecord, appended, held, stableAt: undefined, lost: false, undone: false, left: false };
+    return { position, wroteRecord, appended, held, stableAt: undefined, lost: false, undone: false, hasSent: false };
   }
 
   watch(fragment: Fragment, stable: number, now: number): void {
@@ -37,14 +37,14 @@ export class Ledger {
   /**
    * The process of an instance has died, and so much of its log is left.
    *
-   * @param leavesNothing whether nothing is left of what was lost, also where others may have met it
+   * @param undoesLostWork whether nothing is left of what was lost, also where others may have met it
    */
-  close(instance: DeployedInstance, left: number, now: number, leavesNothing: boolean): void {
-    this.settle(instance, left, now);
+  close(instance: DeployedInstance, survivors: number, now: number, undoesLostWork: boolean): void {
+    this.settle(instance, survivors, now);
     for (const { durability } of this.#open.get(instance) ?? []) {
       if (durability.position === undefined || durability.stableAt !== undefined) continue;
       durability.lost = true;
-      durability.undone = leavesNothing;
+      durability.undone = undoesLostWork;
     }
     this.#open.delete(instance);
   }

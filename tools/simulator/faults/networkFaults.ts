@@ -3,7 +3,7 @@
  * omissions, which lose them.
  */
 import { type Deployment, printInstance } from "../../../runtime/index.ts";
-import type { Faults } from "./faults.ts";
+import type { FaultProfile } from "./faultProfile.ts";
 import { matches, type Clog, type Link, type Network } from "../network.ts";
 
 export interface NetworkFault {
@@ -13,20 +13,20 @@ export interface NetworkFault {
 
 export class NetworkFaults {
   readonly #deployment: Deployment;
-  readonly #faults: Faults;
+  readonly #faults: FaultProfile;
   readonly #network: Network;
-  #standing: readonly NetworkFault[] = [];
+  #active: readonly NetworkFault[] = [];
   readonly #counts = { partitions: 0, omissions: 0 };
 
-  constructor(deployment: Deployment, faults: Faults, network: Network) {
+  constructor(deployment: Deployment, faults: FaultProfile, network: Network) {
     this.#deployment = deployment;
     this.#faults = faults;
     this.#network = network;
   }
 
   /** Those that have not been removed. */
-  get standing(): readonly NetworkFault[] {
-    return this.#standing;
+  get active(): readonly NetworkFault[] {
+    return this.#active;
   }
 
   get counts(): { readonly partitions: number; readonly omissions: number } {
@@ -34,17 +34,17 @@ export class NetworkFaults {
   }
 
   /** What comes into the way before the next step. */
-  strike(): readonly string[] {
+  inject(): readonly string[] {
     const events: string[] = [];
     const { links } = this.#network;
     if (links.length > 0 && this.#faults.happens("clogs")) events.push(this.#clogLink(this.#faults.pick(links)));
-    if (this.#faults.happens("partitions")) events.push(this.#divide());
-    if (this.#faults.happens("omissions")) events.push(this.#silence());
+    if (this.#faults.happens("partitions")) events.push(this.#partition());
+    if (this.#faults.happens("omissions")) events.push(this.#omit());
     return events;
   }
 
-  remove(obstacle: NetworkFault): void {
-    this.#set(this.#standing.filter((standing) => standing !== obstacle));
+  remove(fault: NetworkFault): void {
+    this.#set(this.#active.filter((active) => active !== fault));
   }
 
   clear(): void {
@@ -53,12 +53,12 @@ export class NetworkFaults {
 
   /** Whether what goes from here to there is lost. */
   loses(link: Link): boolean {
-    return this.#standing.some(({ loses, clogs }) => loses && clogs.some((clog) => matches(clog, link)));
+    return this.#active.some(({ loses, clogs }) => loses && clogs.some((clog) => matches(clog, link)));
   }
 
-  #set(standing: readonly NetworkFault[]): void {
-    this.#standing = standing;
-    this.#network.clog(standing.flatMap(({ loses, clogs }) => (loses ? [] : clogs)));
+  #set(active: readonly NetworkFault[]): void {
+    this.#active = active;
+    this.#network.clog(active.flatMap(({ loses, clogs }) => (loses ? [] : clogs)));
   }
 
   #clogLink({ origin, destination }: Link): string {
@@ -67,39 +67,39 @@ export class NetworkFaults {
       { origins: new Set([origin]), destinations: undefined },
       { origins: undefined, destinations: new Set([destination]) },
     ]);
-    this.#set([...this.#standing, { loses: false, clogs: [clog] }]);
+    this.#set([...this.#active, { loses: false, clogs: [clog] }]);
     return `clogged ${clog.origins ? printInstance(origin) : "*"} > ${clog.destinations ? printInstance(destination) : "*"}`;
   }
 
   /** Nodes, or instances that may be parts of one node, are cut off from all others: in both directions, or in one. */
-  #divide(): string {
+  #partition(): string {
     const { nodes, instances } = this.#deployment;
-    const apart = this.#faults.pick([true, false])
+    const isolated = this.#faults.pick([true, false])
       ? new Set(this.#faults.pickSome(nodes).flatMap((node) => instances.filter((one) => one.node === node)))
       : new Set(this.#faults.pickSome(instances));
-    const others = new Set(instances.filter((instance) => !apart.has(instance)));
-    const there: Clog = { origins: apart, destinations: others };
-    const back: Clog = { origins: others, destinations: apart };
-    const clogs = this.#faults.pick([[there, back], [there], [back]]);
-    this.#set([...this.#standing, { loses: false, clogs }]);
+    const others = new Set(instances.filter((instance) => !isolated.has(instance)));
+    const outbound: Clog = { origins: isolated, destinations: others };
+    const inbound: Clog = { origins: others, destinations: isolated };
+    const clogs = this.#faults.pick([[outbound, inbound], [outbound], [inbound]]);
+    this.#set([...this.#active, { loses: false, clogs }]);
     this.#counts.partitions++;
-    return `${[...apart].map(printInstance).join(", ")} cut off ${clogs.map((clog) => (clog === there ? "there" : "back")).join(" and ")}`;
+    return `${[...isolated].map(printInstance).join(", ")} cut off ${clogs.map((clog) => (clog === outbound ? "there" : "back")).join(" and ")}`;
   }
 
   /** A node, or a part of one, fails to send, or to receive, or both. */
-  #silence(): string {
+  #omit(): string {
     const instances = this.#deployment.instances.filter(
       ({ role }) => this.#deployment.roles.get(role)?.external !== true,
     );
     const chosen = this.#faults.pick(instances);
-    const who = new Set(
+    const affected = new Set(
       this.#faults.pick([true, false]) ? instances.filter(({ node }) => node === chosen.node) : [chosen],
     );
-    const sends: Clog = { origins: who, destinations: undefined };
-    const receives: Clog = { origins: undefined, destinations: who };
+    const sends: Clog = { origins: affected, destinations: undefined };
+    const receives: Clog = { origins: undefined, destinations: affected };
     const clogs = this.#faults.pick([[sends], [receives], [sends, receives]]);
-    this.#set([...this.#standing, { loses: true, clogs }]);
+    this.#set([...this.#active, { loses: true, clogs }]);
     this.#counts.omissions++;
-    return `${[...who].map(printInstance).join(", ")} omit to ${clogs.map((clog) => (clog === sends ? "send" : "receive")).join(" and ")}`;
+    return `${[...affected].map(printInstance).join(", ")} omit to ${clogs.map((clog) => (clog === sends ? "send" : "receive")).join(" and ")}`;
   }
 }

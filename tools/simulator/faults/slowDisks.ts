@@ -1,6 +1,6 @@
 /** Disks whose syncs take very long, so that much waits for one of them. */
 import type { DeployedInstance } from "../../../runtime/index.ts";
-import type { Faults } from "./faults.ts";
+import type { FaultProfile } from "./faultProfile.ts";
 import type { SimulatedStorage } from "../host/simulatedStorage.ts";
 
 interface Disk {
@@ -11,13 +11,13 @@ interface Disk {
 }
 
 export class SlowDisks {
-  readonly #faults: Faults;
+  readonly #faults: FaultProfile;
   readonly #disks: Disk[];
   #slowSyncs = 0;
 
   /** @param storages those of all instances; whether one is slow is drawn for those that are used */
   constructor(
-    faults: Faults,
+    faults: FaultProfile,
     instances: readonly DeployedInstance[],
     storageOf: (instance: DeployedInstance) => SimulatedStorage<unknown>,
   ) {
@@ -35,7 +35,7 @@ export class SlowDisks {
   }
 
   /** Which disks are busy in this step. */
-  turn(now: number): void {
+  advance(now: number): void {
     for (const disk of this.#disks) {
       const { storage } = disk;
       if (storage.length === storage.stable) disk.sync = undefined;
@@ -55,7 +55,7 @@ export class SlowDisks {
   }
 
   #begin(from: number, now: number): Disk["sync"] {
-    const steps = this.#faults.slowness();
+    const steps = this.#faults.syncDuration();
     if (steps > 0) this.#slowSyncs++;
     return { from, until: now + steps };
   }

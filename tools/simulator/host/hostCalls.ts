@@ -98,14 +98,14 @@ function install(): () => void {
 
 let functions: readonly HostFunction[] | undefined;
 /** By what they stand for: most of what is replaced is the same each time. */
-const made = new WeakMap<object, PropertyDescriptor>();
+const trapCache = new WeakMap<object, PropertyDescriptor>();
 
 function createTraps(): readonly Trap[] {
   functions ??= hostFunctions();
   const traps = functions.map(({ holder, name, call }) => {
     const original = Reflect.get(holder, name) as HostCode;
-    const descriptor = made.get(original) ?? constant(trapFunction(original, call));
-    made.set(original, descriptor);
+    const descriptor = trapCache.get(original) ?? constant(trapFunction(original, call));
+    trapCache.set(original, descriptor);
     return { holder, name, descriptor };
   });
   return [

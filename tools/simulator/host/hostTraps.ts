@@ -16,7 +16,7 @@ export interface HostFunction {
 
 /** All of them that this version of Node.js has. (What cannot be replaced calls one that can.) */
 export function hostFunctions(): readonly HostFunction[] {
-  const known = [...clocks(), ...chance(), ...scheduling(), ...processes(), ...files(), ...networks(), ...collector()];
+  const known = [...clocks(), ...randomness(), ...scheduling(), ...processes(), ...files(), ...networks(), ...collector()];
   return known.filter(
     ({ holder, name }) =>
       typeof Reflect.get(holder, name) === "function" &&
@@ -40,7 +40,7 @@ const RANDOM = [
   ...["generatePrime", "generatePrimeSync"],
 ];
 
-function chance(): HostFunction[] {
+function randomness(): HostFunction[] {
   return [
     ...named(Math, "Math.", ["random"]),
     ...named(globalThis.crypto, "crypto.", ["getRandomValues", "randomUUID"]),
@@ -61,14 +61,14 @@ function scheduling(): HostFunction[] {
   ];
 }
 
-const OF_THE_PROCESS = [
+const PROCESS_CONTROL = [
   ...["exit", "reallyExit", "abort", "kill", "send", "disconnect", "dlopen"],
   ...["cwd", "chdir", "umask", "setuid", "setgid", "seteuid", "setegid", "setgroups", "initgroups"],
 ];
 
 function processes(): HostFunction[] {
   return [
-    ...named(process, "process.", OF_THE_PROCESS),
+    ...named(process, "process.", PROCESS_CONTROL),
     ...all("child_process"),
     ...named(builtin("worker_threads"), "worker_threads.", ["Worker", "MessageChannel", "BroadcastChannel"]),
     ...named(globalThis, "", ["MessageChannel", "BroadcastChannel"]),

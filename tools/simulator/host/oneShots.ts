@@ -10,9 +10,9 @@ const FIRINGS_AT_QUIESCENCE = 4;
 export class OneShots {
   readonly #fired = new Map<string, number>();
 
-  mayFire(instance: DeployedInstance, timer: PendingTimer, atRest: boolean): boolean {
+  mayFire(instance: DeployedInstance, timer: PendingTimer, atQuiescence: boolean): boolean {
     const fired = this.#fired.get(identify(instance, timer)) ?? 0;
-    return fired < (atRest ? FIRINGS + FIRINGS_AT_QUIESCENCE : FIRINGS);
+    return fired < (atQuiescence ? FIRINGS + FIRINGS_AT_QUIESCENCE : FIRINGS);
   }
 
   countFiring(instance: DeployedInstance, timer: PendingTimer): void {

@@ -1,6 +1,6 @@
 /** The stable storage of one instance, in memory. Syncs end when somebody says so, crashes lose what no sync covered. */
 import type { Storage } from "../../../runtime/index.ts";
-import { layOutTorn, readSegments, readTrustingly, sizeOnDisk, type Found, type Tear } from "./tornLog.ts";
+import { layOutTorn, readSegments, readTrustingly, sizeOnDisk, type RecoveredLog, type Tear } from "./tornLog.ts";
 
 interface Entry<Owner> {
   readonly record: Uint8Array;
@@ -77,11 +77,11 @@ export class SimulatedStorage<Owner> implements Storage {
   /** Everything up to a position is on stable storage, and those who waited for that hear of it. */
   endSync(position: number): void {
     this.#stable = Math.max(this.#stable, position);
-    this.callBack(this.#stable);
+    this.notifyWaiters(this.#stable);
   }
 
   /** Tells those who wait for no more than this position that it is stable. */
-  callBack(position: number): void {
+  notifyWaiters(position: number): void {
     const covered = this.#waiters.filter((waiter) => waiter.position <= position);
     this.#waiters = this.#waiters.filter((waiter) => waiter.position > position);
     for (const { done } of covered) done();
@@ -92,8 +92,8 @@ export class SimulatedStorage<Owner> implements Storage {
   }
 
   /** How many bytes of the next record the disk may hold a part of, when so many records reached it whole; 0 when there is none. */
-  bytesAfter(left: number): number {
-    const next = this.#entries[left];
+  bytesAfter(survivors: number): number {
+    const next = this.#entries[survivors];
     return next === undefined ? 0 : sizeOnDisk(next);
   }
 
@@ -104,8 +104,8 @@ export class SimulatedStorage<Owner> implements Storage {
    *
    * @param trusting whether a flawed reader takes a part of a record for the record
    */
-  crash(left: number, tear?: Tear, trusting = false): void {
-    const whole = Math.max(this.#stable, Math.min(this.length, left));
+  crash(survivors: number, tear?: Tear, trusting = false): void {
+    const whole = Math.max(this.#stable, Math.min(this.length, survivors));
     if (whole > this.#stable || tear !== undefined) {
       const segments = layOutTorn(this.#entries, this.#stable, whole, tear);
       this.#keep(trusting ? readTrustingly(segments) : readSegments(segments));
@@ -116,7 +116,7 @@ export class SimulatedStorage<Owner> implements Storage {
     this.#waiters = [];
   }
 
-  #keep({ before, records }: Found): void {
+  #keep({ before, records }: RecoveredLog): void {
     this.#entries.length = before + records.length;
     for (const [index, record] of records.entries()) {
       const entry = this.#entries[before + index];

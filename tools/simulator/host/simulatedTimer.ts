@@ -14,8 +14,8 @@ export class SimulatedTimer {
     readonly handler: string,
   ) {}
 
-  mayFire(atRest: boolean): boolean {
-    return this.fired < (atRest ? FIRINGS + FIRINGS_AT_QUIESCENCE : FIRINGS);
+  mayFire(atQuiescence: boolean): boolean {
+    return this.fired < (atQuiescence ? FIRINGS + FIRINGS_AT_QUIESCENCE : FIRINGS);
   }
 }
 

@@ -14,29 +14,29 @@ import {
 } from "../../../runtime/index.ts";
 
 /** What is on the disk behind the part of a record that reached it. */
-export type Behind = "nothing" | "zeros" | "noise" | "later records";
+export type Tail = "nothing" | "zeros" | "noise" | "later records";
 
 /** What is left of the record that was being written. */
 export interface Tear {
   /** How many of its bytes are on the disk. */
   readonly bytes: number;
-  readonly behind: Behind;
+  readonly tail: Tail;
 }
 
-interface Stored {
+interface StoredRecord {
   readonly record: Uint8Array;
   /** Whether it makes all earlier ones unnecessary; such a record begins a segment. */
   readonly snapshot: boolean;
 }
 
 /** What the reader finds: records one after another, and how many there are before the first of them. */
-export interface Found {
+export interface RecoveredLog {
   readonly before: number;
   readonly records: readonly Uint8Array[];
 }
 
 /** How many bytes a record takes on the disk. */
-export function sizeOnDisk({ record, snapshot }: Stored): number {
+export function sizeOnDisk({ record, snapshot }: StoredRecord): number {
   return (snapshot ? SEGMENT_HEAD.length : 0) + HEADER_BYTES + record.length;
 }
 
@@ -45,26 +45,26 @@ export function sizeOnDisk({ record, snapshot }: Stored): number {
  *
  * @param entries the log, from its beginning, all of it
  * @param stable how many of them are on stable storage
- * @param left how many of them reached the disk
+ * @param survivors how many of them reached the disk
  */
 export function layOutTorn(
-  entries: readonly Stored[],
+  entries: readonly StoredRecord[],
   stable: number,
-  left: number,
+  survivors: number,
   tear: Tear | undefined,
 ): readonly Segment[] {
   const last = entries.findLastIndex(({ snapshot }, index) => snapshot && index < stable);
   const segments: { readonly first: number; readonly pieces: Buffer[] }[] = [];
   for (let index = Math.max(last, 0); index < entries.length; index++) {
     const entry = entries[index];
-    if (entry === undefined || (index > left && entry.snapshot)) break;
+    if (entry === undefined || (index > survivors && entry.snapshot)) break;
     const begins = segments.length === 0 || entry.snapshot;
-    if (begins && (index < left || tear !== undefined)) segments.push({ first: index + 1, pieces: [] });
+    if (begins && (index < survivors || tear !== undefined)) segments.push({ first: index + 1, pieces: [] });
     const bytes = encodeEntry(entry, index + 1, stable, begins);
     const pieces = segments.at(-1)?.pieces ?? [];
-    if (index < left) pieces.push(bytes);
-    else if (tear !== undefined && index === left) pieces.push(tornOff(bytes, tear));
-    else if (tear?.behind === "later records") pieces.push(bytes);
+    if (index < survivors) pieces.push(bytes);
+    else if (tear !== undefined && index === survivors) pieces.push(applyTear(bytes, tear));
+    else if (tear?.tail === "later records") pieces.push(bytes);
     else break;
   }
   return segments.map(({ first, pieces }) => ({
@@ -79,14 +79,14 @@ export function layOutTorn(
  *
  * @throws DamagedLogError when it takes what a crash left for what something else destroyed
  */
-export function readSegments(segments: readonly Segment[]): Found {
+export function readSegments(segments: readonly Segment[]): RecoveredLog {
   const needed = segments.slice(Math.max(segments.findLastIndex(beginsWithSnapshot), 0));
   const { records } = readLog(needed);
   return { before: (records[0]?.sequence ?? 1) - 1, records: records.map(({ payload }) => payload) };
 }
 
 /** What a flawed reader finds: it looks at the number of a record, and trusts the rest. */
-export function readTrustingly(segments: readonly Segment[]): Found {
+export function readTrustingly(segments: readonly Segment[]): RecoveredLog {
   const [oldest] = segments;
   let expected = oldest?.first ?? 1;
   const records: Uint8Array[] = [];
@@ -103,7 +103,7 @@ export function readTrustingly(segments: readonly Segment[]): Found {
 }
 
 /** What is not stable is all being written at once, by a write that began when the last sync had ended. */
-function encodeEntry({ record, snapshot }: Stored, sequence: number, stable: number, begins: boolean): Buffer {
+function encodeEntry({ record, snapshot }: StoredRecord, sequence: number, stable: number, begins: boolean): Buffer {
   const written: LogRecord = {
     isSnapshot: snapshot,
     sequence,
@@ -114,15 +114,15 @@ function encodeEntry({ record, snapshot }: Stored, sequence: number, stable: num
   return begins ? Buffer.concat([SEGMENT_HEAD, bytes]) : bytes;
 }
 
-function tornOff(bytes: Buffer, { bytes: reached, behind }: Tear): Buffer {
-  const part = bytes.subarray(0, reached);
+function applyTear(bytes: Buffer, { bytes: reached, tail: behind }: Tear): Buffer {
+  const prefix = bytes.subarray(0, reached);
   switch (behind) {
     case "nothing":
-      return part;
+      return prefix;
     case "zeros":
     case "later records":
-      return Buffer.concat([part, Buffer.alloc(bytes.length - part.length)]);
+      return Buffer.concat([prefix, Buffer.alloc(bytes.length - prefix.length)]);
     case "noise":
-      return Buffer.concat([part, Buffer.from(bytes.subarray(part.length).map((byte, index) => ~byte ^ index))]);
+      return Buffer.concat([prefix, Buffer.from(bytes.subarray(prefix.length).map((byte, index) => ~byte ^ index))]);
   }
 }

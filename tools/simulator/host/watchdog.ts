@@ -12,7 +12,7 @@ import { restoringTraps } from "./hostCalls.ts";
 
 /** The time that one activation may take, in milliseconds. */
 const ACTIVATION_LIMIT = 400;
-const MOST_STRETCH = 10;
+const MAX_STRETCH = 10;
 
 /** Takes the place of an activation's result when the watchdog has ended it. */
 class RunawayError extends Error {
@@ -84,7 +84,7 @@ export function withWatchdog<T>(run: () => T): T {
     current = createGuard(stretch, attempt);
     try {
       const value = run();
-      if (!attempt.isStarved || stretch > MOST_STRETCH) return value;
+      if (!attempt.isStarved || stretch > MAX_STRETCH) return value;
     } finally {
       current = undefined;
     }

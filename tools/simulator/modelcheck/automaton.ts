@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type DeployedInstance, type Deployment, type ExternalEvent, printInstance } from "../../../runtime/index.ts";
 import { printEvent } from "./histories.ts";
 import { identifyMove, type Input } from "./input.ts";
-import { LocalHost, type LocalLimits, type Performance } from "./localHost.ts";
+import { LocalHost, type LocalLimits, type Outcome } from "./localHost.ts";
 import { PairTable } from "./pairTable.ts";
 import type { Wire } from "./wire.ts";
 
@@ -35,7 +35,7 @@ export interface LocalState {
   readonly unsynced: number | undefined;
   readonly isDone: boolean;
   /** Whether something is left undone only because of a limit. */
-  readonly isCutOff: boolean;
+  readonly isTruncated: boolean;
   /** What invariants see of it, if anybody asks. */
   readonly view: object | undefined;
 }
@@ -50,13 +50,13 @@ export interface Move {
 /** Inputs that are not on the wire have numbers from here on. */
 const FIRST_MOVE = 2 ** 31;
 /** How many live hosts are kept for each instance, for the next input of the state that they are in. */
-const LIVE_HOSTS = 256;
+const MAX_CACHED_HOSTS = 256;
 
 export class Automaton {
   readonly #deployment: Deployment;
   readonly #limits: LocalLimits;
   readonly #wire: Wire;
-  readonly #looks: boolean;
+  readonly #needsViews: boolean;
   readonly #numbers: readonly Map<string, number>[];
   readonly #states: LocalState[] = [];
   readonly #texts: string[] = [];
@@ -64,21 +64,21 @@ export class Automaton {
   readonly #reactions: Reaction[] = [];
   readonly #moves = new Map<string, number>();
   /** Of each instance: hosts by the local state that they are in, those that were used last at the end. */
-  readonly #live: readonly Map<number, LocalHost>[];
+  readonly #cachedHosts: readonly Map<number, LocalHost>[];
   /** Hosts that came to a state that was known, by another way than the first: they must do there what that one does. */
-  readonly #strays = new WeakSet<LocalHost>();
+  readonly #converged = new WeakSet<LocalHost>();
   #textLength = 0;
   /** How often a host was run anew from its beginning, and how many inputs it took in all. */
   readonly rebuilding = { hosts: 0, inputs: 0 };
 
-  /** @param looks whether invariants look at nodes */
-  constructor(deployment: Deployment, limits: LocalLimits, wire: Wire, looks: boolean) {
+  /** @param needsViews whether invariants look at nodes */
+  constructor(deployment: Deployment, limits: LocalLimits, wire: Wire, needsViews: boolean) {
     this.#deployment = deployment;
     this.#limits = limits;
     this.#wire = wire;
-    this.#looks = looks;
+    this.#needsViews = needsViews;
     this.#numbers = deployment.instances.map(() => new Map<string, number>());
-    this.#live = deployment.instances.map(() => new Map<number, LocalHost>());
+    this.#cachedHosts = deployment.instances.map(() => new Map<number, LocalHost>());
   }
 
   /** How many local states, of all instances, there are so far. */
@@ -105,7 +105,7 @@ export class Automaton {
   /** An instance starts. */
   start(instance: DeployedInstance): Reaction {
     const host = new LocalHost(this.#deployment, instance, this.#limits);
-    return this.#note(instance, undefined, undefined, host, host.start());
+    return this.#record(instance, undefined, undefined, host, host.start());
   }
 
   /**
@@ -117,11 +117,11 @@ export class Automaton {
     const known = this.#reactions[this.#table.get(state, number)];
     if (known !== undefined) return known;
     const { instance } = this.state(state);
-    const kept = this.#takeLive(instance, state);
-    const isStray = kept !== undefined && this.#strays.has(kept);
-    const host = kept === undefined || isStray ? this.#rebuild(state) : kept;
-    const created = this.#note(instance, state, input, host, host.perform(input));
-    if (isStray) this.#compare(kept, kept.perform(input), created);
+    const cached = this.#takeCached(instance, state);
+    const hasConverged = cached !== undefined && this.#converged.has(cached);
+    const host = cached === undefined || hasConverged ? this.#rebuild(state) : cached;
+    const created = this.#record(instance, state, input, host, host.perform(input));
+    if (hasConverged) this.#compare(cached, cached.perform(input), created);
     this.#table.add(state, number, created.number);
     return created;
   }
@@ -134,16 +134,16 @@ export class Automaton {
     return { number, input };
   }
 
-  #note(
+  #record(
     instance: DeployedInstance,
     from: number | undefined,
     by: Input | undefined,
     host: LocalHost,
-    { departures, events, failures }: Performance,
+    { departures, events, failures }: Outcome,
   ): Reaction {
     const to = this.#intern(host, from, by);
     const sent = departures.map((departure) => this.#wire.numberOf(departure, instance));
-    this.#keep(host, to);
+    this.#cache(host, to);
     const isIdle = from === to && sent.length === 0 && failures.length === 0;
     const reaction: Reaction = { number: this.#reactions.length, to, sent, events, failures, isIdle };
     this.#reactions.push(reaction);
@@ -156,7 +156,7 @@ export class Automaton {
     const text = host.describe();
     const known = numbers.get(text);
     if (known !== undefined) {
-      this.#strays.add(host);
+      this.#converged.add(host);
       return known;
     }
     const number = this.#states.length;
@@ -168,31 +168,31 @@ export class Automaton {
       from,
       by,
       moves: host.moves.map((move) => this.moveOf(instance, move)),
-      unsynced: host.isMortal ? host.unsynced : undefined,
+      unsynced: host.mayCrash ? host.unsynced : undefined,
       isDone: host.isDone,
-      isCutOff: host.isCutOff,
-      view: this.#looks && !host.isExternal ? host.look() : undefined,
+      isTruncated: host.isTruncated,
+      view: this.#needsViews && !host.isExternal ? host.inspect() : undefined,
     });
     return number;
   }
 
-  #keep(host: LocalHost, state: number): void {
-    const live = this.#liveOf(host.instance);
-    live.delete(state);
-    live.set(state, host);
-    if (live.size <= LIVE_HOSTS) return;
-    for (const oldest of live.keys()) {
-      live.delete(oldest);
+  #cache(host: LocalHost, state: number): void {
+    const cache = this.#cacheOf(host.instance);
+    cache.delete(state);
+    cache.set(state, host);
+    if (cache.size <= MAX_CACHED_HOSTS) return;
+    for (const oldest of cache.keys()) {
+      cache.delete(oldest);
       return;
     }
   }
 
   /** A host in a local state, for one input: it is in another state afterwards. */
-  #takeLive(instance: DeployedInstance, state: number): LocalHost | undefined {
-    const live = this.#liveOf(instance);
-    const kept = live.get(state);
-    live.delete(state);
-    return kept;
+  #takeCached(instance: DeployedInstance, state: number): LocalHost | undefined {
+    const cache = this.#cacheOf(instance);
+    const cached = cache.get(state);
+    cache.delete(state);
+    return cached;
   }
 
   /**
@@ -201,17 +201,17 @@ export class Automaton {
    *
    * @throws Error when something else follows.
    */
-  #compare(stray: LocalHost, { departures, events, failures }: Performance, expected: Reaction): void {
-    const { instance } = stray;
+  #compare(converged: LocalHost, { departures, events, failures }: Outcome, expected: Reaction): void {
+    const { instance } = converged;
     const sent = departures.map((departure) => this.#wire.numberOf(departure, instance));
     const isSame =
-      stray.describe() === this.#texts[expected.to] &&
+      converged.describe() === this.#texts[expected.to] &&
       isDeepStrictEqual(
         [sent, events.map(printEvent), failures],
         [expected.sent, expected.events.map(printEvent), expected.failures],
       );
-    if (!isSame) throw isNoFunction(instance);
-    this.#keep(stray, expected.to);
+    if (!isSame) throw hiddenStateError(instance);
+    this.#cache(converged, expected.to);
   }
 
   /** @throws Error when the host does not become what it did before: then it is no function of its inputs. */
@@ -228,25 +228,25 @@ export class Automaton {
     for (const input of inputs.reverse()) host.perform(input);
     this.rebuilding.hosts++;
     this.rebuilding.inputs += inputs.length;
-    if (host.describe() !== this.#texts[number]) throw isNoFunction(instance);
+    if (host.describe() !== this.#texts[number]) throw hiddenStateError(instance);
     return host;
   }
 
   #numbersOf({ number }: DeployedInstance): Map<string, number> {
-    return this.#numbers[number] ?? failsAt(number);
+    return this.#numbers[number] ?? throwUnknownInstance(number);
   }
 
-  #liveOf({ number }: DeployedInstance): Map<number, LocalHost> {
-    return this.#live[number] ?? failsAt(number);
+  #cacheOf({ number }: DeployedInstance): Map<number, LocalHost> {
+    return this.#cachedHosts[number] ?? throwUnknownInstance(number);
   }
 }
 
-function isNoFunction(instance: DeployedInstance): Error {
+function hiddenStateError(instance: DeployedInstance): Error {
   return new Error(
     `${printInstance(instance)} is not in the same state after the same inputs. Its class keeps something where nobody can see it: in a variable of the module, in a static, in a #private field or in a function.`,
   );
 }
 
-function failsAt(number: number): never {
+function throwUnknownInstance(number: number): never {
   throw new Error(`Nobody is number ${String(number)}.`);
 }

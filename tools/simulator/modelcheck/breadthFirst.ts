@@ -1,6 +1,6 @@
 /** Visits all states of a world, nearest first, until there are no more, something is wrong, or a bound is reached. */
 import { getHeapStatistics } from "node:v8";
-import { GrowingWords } from "./growing.ts";
+import { WordList } from "./wordList.ts";
 import { StateStore, FingerprintSet, type States } from "./states.ts";
 import type { Step, World } from "./world.ts";
 
@@ -14,12 +14,12 @@ export interface Bound {
 }
 
 /** Says what is wrong with a new state; undefined when nothing is. */
-export type Judge = (words: Uint32Array, step: Step) => string | undefined;
+export type StateCheck = (words: Uint32Array, step: Step) => string | undefined;
 /** Says what is wrong with a transition. */
-export type StepJudge = (step: Step) => string | undefined;
+export type StepCheck = (step: Step) => string | undefined;
 
 /** Where the search has got to. */
-export interface Search {
+export interface SearchProgress {
   readonly distinct: number;
   readonly generated: number;
   /** Transitions on the shortest way to the states that were visited last. */
@@ -36,25 +36,25 @@ const DEFAULT_BYTES = 3 * 2 ** 30;
 /** Of what the engine may take for objects at most this share is used. */
 const HEAP_SHARE = 0.85;
 /** So often the clock and the memory are looked at: once for so many states. */
-const PATROL = 512;
+const CHECK_INTERVAL = 512;
 
 const clock = performance.now.bind(performance); // as it is when no simulation traps it
 
 export class BreadthFirst {
   readonly #world: World;
   readonly #bound: Bound;
-  readonly #judge: Judge;
-  readonly #judgeStep: StepJudge;
+  readonly #checkState: StateCheck;
+  readonly #checkStep: StepCheck;
   readonly #visited: States;
   /** The states of one depth, each after its length; and those of the next. */
-  #level = new GrowingWords();
-  #nextLevel = new GrowingWords();
+  #level = new WordList();
+  #nextLevel = new WordList();
   #position = 0;
   #queueInLevel = 0;
   #queueNext = 0;
   /** By number, in the order of discovery: where a state came from, and as which of the successors. */
-  readonly #parents = new GrowingWords();
-  readonly #ordinals = new GrowingWords();
+  readonly #parents = new WordList();
+  readonly #ordinals = new WordList();
   #current = 0;
   #generated = 0;
   #depth = 0;
@@ -64,16 +64,16 @@ export class BreadthFirst {
   #deadlocks = 0;
   #firstDeadlock: number | undefined;
 
-  constructor(world: World, bound: Bound, exact: boolean, judge: Judge, judgeStep: StepJudge) {
+  constructor(world: World, bound: Bound, exact: boolean, checkState: StateCheck, checkStep: StepCheck) {
     this.#world = world;
     this.#bound = bound;
-    this.#judge = judge;
-    this.#judgeStep = judgeStep;
+    this.#checkState = checkState;
+    this.#checkStep = checkStep;
     this.#visited = exact ? new StateStore() : new FingerprintSet();
   }
 
   /** What was found to be wrong, and the shortest way there. */
-  get diagnostic(): { readonly problem: string; readonly path: Path } | undefined {
+  get violation(): { readonly problem: string; readonly path: Path } | undefined {
     return this.#violation;
   }
 
@@ -88,7 +88,7 @@ export class BreadthFirst {
     return { count: this.#deadlocks, path: first === undefined ? undefined : this.#pathTo(first) };
   }
 
-  get progress(): Search {
+  get progress(): SearchProgress {
     return {
       distinct: this.#visited.size,
       generated: this.#generated,
@@ -107,7 +107,7 @@ export class BreadthFirst {
   run(milliseconds: number): boolean {
     const until = clock() + milliseconds;
     const visit = (words: Uint32Array, length: number, step: Step): void => this.#discover(words, length, step);
-    for (let patrol = PATROL; ;) {
+    for (let untilCheck = CHECK_INTERVAL; ;) {
       if (this.#violation !== undefined || this.#reached !== undefined) return true;
       if (this.#position === this.#level.length) {
         if (this.#queueNext === 0) return true;
@@ -126,8 +126,8 @@ export class BreadthFirst {
       if (this.#successors === 0) this.#noteEnd(words);
       this.#current++;
       this.#queueInLevel--;
-      if (--patrol === 0) {
-        patrol = PATROL;
+      if (--untilCheck === 0) {
+        untilCheck = CHECK_INTERVAL;
         this.#checkMemory();
         if (clock() >= until) return false;
       }
@@ -150,10 +150,10 @@ export class BreadthFirst {
     if (this.#violation !== undefined || this.#reached !== undefined) return;
     const ordinal = this.#successors++;
     this.#generated++;
-    const wrong = this.#judgeStep(step);
-    if (wrong !== undefined) {
+    const stepProblem = this.#checkStep(step);
+    if (stepProblem !== undefined) {
       this.#violation = {
-        problem: wrong,
+        problem: stepProblem,
         path: this.#parents.length === 0 ? [] : [...this.#pathTo(this.#current), ordinal],
       };
       return;
@@ -169,7 +169,7 @@ export class BreadthFirst {
     this.#nextLevel.push(length);
     this.#nextLevel.pushAll(words, length);
     this.#queueNext++;
-    const problem = this.#judge(words.subarray(0, length), step);
+    const problem = this.#checkState(words.subarray(0, length), step);
     if (problem !== undefined) this.#violation = { problem, path: this.#pathTo(number) };
   }
 

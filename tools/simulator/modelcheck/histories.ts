@@ -41,7 +41,7 @@ export interface Histories {
 export const NO_HISTORY = 0;
 
 /** Nothing is kept. */
-export class Forgotten implements Histories {
+export class OmittedHistories implements Histories {
   readonly size = 1;
   readonly bytes = 0;
 
@@ -55,7 +55,7 @@ export class Forgotten implements Histories {
 }
 
 /** All of it is kept, in order: each history is an earlier one and an event. */
-export class Recorded implements Histories {
+export class RecordedHistories implements Histories {
   readonly #longer = new PairTable();
   readonly #afterReaction = new PairTable();
   readonly #eventNumbers = new Map<string, number>();
@@ -110,7 +110,7 @@ export class Recorded implements Histories {
 }
 
 /** A summary is kept. */
-export class Summarised<History> implements Histories {
+export class SummarisedHistories<History> implements Histories {
   readonly #summary: HistorySummary<History>;
   readonly #after = new PairTable();
   readonly #numbers = new Map<string, number>();

@@ -20,7 +20,7 @@ export type Input =
   /** A sync ends, and covers so many more records. */
   | { readonly kind: "sync"; readonly records: number }
   /** The process dies, and so many records that no sync has covered survive; another one takes its place at once. */
-  | { readonly kind: "crash"; readonly left: number };
+  | { readonly kind: "crash"; readonly survivors: number };
 
 /** `Leader/leader-1#main.0 handles propose({ id: "b1" }) from Client/client-1` */
 export function printInput(input: Input, at: DeployedInstance): string {
@@ -41,7 +41,7 @@ export function printInput(input: Input, at: DeployedInstance): string {
     case "sync":
       return `${name} has ${String(input.records)} more records on stable storage`;
     case "crash":
-      return `${name} crashes and comes back; ${String(input.left)} records that were not synced survive`;
+      return `${name} crashes and comes back; ${String(input.survivors)} records that were not synced survive`;
   }
 }
 
@@ -60,6 +60,6 @@ export function identifyMove(input: Input): string {
     case "sync":
       return `sync ${String(input.records)}`;
     case "crash":
-      return `crash ${String(input.left)}`;
+      return `crash ${String(input.survivors)}`;
   }
 }

@@ -27,7 +27,7 @@ export interface LocalLimits {
   readonly operations: number;
   readonly window: number;
   /** Whether clients issue whenever they may, at once, or some time later. */
-  readonly issuesAtOnce: boolean;
+  readonly issuesEagerly: boolean;
   /** How often each timer fires; Infinity for any number of times. */
   readonly firings: number;
   /** Whether processes may die. If not, when a sync ends makes no difference: messages are late as well. */
@@ -35,7 +35,7 @@ export interface LocalLimits {
 }
 
 /** What an instance did with an input. */
-export interface Performance {
+export interface Outcome {
   readonly departures: readonly Departure[];
   /** What external nodes saw and did, in order. */
   readonly events: readonly ExternalEvent[];
@@ -69,17 +69,17 @@ export class LocalHost {
     this.#limits = limits;
     this.instance = instance;
     this.isExternal = deployment.roles.get(instance.role)?.external === true;
-    [this.#host, this.#clock] = this.#live();
+    [this.#host, this.#clock] = this.#boot();
     this.#unstarted = this.#host.startHandlers;
   }
 
   /** What it does before anything else. It has not heard of anybody, so it might as well do that at once. */
-  start(): Performance {
+  start(): Outcome {
     this.#ensureStarted();
     return this.#end();
   }
 
-  perform(input: Input): Performance {
+  perform(input: Input): Outcome {
     switch (input.kind) {
       case "arrival":
         this.#ensureStarted();
@@ -104,7 +104,7 @@ export class LocalHost {
         this.#storage.endSync(this.#storage.stable + input.records);
         break;
       case "crash":
-        this.#crash(input.left);
+        this.#crash(input.survivors);
     }
     return this.#end();
   }
@@ -112,7 +112,7 @@ export class LocalHost {
   /** What it may do next by itself, but for dying. */
   get moves(): readonly Input[] {
     const moves: Input[] = [];
-    if (!this.#limits.issuesAtOnce && this.#mayIssue) moves.push({ kind: "request" });
+    if (!this.#limits.issuesEagerly && this.#mayIssue) moves.push({ kind: "request" });
     if (this.#host.coordination?.isStopped !== true) {
       for (const { handler } of this.#host.timers) if (this.#mayFire(handler)) moves.push({ kind: "fire", handler });
       const pending = this.#clock.pending.map((timer) => ({ timer, name: nameOf(timer) }));
@@ -130,12 +130,12 @@ export class LocalHost {
   }
 
   /** Whether it can die: it has lived, or is coming back. */
-  get isMortal(): boolean {
+  get mayCrash(): boolean {
     return !this.isExternal && (this.#unstarted.length === 0 || this.#incarnation > 0);
   }
 
   /** Whether a timer is set that would fire, if it had not fired as often as it may. */
-  get isCutOff(): boolean {
+  get isTruncated(): boolean {
     return this.#clock.pending.some((timer) => !this.#mayFire(nameOf(timer)));
   }
 
@@ -162,7 +162,7 @@ export class LocalHost {
   }
 
   /** The node as invariants see it. What it looks like later does not show. */
-  look(): object {
+  inspect(): object {
     const view = this.#host.look();
     for (const name of Object.keys(view)) Reflect.get(view, name);
     return view;
@@ -179,7 +179,7 @@ export class LocalHost {
     });
   }
 
-  #live(): [ComponentHost, SimulatedClock] {
+  #boot(): [ComponentHost, SimulatedClock] {
     const clock = new SimulatedClock(() => undefined);
     const host = new ComponentHost({
       deployment: this.#deployment,
@@ -202,12 +202,12 @@ export class LocalHost {
     return [host, clock];
   }
 
-  #end(): Performance {
+  #end(): Outcome {
     for (const acknowledgement of this.#host.channels?.takeAcknowledgements() ?? [])
       this.#departures.push({ kind: "acknowledgement", acknowledgement });
-    const performance = { departures: this.#departures, events: this.#events, failures: this.#failures };
+    const outcome = { departures: this.#departures, events: this.#events, failures: this.#failures };
     [this.#departures, this.#events, this.#failures] = [[], [], []];
-    return performance;
+    return outcome;
   }
 
   #ensureStarted(): void {
@@ -245,7 +245,7 @@ export class LocalHost {
   /** What can only be late is not. */
   #settle(): void {
     if (!this.#limits.mayCrash) this.#storage.endSync(this.#storage.length);
-    if (this.#limits.issuesAtOnce) while (this.#mayIssue) this.#request();
+    if (this.#limits.issuesEagerly) while (this.#mayIssue) this.#request();
   }
 
   #request(): void {
@@ -266,11 +266,11 @@ export class LocalHost {
     if (this.#limits.firings !== Infinity) this.#fired.set(timer, (this.#fired.get(timer) ?? 0) + 1);
   }
 
-  #crash(left: number): void {
+  #crash(survivors: number): void {
     if (this.isExternal) throw new Error(`${printInstance(this.instance)} is external, and does not crash.`);
-    this.#storage.crash(this.#storage.stable + left);
+    this.#storage.crash(this.#storage.stable + survivors);
     this.#incarnation++;
-    [this.#host, this.#clock] = this.#live();
+    [this.#host, this.#clock] = this.#boot();
     this.#unstarted = this.#host.startHandlers;
     this.#ensureStarted();
   }

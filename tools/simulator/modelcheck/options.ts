@@ -1,6 +1,6 @@
 /** What is explored, and by which rules. */
 import type { Deployment } from "../../../runtime/index.ts";
-import { Forgotten, Recorded, Summarised, type Histories, type HistorySummary } from "./histories.ts";
+import { OmittedHistories, RecordedHistories, SummarisedHistories, type Histories, type HistorySummary } from "./histories.ts";
 import { World, type FaultBudget } from "./world.ts";
 
 /** What the states and transitions of a system are. */
@@ -25,7 +25,7 @@ export interface StateSpaceOptions {
    * What of the history of external nodes is part of states: all of it in real-time order, nothing, or a summary. `recorded`
    * unless said.
    */
-  readonly history?: "recorded" | "forgotten" | HistorySummary | undefined;
+  readonly history?: "recorded" | "omitted" | HistorySummary | undefined;
   /** How often each timer of each instance may fire, repeated ones and one-shot ones; 1 unless said. May be Infinity. */
   readonly firings?: number | undefined;
   /** How many faults strike in a run; none unless said. */
@@ -33,26 +33,26 @@ export interface StateSpaceOptions {
 }
 
 /**
- * @param looks whether invariants look at nodes
+ * @param needsViews whether invariants look at nodes
  * @throws RangeError for limits with which nothing would happen, or that are no whole numbers.
  */
-export function createWorld(deployment: Deployment, options: StateSpaceOptions, looks: boolean): World {
+export function createWorld(deployment: Deployment, options: StateSpaceOptions, needsViews: boolean): World {
   const { operations = 1, window = 1, issue = "whenever", firings = 1, faults = {}, deliveries = "every" } = options;
   assertWhole("operations", operations, 0);
   assertWhole("window", window, 1);
   const mayCrash = (faults.crashes ?? 0) > 0;
   return new World(deployment, {
-    limits: { operations, window, issuesAtOnce: issue === "at once", firings, mayCrash },
+    limits: { operations, window, issuesEagerly: issue === "at once", firings, mayCrash },
     histories: createHistories(options.history ?? "recorded"),
     faults,
     idleDeliveries: deliveries === "every",
-    looks,
+    needsViews,
   });
 }
 
 function createHistories(history: NonNullable<StateSpaceOptions["history"]>): Histories {
-  if (history === "recorded") return new Recorded();
-  return history === "forgotten" ? new Forgotten() : new Summarised(history);
+  if (history === "recorded") return new RecordedHistories();
+  return history === "omitted" ? new OmittedHistories() : new SummarisedHistories(history);
 }
 
 function assertWhole(name: string, value: number, least: number): void {

@@ -2,7 +2,7 @@
 
 const FIRST_CAPACITY = 1 << 12;
 /** At this share of used places the table grows. */
-const FULLEST = 0.6;
+const MAX_LOAD = 0.6;
 
 export class PairTable {
   #capacity = FIRST_CAPACITY;
@@ -23,21 +23,21 @@ export class PairTable {
 
   /** Gives a value to a pair that has none. */
   add(first: number, second: number, value: number): void {
-    if (this.#size >= this.#capacity * FULLEST) this.#grow();
+    if (this.#size >= this.#capacity * MAX_LOAD) this.#grow();
     this.#size++;
-    const place = this.#find(first, second);
-    this.#first[place] = first;
-    this.#second[place] = second;
-    this.#values[place] = value + 1;
+    const slot = this.#find(first, second);
+    this.#first[slot] = first;
+    this.#second[slot] = second;
+    this.#values[slot] = value + 1;
   }
 
   /** Where a pair is, or would be. */
   #find(first: number, second: number): number {
     const mask = this.#capacity - 1;
-    let place = mix(first, second) & mask;
-    while (this.#values[place] !== 0 && (this.#first[place] !== first || this.#second[place] !== second))
-      place = (place + 1) & mask;
-    return place;
+    let slot = mix(first, second) & mask;
+    while (this.#values[slot] !== 0 && (this.#first[slot] !== first || this.#second[slot] !== second))
+      slot = (slot + 1) & mask;
+    return slot;
   }
 
   #grow(): void {
@@ -48,10 +48,10 @@ export class PairTable {
     this.#values = new Uint32Array(this.#capacity);
     for (const [old, value] of values.entries()) {
       if (value === 0) continue;
-      const place = this.#find(first[old] ?? 0, second[old] ?? 0);
-      this.#first[place] = first[old] ?? 0;
-      this.#second[place] = second[old] ?? 0;
-      this.#values[place] = value;
+      const slot = this.#find(first[old] ?? 0, second[old] ?? 0);
+      this.#first[slot] = first[old] ?? 0;
+      this.#second[slot] = second[old] ?? 0;
+      this.#values[slot] = value;
     }
   }
 }

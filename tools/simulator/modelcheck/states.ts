@@ -15,7 +15,7 @@ export interface States {
 
 const FIRST_CAPACITY = 1 << 14;
 /** At this share of used places a table grows. */
-const FULLEST = 0.7;
+const MAX_LOAD = 0.7;
 
 /** Two hashes of a state, 64 bits in all, left here: a function gives one number at no cost. */
 let upper = 0;
@@ -79,38 +79,38 @@ export class FingerprintSet implements States {
   }
 
   has(words: Uint32Array, length: number): boolean {
-    return !this.#isFree(this.#placeOf(words, length));
+    return !this.#isFree(this.#slotOf(words, length));
   }
 
   add(words: Uint32Array, length: number): boolean {
     if (this.#isFull) this.#grow();
-    const place = this.#placeOf(words, length);
-    if (!this.#isFree(place)) return false;
-    this.#upper[place] = upper;
-    this.#lower[place] = lower;
+    const slot = this.#slotOf(words, length);
+    if (!this.#isFree(slot)) return false;
+    this.#upper[slot] = upper;
+    this.#lower[slot] = lower;
     this.#size++;
     return true;
   }
 
   get #isFull(): boolean {
-    return this.#size >= this.#capacity * FULLEST;
+    return this.#size >= this.#capacity * MAX_LOAD;
   }
 
-  #placeOf(words: Uint32Array, length: number): number {
+  #slotOf(words: Uint32Array, length: number): number {
     hash(words, length);
     if ((upper | lower) === 0) lower = 1;
     return this.#find();
   }
 
-  #isFree(place: number): boolean {
-    return this.#upper[place] === 0 && this.#lower[place] === 0;
+  #isFree(slot: number): boolean {
+    return this.#upper[slot] === 0 && this.#lower[slot] === 0;
   }
 
   #find(): number {
     const [uppers, lowers, mask] = [this.#upper, this.#lower, this.#capacity - 1];
-    for (let place = lower & mask; ; place = (place + 1) & mask) {
-      const [u, l] = [uppers[place] ?? 0, lowers[place] ?? 0];
-      if ((u === 0 && l === 0) || (u === upper && l === lower)) return place;
+    for (let slot = lower & mask; ; slot = (slot + 1) & mask) {
+      const [u, l] = [uppers[slot] ?? 0, lowers[slot] ?? 0];
+      if ((u === 0 && l === 0) || (u === upper && l === lower)) return slot;
     }
   }
 
@@ -122,9 +122,9 @@ export class FingerprintSet implements States {
     for (let old = 0; old < uppers.length; old++) {
       [upper, lower] = [uppers[old] ?? 0, lowers[old] ?? 0];
       if (upper === 0 && lower === 0) continue;
-      const place = this.#find();
-      this.#upper[place] = upper;
-      this.#lower[place] = lower;
+      const slot = this.#find();
+      this.#upper[slot] = upper;
+      this.#lower[slot] = lower;
     }
   }
 }
@@ -133,7 +133,7 @@ export class FingerprintSet implements States {
 export class StateStore implements States {
   #capacity = FIRST_CAPACITY;
   /** One more than the number; 0 in a free place. */
-  #places = new Uint32Array(FIRST_CAPACITY);
+  #slots = new Uint32Array(FIRST_CAPACITY);
   #words = new Uint32Array(FIRST_CAPACITY);
   /** Where each state begins; one more at the end. */
   #starts = new Uint32Array(FIRST_CAPACITY);
@@ -148,12 +148,12 @@ export class StateStore implements States {
   }
 
   get bytesToAdd(): number {
-    const room = this.#words.length - (this.#starts[this.#size] ?? 0) < LONGEST;
-    return (this.#isFull ? 8 * this.#capacity : 0) + (room ? 8 * this.#words.length : 0);
+    const isNearlyFull = this.#words.length - (this.#starts[this.#size] ?? 0) < MAX_STATE_WORDS;
+    return (this.#isFull ? 8 * this.#capacity : 0) + (isNearlyFull ? 8 * this.#words.length : 0);
   }
 
   has(words: Uint32Array, length: number): boolean {
-    return this.#places[this.#placeOf(words, length)] !== 0;
+    return this.#slots[this.#slotOf(words, length)] !== 0;
   }
 
   add(words: Uint32Array, length: number): boolean {
@@ -165,10 +165,10 @@ export class StateStore implements States {
   /** The number of a state. A new one gets the next. */
   numberOf(words: Uint32Array, length: number): number {
     if (this.#isFull) this.#grow();
-    const place = this.#placeOf(words, length);
-    const known = this.#places[place] ?? 0;
+    const slot = this.#slotOf(words, length);
+    const known = this.#slots[slot] ?? 0;
     if (known !== 0) return known - 1;
-    this.#places[place] = this.#size + 1;
+    this.#slots[slot] = this.#size + 1;
     return this.#append(words, length);
   }
 
@@ -179,17 +179,17 @@ export class StateStore implements States {
   }
 
   get #isFull(): boolean {
-    return this.#size >= this.#capacity * FULLEST;
+    return this.#size >= this.#capacity * MAX_LOAD;
   }
 
   /** Where a state is, or would be. */
-  #placeOf(words: Uint32Array, length: number): number {
+  #slotOf(words: Uint32Array, length: number): number {
     hash(words, length);
     const mask = this.#capacity - 1;
-    let place = lower & mask;
-    for (; this.#places[place] !== 0; place = (place + 1) & mask)
-      if (this.#equals((this.#places[place] ?? 0) - 1, words, length)) return place;
-    return place;
+    let slot = lower & mask;
+    for (; this.#slots[slot] !== 0; slot = (slot + 1) & mask)
+      if (this.#equals((this.#slots[slot] ?? 0) - 1, words, length)) return slot;
+    return slot;
   }
 
   #equals(number: number, words: Uint32Array, length: number): boolean {
@@ -210,20 +210,20 @@ export class StateStore implements States {
 
   #grow(): void {
     this.#capacity *= 2;
-    this.#places = new Uint32Array(this.#capacity);
+    this.#slots = new Uint32Array(this.#capacity);
     const mask = this.#capacity - 1;
     for (let number = 0; number < this.#size; number++) {
       const words = this.read(number);
       hash(words, words.length);
-      let place = lower & mask;
-      while (this.#places[place] !== 0) place = (place + 1) & mask;
-      this.#places[place] = number + 1;
+      let slot = lower & mask;
+      while (this.#slots[slot] !== 0) slot = (slot + 1) & mask;
+      this.#slots[slot] = number + 1;
     }
   }
 }
 
 /** States are shorter than this many words: more is under way nowhere. */
-const LONGEST = 1 << 12;
+const MAX_STATE_WORDS = 1 << 12;
 
 /** A copy of an array that is twice as long, at least. */
 export function enlarged<A extends Uint32Array | Uint16Array>(array: A, least: number): A {

@@ -28,9 +28,9 @@ export interface Parcel {
   /** The link that it keeps its order on; -1 for none. */
   readonly link: number;
   /** The number of the node that it never leaves; -1 when it goes from one node to another. */
-  readonly inside: number;
+  readonly localTo: number;
   /** Whether it is sent again until it has arrived, and may so arrive twice: forwards that are acknowledged, and that. */
-  readonly isStateful: boolean;
+  readonly isReliable: boolean;
   /** What arrives; of queues what arrives first. */
   readonly input: Input;
 }
@@ -80,8 +80,8 @@ export class Wire {
       head: number,
       rest: undefined,
       link,
-      inside: internal ? origin.node.number : -1,
-      isStateful: stamp !== undefined,
+      localTo: internal ? origin.node.number : -1,
+      isReliable: stamp !== undefined,
       input: { kind: "arrival", message: outgoing },
     }));
   }
@@ -93,8 +93,8 @@ export class Wire {
       head: number,
       rest: undefined,
       link: -1,
-      inside: origin.node.number,
-      isStateful: true,
+      localTo: origin.node.number,
+      isReliable: true,
       input: { kind: "acknowledgement", acknowledgement },
     }));
   }

@@ -17,7 +17,7 @@ export interface FaultBudget {
   /** Nodes that die, with all of their instances, and come back with what was stable. */
   readonly crashes?: number;
   /** Forwards between instances of one node that arrive twice, as they may when they are sent again. */
-  readonly repetitions?: number;
+  readonly duplicates?: number;
 }
 
 export interface WorldOptions {
@@ -27,7 +27,7 @@ export interface WorldOptions {
   /** Whether a delivery that changes no node and sends nothing is a transition. */
   readonly idleDeliveries: boolean;
   /** Whether invariants look at nodes. */
-  readonly looks: boolean;
+  readonly needsViews: boolean;
 }
 
 /** What led to the state that a visitor is shown. */
@@ -44,8 +44,8 @@ export type Visitor = (words: Uint32Array, length: number, step: Step) => void;
 
 /** Each kind of fault has so many bits of a word. */
 const BITS = 10;
-const MOST_FAULTS = 2 ** BITS - 1;
-const [LOSS, CRASH, REPETITION] = [1, 1 << BITS, 1 << (2 * BITS)];
+const MAX_FAULTS = 2 ** BITS - 1;
+const [LOSS, CRASH, DUPLICATE] = [1, 1 << BITS, 1 << (2 * BITS)];
 
 export class World {
   readonly automaton: Automaton;
@@ -62,7 +62,7 @@ export class World {
   /** Nodes that may crash. */
   readonly #nodes: readonly (readonly DeployedInstance[])[];
 
-  constructor(deployment: Deployment, { limits, histories, faults, idleDeliveries, looks }: WorldOptions) {
+  constructor(deployment: Deployment, { limits, histories, faults, idleDeliveries, needsViews: looks }: WorldOptions) {
     this.#deployment = deployment;
     this.#idleDeliveries = idleDeliveries;
     this.histories = histories;
@@ -73,7 +73,7 @@ export class World {
     this.#budget = packBudget(faults);
     this.#nodes = deployment.nodes
       .filter(({ role }) => deployment.roles.get(role)?.external !== true)
-      .map((node) => partsOf(deployment, node));
+      .map((node) => instancesOf(deployment, node));
   }
 
   /** How many words a state has at least. */
@@ -98,16 +98,16 @@ export class World {
   /** Shows all states that a state leads to, in an order that depends on nothing else. */
   visitSuccessors(words: Uint32Array, visit: Visitor): void {
     const faults = words[this.#history + 1] ?? 0;
-    const losses = faults & MOST_FAULTS;
-    const repetitions = (faults >>> (2 * BITS)) & MOST_FAULTS;
+    const losses = faults & MAX_FAULTS;
+    const duplicates = (faults >>> (2 * BITS)) & MAX_FAULTS;
     for (let at = this.width, last = -1; at < words.length; at++) {
       const number = words[at] ?? 0;
       if (number === last) continue;
       last = number;
       const parcel = this.wire.parcel(number);
       this.#deliver(words, at, false, visit);
-      if (losses > 0 && !parcel.isStateful) this.#lose(words, at, visit);
-      if (repetitions > 0 && parcel.isStateful) this.#deliver(words, at, true, visit);
+      if (losses > 0 && !parcel.isReliable) this.#lose(words, at, visit);
+      if (duplicates > 0 && parcel.isReliable) this.#deliver(words, at, true, visit);
     }
     for (let instance = 0; instance < this.#instances; instance++) {
       const local = words[instance] ?? 0;
@@ -115,10 +115,10 @@ export class World {
         this.#copy(words);
         const reaction = this.automaton.react(local, number, input);
         this.#apply(instance, reaction);
-        this.#show([reaction], () => this.#print(input, instance), input.kind === "fire", visit);
+        this.#emit([reaction], () => this.#print(input, instance), input.kind === "fire", visit);
       }
     }
-    if (((faults >>> BITS) & MOST_FAULTS) > 0) for (const parts of this.#nodes) this.#crash(words, parts, visit);
+    if (((faults >>> BITS) & MAX_FAULTS) > 0) for (const instances of this.#nodes) this.#crash(words, instances, visit);
   }
 
   /** The local state of an instance in a state. */
@@ -137,8 +137,8 @@ export class World {
   }
 
   /** Whether something is left undone only because of a limit: nobody knows what would follow. */
-  isCutOff(words: Uint32Array): boolean {
-    for (let i = 0; i < this.#instances; i++) if (this.automaton.state(words[i] ?? 0).isCutOff) return true;
+  isTruncated(words: Uint32Array): boolean {
+    for (let i = 0; i < this.#instances; i++) if (this.automaton.state(words[i] ?? 0).isTruncated) return true;
     return false;
   }
 
@@ -148,12 +148,12 @@ export class World {
     const reaction = this.automaton.react(words[destination] ?? 0, head, input);
     if (reaction.isIdle && !this.#idleDeliveries) return;
     this.#copy(words);
-    if (again) this.#spend(REPETITION);
+    if (again) this.#spend(DUPLICATE);
     else this.#remove(at);
     if (rest !== undefined && !again) this.#insert(rest);
     this.#apply(destination, reaction);
     const suffix = again ? ", and it will arrive once more" : "";
-    this.#show([reaction], () => this.#print(input, destination) + suffix, again, visit);
+    this.#emit([reaction], () => this.#print(input, destination) + suffix, again, visit);
   }
 
   #lose(words: Uint32Array, at: number, visit: Visitor): void {
@@ -162,36 +162,36 @@ export class World {
     this.#spend(LOSS);
     this.#remove(at);
     if (rest !== undefined) this.#insert(rest);
-    this.#show([], () => `never: ${this.#print(input, destination)}`, true, visit);
+    this.#emit([], () => `never: ${this.#print(input, destination)}`, true, visit);
   }
 
   /** A node dies, whatever of what its instances have not synced survives. */
-  #crash(words: Uint32Array, parts: readonly DeployedInstance[], visit: Visitor): void {
+  #crash(words: Uint32Array, instances: readonly DeployedInstance[], visit: Visitor): void {
     let survivals: readonly (readonly number[])[] = [[]];
-    for (const part of parts) {
-      const { unsynced } = this.localState(words, part);
+    for (const instance of instances) {
+      const { unsynced } = this.localState(words, instance);
       if (unsynced === undefined) return;
       const choices = Array.from({ length: unsynced + 1 }, (_, left) => left);
       survivals = survivals.flatMap((earlier) => choices.map((left) => [...earlier, left]));
     }
-    const node = parts[0]?.node;
+    const node = instances[0]?.node;
     if (node === undefined) return;
-    for (const lefts of survivals) {
-      const reactions = parts.map((part, index) => {
-        const move = this.automaton.moveOf(part, { kind: "crash", left: lefts[index] ?? 0 });
-        return this.automaton.react(words[part.number] ?? 0, move.number, move.input);
+    for (const surviving of survivals) {
+      const reactions = instances.map((instance, index) => {
+        const move = this.automaton.moveOf(instance, { kind: "crash", survivors: surviving[index] ?? 0 });
+        return this.automaton.react(words[instance.number] ?? 0, move.number, move.input);
       });
       this.#copy(words);
       this.#spend(CRASH);
       this.#removeInside(node);
-      for (const [index, reaction] of reactions.entries()) this.#apply(parts[index]?.number ?? 0, reaction);
+      for (const [index, reaction] of reactions.entries()) this.#apply(instances[index]?.number ?? 0, reaction);
       const describe = (): string =>
-        `${node.role}/${node.id} crashes, and comes back with ${lefts.join(" + ")} records that were not synced`;
-      this.#show(reactions, describe, true, visit);
+        `${node.role}/${node.id} crashes, and comes back with ${surviving.join(" + ")} records that were not synced`;
+      this.#emit(reactions, describe, true, visit);
     }
   }
 
-  #show(reactions: readonly Reaction[], describe: () => string, isIncidental: boolean, visit: Visitor): void {
+  #emit(reactions: readonly Reaction[], describe: () => string, isIncidental: boolean, visit: Visitor): void {
     visit(this.#next, this.#length, { describe, reactions, isIncidental });
   }
 
@@ -245,7 +245,7 @@ export class World {
   /** What was under way inside of a node is lost with it. */
   #removeInside(node: DeployedNode): void {
     for (let at = this.#length - 1; at >= this.width; at--)
-      if (this.wire.parcel(this.#next[at] ?? 0).inside === node.number) this.#remove(at);
+      if (this.wire.parcel(this.#next[at] ?? 0).localTo === node.number) this.#remove(at);
   }
 }
 
@@ -254,14 +254,14 @@ export function eventsOf({ reactions }: Step): readonly ExternalEvent[] {
   return reactions.flatMap(({ events }) => events);
 }
 
-function packBudget({ losses = 0, crashes = 0, repetitions = 0 }: FaultBudget): number {
+function packBudget({ losses = 0, crashes = 0, duplicates: repetitions = 0 }: FaultBudget): number {
   for (const [name, limit] of Object.entries({ losses, crashes, repetitions })) {
-    if (!Number.isInteger(limit) || limit < 0 || limit > MOST_FAULTS)
-      throw new RangeError(`The number of ${name} is from 0 to ${String(MOST_FAULTS)}, not ${String(limit)}.`);
+    if (!Number.isInteger(limit) || limit < 0 || limit > MAX_FAULTS)
+      throw new RangeError(`The number of ${name} is from 0 to ${String(MAX_FAULTS)}, not ${String(limit)}.`);
   }
-  return losses * LOSS + crashes * CRASH + repetitions * REPETITION;
+  return losses * LOSS + crashes * CRASH + repetitions * DUPLICATE;
 }
 
-function partsOf({ roles }: Deployment, { role, id }: DeployedNode): readonly DeployedInstance[] {
+function instancesOf({ roles }: Deployment, { role, id }: DeployedNode): readonly DeployedInstance[] {
   return roles.get(role)?.instances.get(id)?.flat() ?? [];
 }

@@ -15,7 +15,7 @@ export interface ExhaustOptions {
   readonly wasSeen?: (() => boolean) | undefined;
 }
 
-export interface Exhausted {
+export interface ExhaustResult {
   /** Those that ended where a state had been met before included. */
   readonly runs: number;
   readonly pruned: number;
@@ -39,7 +39,7 @@ class SeenBefore extends Error {}
  *
  * @throws Error when it is not.
  */
-export function exhaust(run: (scheduler: Scheduler) => void, options: ExhaustOptions = {}): Exhausted {
+export function exhaust(run: (scheduler: Scheduler) => void, options: ExhaustOptions = {}): ExhaustResult {
   const { concerns = ["schedule"], runs: most = 1_000_000, choices = Infinity, wasSeen } = options;
   const path: Decision[] = [];
   let runs = 0;

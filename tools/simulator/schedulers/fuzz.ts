@@ -22,7 +22,7 @@ export interface FuzzOptions {
   readonly run: (bytes: Uint8Array) => FuzzedRun;
 }
 
-export interface Fuzzed {
+export interface FuzzResult {
   /** The first string whose run failed. */
   readonly failing: Uint8Array | undefined;
   readonly runs: number;
@@ -36,7 +36,7 @@ export interface Fuzzed {
 const FRESH = 8;
 
 /** Ends with the first run that fails. */
-export function fuzz({ seed, runs: most, length = 512, run }: FuzzOptions): Fuzzed {
+export function fuzz({ seed, runs: most, length = 512, run }: FuzzOptions): FuzzResult {
   const draw = streamsOf(seed).strategy;
   const corpus: Uint8Array[] = [];
   const covered = new Set<string>();
@@ -68,7 +68,7 @@ const MUTATIONS: readonly Mutation[] = [
     const at = draw(Math.min(bytes.length, other.length) + 1);
     return Uint8Array.from([...bytes.subarray(0, at), ...other.subarray(at)]);
   },
-  function cut(draw, bytes) {
+  function truncate(draw, bytes) {
     return bytes.slice(0, draw(bytes.length + 1));
   },
   function lengthen(draw, bytes) {
@@ -90,9 +90,9 @@ export function edgesOf({ activations }: SimulatedRun): ReadonlySet<string> {
   const previous = new Map<number, string>();
   const fragments = activations.flatMap(({ fragments }) => fragments).sort((a, b) => a.at - b.at);
   for (const { instance, handler, accesses, sent } of fragments) {
-    const what = `${instance.role}.${instance.component} ${handler} ${String(sent.length)} ${String(accesses.length)}`;
-    edges.add(`${previous.get(instance.number) ?? ""} > ${what}`);
-    previous.set(instance.number, what);
+    const feature = `${instance.role}.${instance.component} ${handler} ${String(sent.length)} ${String(accesses.length)}`;
+    edges.add(`${previous.get(instance.number) ?? ""} > ${feature}`);
+    previous.set(instance.number, feature);
   }
   return edges;
 }

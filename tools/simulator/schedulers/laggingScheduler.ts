@@ -15,13 +15,13 @@ export function laggingScheduler(seed: number): Scheduler {
   const { strategy } = streamsOf(seed);
   const lag = pick(strategy, LAGS);
   return {
-    choose(n, concern, among) {
-      if (among === undefined) return inner.choose(n, concern);
-      const prompt = among.filter(({ isForward }) => isForward !== true);
+    choose(n, concern, alternatives) {
+      if (alternatives === undefined) return inner.choose(n, concern);
+      const prompt = alternatives.filter(({ isForward }) => isForward !== true);
       const isBusy = prompt.some(({ kind }) => kind === "arrival" || kind === "operation");
-      const candidates = isBusy && prompt.length < n && strategy(lag) > 0 ? prompt : among;
+      const candidates = isBusy && prompt.length < n && strategy(lag) > 0 ? prompt : alternatives;
       const chosen = candidates[inner.choose(candidates.length, concern, candidates)];
-      return chosen === undefined ? 0 : among.indexOf(chosen);
+      return chosen === undefined ? 0 : alternatives.indexOf(chosen);
     },
   };
 }

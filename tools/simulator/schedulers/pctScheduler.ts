@@ -31,14 +31,14 @@ const PRIORITIES = 2 ** 30;
  * All messages arrive some day, so what has a low priority is not left behind for ever: a run that is so many times as
  * long as was said goes on by chance.
  */
-const PATIENCE = 4;
+const FAIRNESS_FACTOR = 4;
 
 export function pctScheduler(seed: number, options: PctOptions): Scheduler {
   const streams = streamsOf(seed);
   const events = new ChainedEvents(streams.strategy, options);
   return {
-    choose(n, concern, among) {
-      return among === undefined ? streams[concern](n) : events.choose(among);
+    choose(n, concern, alternatives) {
+      return alternatives === undefined ? streams[concern](n) : events.choose(alternatives);
     },
   };
 }
@@ -56,18 +56,18 @@ class ChainedEvents {
   constructor(draw: Draw, { depth, events }: PctOptions) {
     this.#draw = draw;
     this.#depth = depth;
-    this.#end = PATIENCE * events;
+    this.#end = FAIRNESS_FACTOR * events;
     while (this.#changes.size < Math.min(depth - 1, events)) this.#changes.set(draw(events), this.#changes.size);
   }
 
-  choose(among: readonly Alternative[]): number {
-    const chains = among.map(({ id }) => this.#chainOf(id));
+  choose(alternatives: readonly Alternative[]): number {
+    const chains = alternatives.map(({ id }) => this.#chainOf(id));
     const change = this.#changes.get(this.#step);
     const highest = change === undefined ? undefined : chains[indexOfHighest(chains)];
     if (highest !== undefined && change !== undefined) highest.priority = change;
     const isLate = this.#step++ >= this.#end;
-    const chosen = isLate ? this.#draw(among.length) : indexOfHighest(chains);
-    this.#latest = among[chosen]?.id;
+    const chosen = isLate ? this.#draw(alternatives.length) : indexOfHighest(chains);
+    this.#latest = alternatives[chosen]?.id;
     return chosen;
   }
 

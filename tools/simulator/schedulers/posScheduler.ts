@@ -14,23 +14,23 @@ export function posScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const priorities = new Map<number, number>();
   return {
-    choose(n, concern, among) {
-      return among === undefined ? streams[concern](n) : chooseByPriority(among, priorities, streams.strategy);
+    choose(n, concern, alternatives) {
+      return alternatives === undefined ? streams[concern](n) : chooseByPriority(alternatives, priorities, streams.strategy);
     },
   };
 }
 
-function chooseByPriority(among: readonly Alternative[], priorities: Map<number, number>, draw: Draw): number {
+function chooseByPriority(alternatives: readonly Alternative[], priorities: Map<number, number>, draw: Draw): number {
   let chosen = 0;
   let highest = -1;
-  for (const [index, { id }] of among.entries()) {
+  for (const [index, { id }] of alternatives.entries()) {
     const priority = priorities.get(id) ?? draw(PRIORITIES);
     priorities.set(id, priority);
     if (priority <= highest) continue;
     highest = priority;
     chosen = index;
   }
-  const place = among[chosen]?.place;
-  for (const event of among) if (place !== undefined && event.place === place) priorities.delete(event.id);
+  const place = alternatives[chosen]?.place;
+  for (const event of alternatives) if (place !== undefined && event.place === place) priorities.delete(event.id);
   return chosen;
 }

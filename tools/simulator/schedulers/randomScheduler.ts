@@ -8,7 +8,7 @@ const TIMER_RARITY = 4;
 /** How often a message is slow, one in so many; 0 for never. Drawn for each run, since uniform delays hide deep bugs. */
 const SLOWNESS = [0, 8, 2] as const;
 /** A slow message is considered once in so many arrivals, and when nothing else has to arrive. */
-const RELUCTANCE = 8;
+const SLOW_DELIVERY_RATE = 8;
 
 /**
  * Chooses uniformly; which event is next, by what keeps a run going: it is rather a message that arrives than anything
@@ -18,8 +18,8 @@ export function randomScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new RandomEvents(streams);
   return {
-    choose(n, concern, among) {
-      return among === undefined ? streams[concern](n) : events.choose(among);
+    choose(n, concern, alternatives) {
+      return alternatives === undefined ? streams[concern](n) : events.choose(alternatives);
     },
   };
 }
@@ -58,7 +58,7 @@ class RandomEvents {
 
   #arrival(events: readonly Alternative[], arrivals: readonly number[]): number {
     const prompt = this.#slowness === 0 ? arrivals : arrivals.filter((index) => !this.#isSlow(events[index]));
-    const all = prompt.length === 0 || (prompt.length < arrivals.length && this.#network(RELUCTANCE) === 0);
+    const all = prompt.length === 0 || (prompt.length < arrivals.length && this.#network(SLOW_DELIVERY_RATE) === 0);
     return pick(this.#network, all ? arrivals : prompt);
   }
 

@@ -6,8 +6,8 @@ export function recordChoices(scheduler: Scheduler): { readonly scheduler: Sched
   return {
     choices,
     scheduler: {
-      choose(n, concern, among) {
-        const choice = scheduler.choose(n, concern, among);
+      choose(n, concern, alternatives) {
+        const choice = scheduler.choose(n, concern, alternatives);
         choices[concern].push(choice);
         return choice;
       },

@@ -37,10 +37,10 @@ export interface Scheduler {
   /**
    * A number from 0 to `n - 1`. `n` is at least 1.
    *
-   * @param among What there is to choose from, `n` of them, when it is the next event of the run. Schedulers that have no
+   * @param alternatives What there is to choose from, `n` of them, when it is the next event of the run. Schedulers that have no
    *   opinion about events need not look. The first one is what happens if nothing is out of the ordinary.
    */
-  choose(n: number, concern: Concern, among?: readonly Alternative[]): number;
+  choose(n: number, concern: Concern, alternatives?: readonly Alternative[]): number;
 }
 
 /** The choices of a run: for each concern in order. Enough to repeat the run. */

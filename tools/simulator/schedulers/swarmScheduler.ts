@@ -14,7 +14,7 @@ const RATES = [1, 8, ORDINARY, 4 * ORDINARY] as const;
 
 /** Which end of the events that may happen is tried first, and in how many of so many steps. */
 const ORDERS = ["any", "any", "oldest", "newest"] as const;
-const DISCIPLINE = 4;
+const DISORDER_RATE = 4;
 
 type Trait = (event: Alternative) => string | number | undefined;
 const TRAITS: readonly Trait[] = [
@@ -28,8 +28,8 @@ export function swarmScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new SwarmedEvents(streams.strategy, streams.schedule);
   return {
-    choose(n, concern, among) {
-      return among === undefined ? streams[concern](n) : events.choose(among);
+    choose(n, concern, alternatives) {
+      return alternatives === undefined ? streams[concern](n) : events.choose(alternatives);
     },
   };
 }
@@ -60,20 +60,20 @@ class SwarmedEvents {
     this.#order = pick(configure, ORDERS);
   }
 
-  choose(among: readonly Alternative[]): number {
-    const weights = among.map((event) => this.#weightOf(event));
-    if (this.#order !== "any" && this.#draw(DISCIPLINE) > 0) return this.#first(among, weights);
+  choose(alternatives: readonly Alternative[]): number {
+    const weights = alternatives.map((event) => this.#weightOf(event));
+    if (this.#order !== "any" && this.#draw(DISORDER_RATE) > 0) return this.#first(alternatives, weights);
     let left = this.#draw(weights.reduce((sum, weight) => sum + weight, 0));
     return weights.findIndex((weight) => (left -= weight) < 0);
   }
 
   /** The oldest or newest of the events that are most likely. */
-  #first(among: readonly Alternative[], weights: readonly number[]): number {
-    const most = Math.max(...weights);
+  #first(alternatives: readonly Alternative[], weights: readonly number[]): number {
+    const heaviest = Math.max(...weights);
     const sign = this.#order === "oldest" ? 1 : -1;
-    let first = weights.indexOf(most);
-    for (const [index, { id }] of among.entries()) {
-      if (weights[index] === most && sign * (id - (among[first]?.id ?? id)) < 0) first = index;
+    let first = weights.indexOf(heaviest);
+    for (const [index, { id }] of alternatives.entries()) {
+      if (weights[index] === heaviest && sign * (id - (alternatives[first]?.id ?? id)) < 0) first = index;
     }
     return first;
   }
@@ -90,9 +90,9 @@ class SwarmedEvents {
       }
       weight = (weight * factor) / ORDINARY;
     }
-    return Math.max(1, Math.min(MOST, Math.round(weight)));
+    return Math.max(1, Math.min(MAX_WEIGHT, Math.round(weight)));
   }
 }
 
 /** What one event may weigh, so that sums are whole numbers that chance can be drawn from. */
-const MOST = 2 ** 20;
+const MAX_WEIGHT = 2 ** 20;

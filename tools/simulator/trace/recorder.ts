@@ -16,7 +16,7 @@ export class Recorder {
   #accesses: Access[] = [];
   readonly #cells = new Map<DeployedNode, Map<string, Cell>>();
   /** The cells of pieces, by what they are pieces of and the last step to them: names are long, and take long to make. */
-  readonly #pieces = new Map<Cell, Map<CellStep, Cell>>();
+  readonly #children = new Map<Cell, Map<CellStep, Cell>>();
 
   /** What the host of an instance reports to. */
   observerFor(instance: DeployedInstance): StateObserver {
@@ -53,18 +53,18 @@ export class Recorder {
 
   #cellOf(node: DeployedNode, { field, keys }: CellPath, aspect: CellAspect): Cell {
     let cell = this.#intern(node, field, field, "value", undefined);
-    for (const key of keys) cell = this.#pieceOf(cell, key);
+    for (const key of keys) cell = this.#childOf(cell, key);
     return aspect === "value" ? cell : this.#intern(node, field, `${cell.name}.${aspect}`, aspect, cell);
   }
 
-  #pieceOf(cell: Cell, step: CellStep): Cell {
-    let pieces = this.#pieces.get(cell);
-    if (pieces === undefined) this.#pieces.set(cell, (pieces = new Map<CellStep, Cell>()));
-    const known = pieces.get(step);
+  #childOf(cell: Cell, step: CellStep): Cell {
+    let children = this.#children.get(cell);
+    if (children === undefined) this.#children.set(cell, (children = new Map<CellStep, Cell>()));
+    const known = children.get(step);
     if (known !== undefined) return known;
-    const piece = this.#intern(cell.node, cell.field, `${cell.name}[${printStep(step)}]`, "value", cell);
-    pieces.set(step, piece);
-    return piece;
+    const child = this.#intern(cell.node, cell.field, `${cell.name}[${printStep(step)}]`, "value", cell);
+    children.set(step, child);
+    return child;
   }
 
   #intern(node: DeployedNode, field: string, name: string, aspect: CellAspect, parent: Cell | undefined): Cell {

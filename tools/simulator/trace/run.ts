@@ -25,7 +25,7 @@ export interface LogicalMessage {
   /** Where it left, and among how many steps of the run. */
   readonly origin: DeployedInstance;
   /** The step of the run in which it left. */
-  readonly left: number;
+  readonly sentAt: number;
 }
 
 /** What started an activation. */
@@ -35,7 +35,7 @@ export type Cause =
    * `atRest`: nothing was under way, and nothing but timers could happen any more. `timer` is there when it was a
    * one-shot timer, which had been set.
    */
-  | { readonly kind: "timer"; readonly atRest: boolean; readonly timer?: PendingTimer }
+  | { readonly kind: "timer"; readonly atQuiescence: boolean; readonly timer?: PendingTimer }
   | { readonly kind: "start" }
   /** The node came back with its durable state. */
   | { readonly kind: "recover" };
@@ -61,7 +61,7 @@ export interface Activation {
   /** How many forwards of it were lost, so that fragments are missing. */
   lostForwards: number;
   /** Whether one of them was on a stateful channel: a crash came before it was applied. */
-  isCutShort: boolean;
+  isInterrupted: boolean;
   /** Where these would have been applied. */
   readonly missed: DeployedInstance[];
 }
@@ -99,7 +99,7 @@ export interface Durability {
   /** Messages and forwards that have not left yet, and never will when the process has died. */
   held: number;
   /** Whether anything that it sent, forwards included, has left. */
-  left: boolean;
+  hasSent: boolean;
 }
 
 /** Something that an external node did or saw, with the message. */
@@ -128,7 +128,7 @@ export interface FaultCounts {
   /** Processes that died. */
   readonly crashes: number;
   /** Logical nodes that came back from their durable state. */
-  readonly comebacks: number;
+  readonly restarts: number;
   /** Processes that were replaced while the rest of their nodes went on. */
   readonly replacements: number;
   /** Messages and forwards that did not arrive. */
@@ -145,7 +145,7 @@ export interface FaultCounts {
 
 export const NO_FAULTS: FaultCounts = {
   crashes: 0,
-  comebacks: 0,
+  restarts: 0,
   replacements: 0,
   losses: 0,
   tornWrites: 0,
@@ -206,7 +206,7 @@ export interface SimulatedRun {
   /** In real-time order. */
   readonly external: readonly ExternalStep[];
   /** In real-time order. */
-  readonly comebacks: readonly Restart[];
+  readonly restarts: readonly Restart[];
   readonly operations: OperationCounts;
   readonly faults: FaultCounts;
   /** Messages between components of one node. */

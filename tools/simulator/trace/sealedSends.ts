@@ -23,11 +23,11 @@ export class SealedSends {
   add(outgoing: Outgoing, origin: DeployedInstance): SealedSend {
     const name = nameOf(outgoing, origin);
     const known = this.#sends.get(name);
-    const part = outgoing.fragment?.part ?? 0;
+    const partition = outgoing.fragment?.part ?? 0;
     // What is sent twice is another message, of which there is nothing else.
     const send =
-      known === undefined || known.fragments.has(part) ? { fragments: new Map(), message: undefined } : known;
-    send.fragments.set(part, outgoing);
+      known === undefined || known.fragments.has(partition) ? { fragments: new Map(), message: undefined } : known;
+    send.fragments.set(partition, outgoing);
     this.#sends.set(name, send);
     return send;
   }

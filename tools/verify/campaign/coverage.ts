@@ -47,7 +47,7 @@ export class CoverageCounter {
   #witnessRuns = 0;
   #crashes = 0;
   #losses = 0;
-  #comebacks = 0;
+  #restarts = 0;
   #replacements = 0;
   #tornWrites = 0;
   #slowSyncs = 0;
@@ -97,7 +97,7 @@ export class CoverageCounter {
     if (neededWitness) this.#witnessRuns++;
     this.#crashes += run.faults.crashes;
     this.#losses += run.faults.losses;
-    this.#comebacks += run.faults.comebacks;
+    this.#restarts += run.faults.restarts;
     this.#replacements += run.faults.replacements;
     this.#tornWrites += run.faults.tornWrites;
     this.#slowSyncs += run.faults.slowSyncs;
@@ -145,7 +145,7 @@ export class CoverageCounter {
       witnessRuns: this.#witnessRuns,
       crashes: this.#crashes,
       losses: this.#losses,
-      restarts: this.#comebacks,
+      restarts: this.#restarts,
       replacements: this.#replacements,
       tornWrites: this.#tornWrites,
       slowSyncs: this.#slowSyncs,

@@ -99,14 +99,14 @@ export class DurableHistory {
     for (const [index, activation] of writers.entries()) {
       const fate = activation === undefined ? "survived" : this.#fateOf(activation);
       if (activation !== undefined && fate === "torn")
-        return { activation, what: "and wrote something of which a crash left only a part" };
+        return { activation, what: "and only some of its durable writes survived a crash" };
       if (fate === "open") continue;
       if (fate === "lost") lost ??= activation;
       else if (lost === undefined) left = index + 1;
       else
         return {
           activation: lost,
-          what: "and wrote what was not there after a crash, although what the original writes later was",
+          what: "and a crash lost its durable write, although a write that the original logs later survived",
         };
     }
     return left;
@@ -130,9 +130,9 @@ export class DurableHistory {
     const stable = stableBy(activation, first);
     const missing = [...written.fields].find((field) => !stable.some((fragment) => wrote(fragment, field)));
     if (missing !== undefined)
-      return `and a message of it left before what it wrote to ${missing} was on stable storage`;
+      return `and released a message before its write to ${missing} was on stable storage`;
     if (written.journals && !stable.some(({ durability }) => durability.appended.length > 0))
-      return "and a message of it left before what it appended to a journal was on stable storage";
+      return "and released a message before its journal entry was on stable storage";
     return undefined;
   }
 
@@ -146,7 +146,7 @@ export class DurableHistory {
       const writer = lastWriter(cell, writers);
       if (writer === undefined || writer === activation || this.#wasDecidedBy(writer, first)) continue;
       if (!stableBy(writer, first).some((fragment) => wrote(fragment, cell.field)))
-        return `and a message of it left before ${cell.name}, which it read, was on stable storage`;
+        return `and released a message before ${cell.name}, which it read, was on stable storage`;
     }
     return undefined;
   }
@@ -160,7 +160,7 @@ export class DurableHistory {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || this.#wasDecidedBy(earlier, first)) continue;
         if (!this.#covers(stableBy(earlier, first), written))
-          return `and a message of it left before what the earlier ${earlier.handler} that it met in ${cell.name} wrote down was on stable storage`;
+          return `and released a message before the log record of an earlier ${earlier.handler}, whose effect it read in ${cell.name}, was on stable storage`;
       }
     }
     return undefined;
@@ -238,14 +238,14 @@ function ownPart({ fragments }: Activation, { fields, journals }: Written): Writ
 function findTooEarlyFragment({ fragments }: Activation): string | undefined {
   const early = fragments.some(
     ({ sent, durability: { position, stableAt } }) =>
-      position !== undefined && sent.some(({ left }) => stableAt === undefined || stableAt > left),
+      position !== undefined && sent.some(({ sentAt: left }) => stableAt === undefined || stableAt > left),
   );
-  return early ? "and a message of it left before what it wrote or read was on stable storage" : undefined;
+  return early ? "and released a message before the state that it wrote or read was on stable storage" : undefined;
 }
 
 /** The step in which the first message of an activation left. */
 function firstLeft({ fragments }: Activation): number | undefined {
-  const steps = fragments.flatMap(({ sent }) => sent.map(({ left }) => left));
+  const steps = fragments.flatMap(({ sent }) => sent.map(({ sentAt: left }) => left));
   return steps.length === 0 ? undefined : Math.min(...steps);
 }
 
@@ -256,7 +256,7 @@ function stableBy({ fragments }: Activation, step: number): readonly Fragment[] 
 }
 
 /** Whether it has come to where it writes things down, as far as it does. */
-export function hasWritten({ isCutShort, fragments, undone }: Activation): boolean {
+export function hasWritten({ isInterrupted: isCutShort, fragments, undone }: Activation): boolean {
   return !isCutShort || [...fragments, ...undone].some(({ durability }) => durability.wroteRecord);
 }
 

@@ -4,7 +4,7 @@
  */
 import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
 import {
-  exploredSystem,
+  createStateSpace,
   randomScheduler,
   simulate,
   withoutHostCalls,
@@ -119,10 +119,10 @@ function verdictOf(checks: readonly ExactCheck[], isExercised: boolean): Contain
 }
 
 /** One client with more and more operations, then more and more clients; each with all ways of spreading keys. */
-function listConfigurations({ clients = 2, operations = 2, salts: spreads = 3, rewritten }: ExactOptions): readonly ExactConfiguration[] {
+function listConfigurations({ clients = 2, operations = 2, salts = 3, rewritten }: ExactOptions): readonly ExactConfiguration[] {
   const sizes = upTo(clients).flatMap((n) => upTo(operations).map((m) => ({ clients: n, operations: m })));
   sizes.sort((a, b) => a.clients * a.operations - b.clients * b.operations);
-  return sizes.flatMap((size) => upTo(rewritten === undefined ? 1 : spreads).map((n) => ({ ...size, spread: n - 1 })));
+  return sizes.flatMap((size) => upTo(rewritten === undefined ? 1 : salts).map((n) => ({ ...size, salt: n - 1 })));
 }
 
 function upTo(last: number): readonly number[] {
@@ -142,8 +142,8 @@ function deploySystems(
   configuration: ExactConfiguration,
   before: Systems | undefined,
 ): Systems {
-  const { clients, operations, salt: spread } = configuration;
-  const deployed = deploy(system, { clients, partitions, rewritten: rewritten && saltRouting(rewritten, spread) });
+  const { clients, operations, salt } = configuration;
+  const deployed = deploy(system, { clients, partitions, rewritten: rewritten && saltRouting(rewritten, salt) });
   const stateSpace = { operations, window: window ?? operations, firings, faults: { crashes } };
   const isKnown = before?.configuration.clients === clients && before.configuration.operations === operations;
   const explored = (): Specification => {
@@ -157,7 +157,7 @@ function deploySystems(
 }
 
 function explore(deployment: Deployment, stateSpace: StateSpaceOptions): TransitionSystem {
-  return withoutHostCalls(() => exploredSystem(deployment, stateSpace));
+  return withoutHostCalls(() => createStateSpace(deployment, stateSpace));
 }
 
 /** How many instances of one node, at most, have one and the same timer. */

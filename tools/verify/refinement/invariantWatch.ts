@@ -70,7 +70,7 @@ export class InvariantWatch implements NodeWatch {
     this.#steps.push(act);
     const events = this.#history.length;
     if (changed === undefined && events === this.#seen) return;
-    if (changed !== undefined) this.#snapshot.changed(changed);
+    if (changed !== undefined) this.#snapshot.invalidate(changed);
     this.#seen = events;
     this.#check(this.#snapshot);
   }
@@ -79,7 +79,7 @@ export class InvariantWatch implements NodeWatch {
     for (const { name, always } of this.#invariants) {
       const reason = evaluateInvariant(() => always(snapshot));
       if (reason === undefined) continue;
-      const when = this.#steps.length === 0 ? "before anything has happened" : "after the last of these steps";
+      const when = this.#steps.length === 0 ? "in the initial state" : "after the last of these steps";
       this.broken = {
         kind: "invariant",
         summary: `The invariant ${JSON.stringify(name)} does not hold ${when}.${reason}`,
@@ -99,8 +99,8 @@ export class InvariantWatch implements NodeWatch {
           const { kind, node, message } = act.step.event;
           return [`${node.id} ${kind} ${message}`];
         }
-        case "comeback":
-          return [`${act.comeback.node.id} crashed and came back`];
+        case "restart":
+          return [`${act.restart.node.id} crashed and restarted`];
       }
     });
   }

@@ -57,7 +57,7 @@ import {
   type Restart,
   type ExternalStep,
   type LogicalMessage,
-  type Order,
+  type Command,
   type PendingTimer,
   type SimulatedRun,
   type Step,
@@ -70,7 +70,7 @@ import { StartHandlers } from "./startHandlers.ts";
 export type ReplayAction =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
-  | { readonly kind: "comeback"; readonly comeback: Restart }
+  | { readonly kind: "restart"; readonly restart: Restart }
   /** What waits in the rewritten system to the end arrives in the original, in the end. */
   | { readonly kind: "parked"; readonly activation: Activation };
 
@@ -96,7 +96,7 @@ export interface ReplayObserver {
    * A node crashes. Who wrote the records of its log, in order (nobody in particular: those that a new process begins
    * with). Gives how many are left, or undefined to stop.
    */
-  onCrash(comeback: Restart, writers: readonly (Activation | undefined)[]): number | undefined;
+  onCrash(restart: Restart, writers: readonly (Activation | undefined)[]): number | undefined;
   /** Everything has happened. */
   onEnd(rest: QuiescentOriginal): void;
 }
@@ -117,7 +117,7 @@ export function replayOriginal(original: Deployment, acts: readonly ReplayAction
     const initially = new Map(inside.map((instance) => [instance, stage.durableFields(instance)]));
     const starts = new StartHandlers();
     for (const instance of inside) starts.begin(instance, stage.startHandlers(instance));
-    observer.watch?.begin((instance) => stage.look(instance));
+    observer.watch?.begin((instance) => stage.inspect(instance));
     for (const act of acts) if (!perform(act, stage, starts, original, observer)) return;
     observer.onEnd({
       starts,
@@ -156,9 +156,9 @@ function perform(
       if (goesOn) watch?.after(act, undefined);
       return goesOn;
     }
-    case "comeback": {
-      const instance = instanceOf(original, act.comeback.node);
-      const left = observer.onCrash(act.comeback, stage.storageOf(instance).ownersFrom(0));
+    case "restart": {
+      const instance = instanceOf(original, act.restart.node);
+      const left = observer.onCrash(act.restart, stage.storageOf(instance).ownersFrom(0));
       if (left === undefined) return false;
       stage.crash(instance, left);
       starts.begin(instance, stage.startHandlers(instance));
@@ -168,7 +168,7 @@ function perform(
   }
 }
 
-function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Order {
+function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Command {
   switch (cause.kind) {
     case "message": {
       const { message } = cause;
@@ -185,7 +185,7 @@ function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Orde
 /** As written, a node is one instance. */
 function instanceOf(original: Deployment, { role, id }: LogicalAddress): DeployedInstance {
   const instance = original.roles.get(role)?.instances.get(id)?.[0]?.[0];
-  if (instance === undefined) throw new Error(`The original has no ${role} called ${id}.`);
+  if (instance === undefined) throw new Error(`The original has no ${role} named ${id}.`);
   return instance;
 }
 

@@ -101,15 +101,15 @@ function describeDurability(run: SimulatedRun, activation: Activation, fragment:
   const { durability, sent, handler, instance } = fragment;
   const { wroteRecord, lost, stableAt } = durability;
   const fate = lost
-    ? "and lost it with a crash"
+    ? "lost in a crash"
     : stableAt === undefined
-      ? "and never synced it"
+      ? "never synced"
       : `stable at step ${String(stableAt)}`;
   const name =
     handler === activation.handler
       ? describeActivation(run, activation, instance)
       : `${describeInstance(run, instance)} ran ${handler}`;
-  const left = sent.map((message) => `${describeMessage(message)} left at step ${String(message.left)}`);
+  const left = sent.map((message) => `${describeMessage(message)} released at step ${String(message.sentAt)}`);
   return [name, wroteRecord ? `wrote a record, ${fate}` : "wrote no record", ...left].join("; ");
 }
 
@@ -141,13 +141,13 @@ function explainDifference(
     case "missing":
       return {
         kind: "lost wake-up",
-        summary: `${what}; the original then sends ${difference.messages.join(", ")}, the rewritten system never did.`,
+        summary: `${what}; the original then sends ${difference.messages.join(", ")}, but the rewritten system never did.`,
         trace: [...context, what, ...difference.messages.map((message) => `the original sends ${message}`)],
       };
     case "messages":
       return {
         kind: "replay mismatch",
-        summary: `${what} and sent something else than the original.`,
+        summary: `${what} and sent different messages than the original.`,
         trace: [
           ...context,
           what,

@@ -49,7 +49,7 @@ export function findLeakedLostWrite({
 }: SimulatedRun): { readonly activation: Activation; readonly fragment: Fragment } | undefined {
   for (const activation of activations) {
     for (const fragment of [...activation.fragments, ...activation.undone, ...activation.redone]) {
-      if (fragment.durability.lost && fragment.durability.left) return { activation, fragment };
+      if (fragment.durability.lost && fragment.durability.hasSent) return { activation, fragment };
     }
   }
   return undefined;

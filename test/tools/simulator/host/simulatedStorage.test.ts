@@ -61,10 +61,10 @@ it("keeps in a crash what is stable, and of the rest a prefix", () => {
       for (let n = 0; n < length; n++) storage.append(record(n));
       storage.endSync(Math.min(stable, length));
       storage.crash(left);
-      const kept = content(storage);
-      expect(kept).toEqual(kept.map((_, n) => n));
-      expect(kept.length).toBe(Math.max(Math.min(stable, length), Math.min(left, length)));
-      expect(storage.stable).toBe(kept.length);
+      const recovered = content(storage);
+      expect(recovered).toEqual(recovered.map((_, n) => n));
+      expect(recovered.length).toBe(Math.max(Math.min(stable, length), Math.min(left, length)));
+      expect(storage.stable).toBe(recovered.length);
     }),
   );
 });
@@ -78,7 +78,7 @@ it("remembers who caused each record", () => {
   expect(storage.recordsFrom(1)).toEqual([record(2)]);
 });
 
-const BEHIND = ["nothing", "zeros", "noise", "later records"] as const;
+const TAILS = ["nothing", "zeros", "noise", "later records"] as const;
 
 /** A log of records and snapshots, some of it stable, and a crash that tears what is written next. */
 const torn = fc.record({
@@ -88,13 +88,13 @@ const torn = fc.record({
   }),
   stable: fc.nat({ max: 10 }),
   left: fc.nat({ max: 10 }),
-  cut: fc.nat({ max: 40 }),
-  behind: fc.constantFrom(...BEHIND),
+  offset: fc.nat({ max: 40 }),
+  tail: fc.constantFrom(...TAILS),
 });
 
 it("has, after a crash that tore a record at any byte, what was whole before that, and nothing else", () => {
   fc.assert(
-    fc.property(torn, ({ entries, stable, left, cut, behind }) => {
+    fc.property(torn, ({ entries, stable, left, offset, tail }) => {
       const storage = new SimulatedStorage("somebody");
       storage.snapshot(record(0)); // as processes begin
       storage.endSync(1);
@@ -106,7 +106,7 @@ it("has, after a crash that tore a record at any byte, what was whole before tha
       storage.endSync(Math.min(1 + stable, all.length));
       const whole = Math.max(storage.stable, Math.min(1 + left, all.length));
       const size = storage.bytesAfter(whole);
-      storage.crash(whole, size === 0 ? undefined : { bytes: cut % size, behind });
+      storage.crash(whole, size === 0 ? undefined : { bytes: offset % size, tail });
       expect(storage.recordsFrom(0)).toEqual(all.slice(0, whole));
       expect(storage.stable).toBe(whole);
     }),
@@ -118,7 +118,7 @@ it("has what a flawed reader makes of a torn record, if the reader trusts it", (
   storage.snapshot(record(0));
   storage.endSync(1);
   storage.append(new Uint8Array([1, 2, 3, 4]));
-  storage.crash(1, { bytes: storage.bytesAfter(1) - 2, behind: "zeros" }, true);
+  storage.crash(1, { bytes: storage.bytesAfter(1) - 2, tail: "zeros" }, true);
   expect(storage.recordsFrom(1)).toEqual([Buffer.from([1, 2, 0, 0])]);
 });
 

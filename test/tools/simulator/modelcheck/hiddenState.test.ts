@@ -1,19 +1,19 @@
 /** What a class keeps where `describe` does not look must not make two states one: that would pass for "exhausted". */
 import { On, peer, Role, self, type Ref } from "riven";
-import { explore, type Exploration } from "../../../../tools/simulator/index.ts";
+import { modelCheck, type ModelCheckResult } from "../../../../tools/simulator/index.ts";
 import { instances, system, type Invariant } from "../../../../runtime/system/system.ts";
 
 @Role({ external: true })
 abstract class Client {
-  abstract heard(m: { word: string }): void;
+  abstract receive(m: { word: string }): void;
   abstract done(m: { id: string }): string;
 }
 
 @Role()
 class Server {
   @On() go(m: { id: string; first: string }, from: Ref<Client>): void {
-    from.heard({ word: "left" });
-    from.heard({ word: "right" });
+    from.receive({ word: "left" });
+    from.receive({ word: "right" });
     from.done({ id: m.id });
   }
 }
@@ -39,40 +39,40 @@ abstract class Listener extends Client {
 class Open extends Listener {
   protected first = "";
 
-  override heard({ word }: { word: string }): void {
+  override receive({ word }: { word: string }): void {
     if (this.first === "") this.first = word;
   }
 }
 
 class WithPrivateField extends Listener {
-  #heard = "";
+  #first = "";
 
   protected get first(): string {
-    return this.#heard;
+    return this.#first;
   }
 
-  override heard({ word }: { word: string }): void {
-    if (this.#heard === "") this.#heard = word;
+  override receive({ word }: { word: string }): void {
+    if (this.#first === "") this.#first = word;
   }
 }
 
 class WithClosure extends Listener {
-  private say = (): string => "";
+  private recall = (): string => "";
 
   protected get first(): string {
-    return this.say();
+    return this.recall();
   }
 
-  override heard({ word }: { word: string }): void {
-    if (this.say() === "") this.say = () => word;
+  override receive({ word }: { word: string }): void {
+    if (this.recall() === "") this.recall = () => word;
   }
 }
 
 type Driver = typeof Open | typeof WithPrivateField | typeof WithClosure;
 
-function exploreWith(driver: Driver, invariants: readonly Invariant[] = []): Exploration {
+function checkWith(driver: Driver, invariants: readonly Invariant[] = []): ModelCheckResult {
   const listening = system({ name: "listening", roles: [instances(Server, 1)], clients: { driver } });
-  return explore(listening, { clients: 1, operations: 2, invariants });
+  return modelCheck(listening, { clients: 1, operations: 2, invariants });
 }
 
 test.each(["left", "right"])("what clients keep in the open is explored: they hear %s first", (word) => {
@@ -80,9 +80,9 @@ test.each(["left", "right"])("what clients keep in the open is explored: they he
     name: "never says so",
     holds: (history) => history.every(({ payload }) => (payload as { readonly first?: string }).first !== word),
   };
-  expect(exploreWith(Open, [never]).verdict).toBe("violated");
+  expect(checkWith(Open, [never]).verdict).toBe("violated");
 });
 
 test.each([WithPrivateField, WithClosure])("%p is refused, for its states cannot be told apart", (driver) => {
-  expect(() => exploreWith(driver)).toThrow("Client/client-1#main.0 is not in the same state after the same inputs.");
+  expect(() => checkWith(driver)).toThrow("Client/client-1#main.0 is not in the same state after the same inputs.");
 });

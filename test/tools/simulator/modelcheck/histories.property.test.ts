@@ -1,11 +1,11 @@
 /** Whatever external nodes see in a simulated run, they can see in the system that is explored. */
 import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
 import {
-  exploredSystem,
+  createStateSpace,
   randomScheduler,
   simulate,
   withoutHostCalls,
-  type ExploredSystem,
+  type StateSpace,
   type StateNumber,
   type StateSpaceOptions,
 } from "../../../../tools/simulator/index.ts";
@@ -48,15 +48,15 @@ describe.each(CASES)("%s", (_, { system, rewritten, operations = 1, clients = 2,
     ["as written", deploy(system, { clients })],
     ["rewritten", deploy(system, { rewritten, clients })],
   ])("is explored with all that is simulated, %s", (_variant, deployment) => {
-    const explored = exploredSystem(deployment, { ...OPTIONS, operations });
-    for (let seed = 1; seed <= seeds; seed++) expectExplored(explored, deployment, operations, seed);
+    const space = createStateSpace(deployment, { ...OPTIONS, operations });
+    for (let seed = 1; seed <= seeds; seed++) expectInStateSpace(space, deployment, operations, seed);
   });
 });
 
-function expectExplored(explored: ExploredSystem, deployment: Deployment, operations: number, seed: number): void {
+function expectInStateSpace(space: StateSpace, deployment: Deployment, operations: number, seed: number): void {
   const run = simulate({ deployment, operations, scheduler: randomScheduler(seed) });
   const events = run.external.map(({ event }) => printEvent(event));
-  const possible = withoutHostCalls(() => follow(explored, events));
+  const possible = withoutHostCalls(() => follow(space, events));
   if (possible < events.length)
     throw new Error(
       `Seed ${String(seed)}: nothing explored goes on with ${String(events[possible])} after ${events.slice(0, possible).join("; ")}`,
@@ -67,14 +67,14 @@ function expectExplored(explored: ExploredSystem, deployment: Deployment, operat
 const AT_ONCE = 4;
 
 /** How many of the events can follow each other. */
-function follow(explored: ExploredSystem, events: readonly string[]): number {
+function follow(space: StateSpace, events: readonly string[]): number {
   const reached = events.map(() => new Set<StateNumber>());
-  reached[0]?.add(explored.initial);
+  reached[0]?.add(space.initial);
   let furthest = 0;
   for (const [index, states] of reached.entries()) {
     const waiting = [...states];
     for (let state = waiting.pop(); state !== undefined; state = waiting.pop()) {
-      for (const { to, event } of explored.successors(state)) {
+      for (const { to, event } of space.successors(state)) {
         if (event === undefined) {
           if (!states.has(to)) waiting.push(to);
           states.add(to);

@@ -1,16 +1,16 @@
 import fc from "fast-check";
 import { Every, On, OnStart, peers, Role, self, type Ref } from "riven";
 import { deploy } from "../../../../runtime/system/deployment.ts";
-import { explore } from "../../../../tools/simulator/index.ts";
+import { modelCheck } from "../../../../tools/simulator/index.ts";
 import { instances, system, type SystemDefinition } from "../../../../runtime/system/system.ts";
-import { exploreNaively } from "./naive.ts";
+import { checkNaively } from "./naive.ts";
 
 /** What a node does, by what it has seen last: made up. */
 interface Rule {
   readonly writes: number;
   readonly remembers: boolean;
   /** How many others it tells, and whether it answers to the client. */
-  readonly tells: number;
+  readonly fanOut: number;
   readonly answers: boolean;
   readonly throws: boolean;
 }
@@ -39,30 +39,30 @@ class Machine {
   ) {}
 
   @OnStart() begin(): void {
-    if (this.starts) this.obey("start", 0);
+    if (this.starts) this.applyRule("start", 0);
   }
 
-  @On() asked(m: { id: string }, from: Ref<Client>): void {
-    this.obey(`${from.id}/${m.id}`, 1);
+  @On() submit(m: { id: string }, from: Ref<Client>): void {
+    this.applyRule(`${from.id}/${m.id}`, 1);
   }
 
-  @On() told(m: { id: string; state: number }, from: Ref<Machine>): void {
-    this.obey(m.id, m.state + (from.id === this.self.id ? 0 : 1));
+  @On() notify(m: { id: string; state: number }, from: Ref<Machine>): void {
+    this.applyRule(m.id, m.state + (from.id === this.self.id ? 0 : 1));
   }
 
   @Every(10) tick(): void {
-    this.obey("tick", 2);
+    this.applyRule("tick", 2);
   }
 
-  private obey(id: string, input: number): void {
+  private applyRule(id: string, input: number): void {
     const rule = this.rules[(this.state + input) % this.rules.length];
     if (rule === undefined) return;
     this.state = (this.state + rule.writes) % MODULUS;
     if (rule.remembers) this.seen.add(id);
     if (rule.throws) throw new Error("made up");
     if (this.hops < 2)
-      for (const other of [...this.others.others].slice(0, rule.tells)) other.told({ id, state: this.state });
-    if (rule.tells > 0) this.hops++;
+      for (const other of [...this.others.others].slice(0, rule.fanOut)) other.notify({ id, state: this.state });
+    if (rule.fanOut > 0) this.hops++;
     const [client] = id.split("/");
     if (rule.answers && id.includes("/") && client !== undefined)
       this.clients.at(client).answered({ id, state: this.state });
@@ -75,7 +75,7 @@ class Asker extends Client {
 
   request(n: number): string {
     const ids = this.machines.ids;
-    this.machines.at(ids[n % ids.length] ?? "").asked({ id: String(n) });
+    this.machines.at(ids[n % ids.length] ?? "").submit({ id: String(n) });
     return `${this.self.id}/${String(n)}`;
   }
 
@@ -84,7 +84,7 @@ class Asker extends Client {
   }
 }
 
-function madeUp(rules: Rules, starts: boolean, machines: number): SystemDefinition {
+function createSystem(rules: Rules, starts: boolean, machines: number): SystemDefinition {
   return system({
     name: "made up",
     roles: [instances(Machine, machines, rules, starts)],
@@ -112,14 +112,14 @@ describe("the explorer", () => {
     });
     fc.assert(
       fc.property(systems, ({ rules, starts, clients, operations, window, firings }) => {
-        const made = madeUp(rules, starts, 2);
+        const made = createSystem(rules, starts, 2);
         const bounds = { operations: clients === 2 ? 1 : operations, window, firings: clients === 2 ? 0 : firings };
         const options = { clients, ...bounds, failures: "tolerated" } as const;
-        const { verdict, distinct, generated, depth } = explore(made, options);
+        const { verdict, distinct, generated, depth } = modelCheck(made, options);
         expect(verdict).toBe("exhausted");
         if (distinct > 400) return; // too many to run everything anew
-        expect({ distinct, generated, depth }).toEqual(exploreNaively(deploy(made, { clients }), bounds));
-        expect(explore(made, { ...options, exact: true })).toMatchObject({ distinct, generated, depth });
+        expect({ distinct, generated, depth }).toEqual(checkNaively(deploy(made, { clients }), bounds));
+        expect(modelCheck(made, { ...options, exact: true })).toMatchObject({ distinct, generated, depth });
       }),
       { numRuns: 30 },
     );

@@ -5,7 +5,7 @@
 import type { Deployment } from "../../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../../runtime/wire/message.ts";
 import { printLogical, type DeployedInstance } from "../../../../runtime/wire/address.ts";
-import { SimulatedCluster, withoutHostCalls, type Order } from "../../../../tools/simulator/index.ts";
+import { SimulatedCluster, withoutHostCalls, type Command } from "../../../../tools/simulator/index.ts";
 import { canonicalText } from "../../../../tools/simulator/modelcheck/canonicalText.ts";
 
 export interface NaiveOptions {
@@ -23,7 +23,7 @@ export interface NaiveCounts {
 /** Chosen among all that could happen next, one after another. */
 type Choices = readonly number[];
 
-export function exploreNaively(deployment: Deployment, options: NaiveOptions): NaiveCounts {
+export function checkNaively(deployment: Deployment, options: NaiveOptions): NaiveCounts {
   return withoutHostCalls(() => {
     const known = new Map<string, number>();
     let generated = 0;
@@ -63,7 +63,7 @@ function replay(
 class Run {
   readonly #deployment: Deployment;
   readonly #options: NaiveOptions;
-  readonly #stage: SimulatedCluster<string>;
+  readonly #cluster: SimulatedCluster<string>;
   readonly #clients = new Map<DeployedInstance, { issued: number; readonly open: Set<string> }>();
   readonly #fired = new Map<string, number>();
   readonly #history: string[] = [];
@@ -72,18 +72,18 @@ class Run {
   constructor(deployment: Deployment, options: NaiveOptions) {
     this.#deployment = deployment;
     this.#options = options;
-    this.#stage = new SimulatedCluster(deployment, deployment.instances);
+    this.#cluster = new SimulatedCluster(deployment, deployment.instances);
     for (const instance of deployment.instances) {
       if (this.#isClient(instance)) this.#clients.set(instance, { issued: 0, open: new Set() });
-      for (const handler of this.#stage.startHandlers(instance)) this.#perform(instance, { kind: "fire", handler });
+      for (const handler of this.#cluster.startHandlers(instance)) this.#perform(instance, { kind: "fire", handler });
     }
   }
 
   get key(): string {
     const nodes = this.#deployment.instances.map((instance) => {
-      const look = this.#stage.look(instance);
-      const fields = Object.keys(look).filter((name) => !["self", "others", "clients"].includes(name));
-      return this.#isClient(instance) ? 0 : fields.map((name) => [name, canonicalText(Reflect.get(look, name))]);
+      const inspect = this.#cluster.inspect(instance);
+      const fields = Object.keys(inspect).filter((name) => !["self", "others", "clients"].includes(name));
+      return this.#isClient(instance) ? 0 : fields.map((name) => [name, canonicalText(Reflect.get(inspect, name))]);
     });
     const clients = [...this.#clients.values()].map(({ issued, open }) => [issued, [...open].sort()]);
     return canonicalText([nodes, clients, [...this.#fired].sort(), this.#history, this.#network.map(print).sort()]);
@@ -99,7 +99,7 @@ class Run {
         alternatives.push(() => this.#request(instance));
     }
     for (const instance of this.#deployment.instances) {
-      for (const handler of this.#stage.repeatedTimers(instance)) {
+      for (const handler of this.#cluster.repeatedTimers(instance)) {
         const name = `${instance.id} ${handler}`;
         const fired = this.#fired.get(name) ?? 0;
         if (fired >= this.#options.firings) continue;
@@ -133,8 +133,8 @@ class Run {
     if (typeof operation === "string") client.open.add(operation);
   }
 
-  #perform(instance: DeployedInstance, order: Order): unknown {
-    const { sent, returned } = this.#stage.perform(instance, order, "naive");
+  #perform(instance: DeployedInstance, order: Command): unknown {
+    const { sent, returned } = this.#cluster.perform(instance, order, "naive");
     this.#network.push(...sent);
     if (this.#clients.has(instance))
       for (const { destination, handler, payload } of sent)

@@ -29,11 +29,11 @@ export function formatCause({ cause, handler }: Activation): string {
     case "message":
       return formatMessage(cause.message);
     case "timer":
-      return `timer ${cause.timer === undefined ? handler : nameOfTimer(cause.timer)}${cause.atRest ? ", at rest" : ""}`;
+      return `timer ${cause.timer === undefined ? handler : nameOfTimer(cause.timer)}${cause.atQuiescence ? ", at quiescence" : ""}`;
     case "start":
-      return `${handler}, as it starts`;
+      return `${handler}, at startup`;
     case "recover":
-      return `${handler}, as it comes back`;
+      return `${handler}, during recovery`;
   }
 }
 
@@ -45,7 +45,7 @@ export function formatStep({ event, message }: ExternalStep): string {
 export function formatLaterFragment(ran: string, begun: string): string {
   const kind = coordinationKind(ran);
   if (kind !== undefined) return `${kind}, so that all partitions run ${begun}`;
-  return ran === begun ? `${ran}, here too` : `${ran}, forwarded`;
+  return ran === begun ? `${ran}, replicated` : `${ran}, forwarded`;
 }
 
 export function formatAccess({ cell, kind, value }: Access): string {

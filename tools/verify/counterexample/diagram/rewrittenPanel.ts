@@ -28,7 +28,7 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
   const { run } = options;
   const arrived = arrivedMessages(run);
   const timed: Timed[] = [
-    ...run.comebacks.map(({ node, at }): Timed => ({
+    ...run.restarts.map(({ node, at }): Timed => ({
       time: at,
       happening: crash(firstInstanceOf(run.deployment, node)),
     })),
@@ -174,15 +174,15 @@ function waiting(
     where: firstInstanceOf(deployment, node),
     ...{ number: numbers.get(activation), lost: true, name: handler, text, mark, left: [] },
     message: cause.kind === "message" ? cause.message : undefined,
-    details: [{ text: "waits to this day", mark }],
-    full: [`${node.id}: ${text} waits to the end of the run`],
+    details: [{ text: "still parked at quiescence", mark }],
+    full: [`${node.id}: ${text} is still parked when the run ends`],
   };
 }
 
 function crash(where: DeployedInstance): PanelEvent {
-  const text = `${where.id} crashed, and comes back`;
+  const text = `${where.id} crashed and restarted`;
   return {
     ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", left: [], details: [] },
-    full: [`${text} with what was on stable storage`],
+    full: [`${text} with its durable state`],
   };
 }

@@ -35,9 +35,9 @@ export type Reason =
   /** A node starts before it does anything else. */
   | { readonly kind: "start" }
   /** The second is a timer that fired when the node had come to rest. */
-  | { readonly kind: "rest" }
+  | { readonly kind: "quiescence" }
   /** What a node does before it crashes, its crash, and what it does after it has come back. */
-  | { readonly kind: "comeback" }
+  | { readonly kind: "restart" }
   /** What the first wrote down survived a crash that lost what the second did. */
   | { readonly kind: "survived" };
 
@@ -46,7 +46,7 @@ export type Vertex =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
   /** A node loses its volatile state, and comes back with what is stable. */
-  | { readonly kind: "comeback"; readonly comeback: Restart };
+  | { readonly kind: "restart"; readonly restart: Restart };
 
 export class ActivationGraph {
   /** The activations, in the order in which they began, then external steps and comebacks in real time. */
@@ -56,24 +56,24 @@ export class ActivationGraph {
   readonly #successors: Map<number, Reason>[];
   readonly #numbers = new Map<Activation, number>();
   readonly #firstExternal: number;
-  readonly #firstComeback: number;
+  readonly #firstRestart: number;
 
-  constructor({ activations, external, comebacks }: SimulatedRun) {
+  constructor({ activations, external, restarts: comebacks }: SimulatedRun) {
     this.vertices = [
       ...activations.map((activation): Vertex => ({ kind: "activation", activation })),
       ...external.map((step): Vertex => ({ kind: "external", step })),
-      ...comebacks.map((comeback): Vertex => ({ kind: "comeback", comeback })),
+      ...comebacks.map((restart): Vertex => ({ kind: "restart", restart })),
     ];
     activations.forEach((activation, number) => this.#numbers.set(activation, number));
     this.#firstExternal = activations.length;
-    this.#firstComeback = activations.length + external.length;
+    this.#firstRestart = activations.length + external.length;
     this.#successors = this.vertices.map(() => new Map<number, Reason>());
     this.successors = this.#successors;
   }
 
   numberOf(activation: Activation): number {
     const number = this.#numbers.get(activation);
-    if (number === undefined) throw new Error("The activation is of another run.");
+    if (number === undefined) throw new Error("The activation belongs to another run.");
     return number;
   }
 
@@ -83,8 +83,8 @@ export class ActivationGraph {
   }
 
   /** The vertex of the n-th comeback. */
-  numberOfComeback(n: number): number {
-    return this.#firstComeback + n;
+  numberOfRestart(n: number): number {
+    return this.#firstRestart + n;
   }
 
   /** One activation comes before another one. The first reason that is given for a pair is kept. */

@@ -5,7 +5,7 @@ import { ActivationGraph } from "./activationGraph.ts";
 import { addConflictOrder } from "./conflictOrder.ts";
 import { contributorsOf } from "./contributors.ts";
 import { topologicalOrder, type Successors } from "./findCycle.ts";
-import { addCausalOrder, addChannelOrder, addComebacks, addExternalOrder, addQuiescenceOrder, addStartOrder } from "./messageOrder.ts";
+import { addCausalOrder, addChannelOrder, addRestartOrder, addExternalOrder, addQuiescenceOrder, addStartOrder } from "./messageOrder.ts";
 import type { ReplayAction } from "../replayOriginal.ts";
 import { replicationOf } from "../../replication.ts";
 
@@ -25,7 +25,7 @@ export function impliedOrder(run: SimulatedRun, lenient?: ReadonlySet<DeployedIn
   addChannelOrder(graph, run);
   addStartOrder(graph, run);
   addQuiescenceOrder(graph, run);
-  addComebacks(graph, run);
+  addRestartOrder(graph, run);
   return { graph, conflictingActivations };
 }
 
@@ -40,14 +40,14 @@ export type Moment = "first fragment" | "last fragment";
  * stood still; and before its node came back, if it was decided before.
  */
 function timeOfActivation(
-  { incarnation, fragments, isCutShort, node, handler }: Activation,
+  { incarnation, fragments, isInterrupted: isCutShort, node, handler }: Activation,
   run: SimulatedRun,
   moment: Moment,
 ): number {
   const isReplicated = replicationOf(run.deployment, { node, handler }) !== undefined;
   const crash =
     (isCutShort || isReplicated) &&
-    run.comebacks.find((comeback) => comeback.node === node && comeback.ended === incarnation);
+    run.restarts.find((restart) => restart.node === node && restart.ended === incarnation);
   if (isReplicated) {
     const applied = fragments.find(({ accesses, sent }) => accesses.length > 0 || sent.length > 0) ?? fragments.at(-1);
     return Math.min(applied?.at ?? 0, crash ? crash.at : Infinity);
@@ -64,8 +64,8 @@ export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment
         return timeOfActivation(vertex.activation, run, moment);
       case "external":
         return vertex.step.at;
-      case "comeback":
-        return vertex.comeback.at;
+      case "restart":
+        return vertex.restart.at;
     }
   });
   const order = topologicalOrder(withLastOnes(run, graph), (number) => times[number] ?? 0);
@@ -79,7 +79,7 @@ export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment
  */
 function withLastOnes({ activations }: SimulatedRun, graph: ActivationGraph): Successors {
   const successors = graph.successors.map((next) => new Map<number, unknown>(next));
-  for (const last of activations.filter(({ isCutShort }) => isCutShort)) {
+  for (const last of activations.filter(({ isInterrupted: isCutShort }) => isCutShort)) {
     const number = graph.numberOf(last);
     const later = reachedFrom(number, successors);
     for (const other of activations) {

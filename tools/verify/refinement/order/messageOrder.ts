@@ -93,17 +93,17 @@ export function addStartOrder(graph: ActivationGraph, { activations }: Simulated
 }
 
 /** A node that comes back has done everything that it did before its crash, and does everything else afterwards. */
-export function addComebacks(graph: ActivationGraph, { activations, comebacks }: SimulatedRun): void {
+export function addRestartOrder(graph: ActivationGraph, { activations, restarts: comebacks }: SimulatedRun): void {
   comebacks.forEach(({ node, ended }, index) => {
-    const comeback = graph.numberOfComeback(index);
+    const restart = graph.numberOfRestart(index);
     for (const activation of activations) {
       if (activation.node !== node) continue;
       const number = graph.numberOf(activation);
-      if (activation.incarnation === ended) graph.add(number, comeback, { kind: "comeback" });
-      if (activation.incarnation === ended + 1) graph.add(comeback, number, { kind: "comeback" });
+      if (activation.incarnation === ended) graph.add(number, restart, { kind: "restart" });
+      if (activation.incarnation === ended + 1) graph.add(restart, number, { kind: "restart" });
     }
     const next = comebacks.findIndex((other) => other.node === node && other.ended === ended + 1);
-    if (next >= 0) graph.add(comeback, graph.numberOfComeback(next), { kind: "comeback" });
+    if (next >= 0) graph.add(restart, graph.numberOfRestart(next), { kind: "restart" });
     addSurvivors(
       graph,
       activations.filter((activation) => activation.node === node && activation.incarnation === ended),
@@ -148,9 +148,9 @@ function isOneLife(a: Activation, b: Activation): boolean {
  */
 export function addQuiescenceOrder(graph: ActivationGraph, { activations }: SimulatedRun): void {
   activations.forEach((timer, index) => {
-    if (timer.cause.kind !== "timer" || !timer.cause.atRest) return;
+    if (timer.cause.kind !== "timer" || !timer.cause.atQuiescence) return;
     for (const earlier of activations.slice(0, index)) {
-      if (isOneLife(earlier, timer)) graph.order(earlier, timer, { kind: "rest" });
+      if (isOneLife(earlier, timer)) graph.order(earlier, timer, { kind: "quiescence" });
     }
   });
 }

@@ -55,7 +55,7 @@ const durability: Durability = {
   lost: false,
   undone: false,
   held: 0,
-  left: false,
+  hasSent: false,
 };
 
 interface Scene {
@@ -94,7 +94,7 @@ function stage(list: readonly Sketch[]): Scene {
       undone: [],
       redone: [],
       lostForwards: 0,
-      isCutShort: false,
+      isInterrupted: false,
       missed: [],
     };
   });
@@ -105,7 +105,7 @@ function stage(list: readonly Sketch[]): Scene {
     activations,
     parked: [],
     external: [],
-    comebacks: [],
+    restarts: [],
     operations: { issued: 0, completed: 0 },
     faults: NO_FAULTS,
     forwards: 0,

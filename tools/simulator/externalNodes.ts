@@ -8,11 +8,11 @@ import {
 } from "../../runtime/index.ts";
 import type { ExternalStep, LogicalMessage, OperationCounts, Step } from "./trace/run.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
-import type { Order } from "./simulatedCluster.ts";
+import type { Command } from "./simulatedCluster.ts";
 
-export interface OutsideOptions {
+export interface ExternalNodesOptions {
   readonly clients: readonly SimulatedClient[];
-  readonly perform: (instance: DeployedInstance, handler: string, id: number, order: Order) => Step;
+  readonly perform: (instance: DeployedInstance, handler: string, id: number, command: Command) => Step;
   /** Puts messages on their way, and gives those that have left. */
   readonly send: (sent: readonly Outgoing[], origin: DeployedInstance) => readonly LogicalMessage[];
   readonly choose: Choose;
@@ -21,12 +21,12 @@ export interface OutsideOptions {
   readonly onProblem: (problem: string) => void;
 }
 
-export class Outside {
+export class ExternalNodes {
   /** In real-time order. */
   readonly history: ExternalStep[] = [];
-  readonly #options: OutsideOptions;
+  readonly #options: ExternalNodesOptions;
 
-  constructor(options: OutsideOptions) {
+  constructor(options: ExternalNodesOptions) {
     this.#options = options;
   }
 
@@ -44,7 +44,7 @@ export class Outside {
   issue(client: SimulatedClient): void {
     const operation = client.begin();
     const step = this.#perform(client, "request", 0, { kind: "request", operation, choose: this.#options.choose });
-    if (typeof step.returned === "string") client.issuedAs(step.returned);
+    if (typeof step.returned === "string") client.track(step.returned);
     this.#send(step.sent, client);
   }
 
@@ -55,9 +55,9 @@ export class Outside {
     this.#send(step.sent, client);
   }
 
-  #perform({ instance }: SimulatedClient, handler: string, id: number, order: Order): Step {
+  #perform({ instance }: SimulatedClient, handler: string, id: number, command: Command): Step {
     const { perform, onProblem } = this.#options;
-    const step = perform(instance, handler, id, order);
+    const step = perform(instance, handler, id, command);
     if (step.failure !== undefined) onProblem(`${instance.id} threw in ${handler}: ${String(step.failure.error)}`);
     return step;
   }

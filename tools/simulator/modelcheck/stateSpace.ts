@@ -14,18 +14,18 @@ import { eventsOf, type Step, type World } from "./world.ts";
  * States have no history unless one is asked for, because whoever follows transitions sees the events. Classes run here and
  * later: whoever looks does so inside of `withoutHostCalls`, which is too slow to be entered for each state.
  */
-export function exploredSystem(deployment: Deployment, options: StateSpaceOptions = {}): ExploredSystem {
-  return new ExploredSystem(deployment, options);
+export function createStateSpace(deployment: Deployment, options: StateSpaceOptions = {}): StateSpace {
+  return new StateSpace(deployment, options);
 }
 
-/** What {@link exploredSystem} gives: a transition system that says how large it has become. */
-export class ExploredSystem implements TransitionSystem {
+/** What {@link createStateSpace} gives: a transition system that says how large it has become. */
+export class StateSpace implements TransitionSystem {
   readonly initial: StateNumber;
   readonly #world: World;
   readonly #store = new StateStore();
 
   constructor(deployment: Deployment, options: StateSpaceOptions) {
-    this.#world = createWorld(deployment, { history: "forgotten", ...options }, false);
+    this.#world = createWorld(deployment, { history: "omitted", ...options }, false);
     let initial = 0;
     this.#world.visitInitial((words, length) => (initial = this.#store.numberOf(words, length)));
     this.initial = initial;
@@ -52,7 +52,7 @@ export class ExploredSystem implements TransitionSystem {
 
   isQuiescent(state: StateNumber): boolean {
     const words = this.#store.read(state);
-    if (this.#world.isCutOff(words)) return false;
+    if (this.#world.isTruncated(words)) return false;
     let isQuiescent = true;
     this.#world.visitSuccessors(words, (_words, _length, { isIncidental }) => {
       isQuiescent &&= isIncidental;

@@ -12,12 +12,12 @@ import {
 } from "../../../runtime/index.ts";
 import { withoutHostCalls } from "../host/hostCalls.ts";
 import { HistoryError } from "./histories.ts";
-import { BreadthFirst, type Bound, type Path, type Search } from "./breadthFirst.ts";
+import { BreadthFirst, type Bound, type Path, type SearchProgress } from "./breadthFirst.ts";
 import { createWorld, type StateSpaceOptions } from "./options.ts";
 import { eventsOf, type Step, type World } from "./world.ts";
 import { WorldSnapshot } from "./worldSnapshot.ts";
 
-export interface ExploreOptions extends StateSpaceOptions {
+export interface ModelCheckOptions extends StateSpaceOptions {
   /** Absent: the system is explored as written. */
   readonly rewritten?: RewrittenSystem | undefined;
   /** The number of partitions of every partitioned component, instead of what the routing table says. */
@@ -40,7 +40,7 @@ export interface ExploreOptions extends StateSpaceOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
-export interface Progress extends Search {
+export interface Progress extends SearchProgress {
   readonly seconds: number;
   /** Since it was heard of before. */
   readonly statesPerSecond: number;
@@ -60,7 +60,7 @@ export interface Violation {
   readonly trace: readonly TraceStep[];
 }
 
-export interface Exploration {
+export interface ModelCheckResult {
   /** `bound reached`: there are states that were not visited, and none of the others violates anything. */
   readonly verdict: "exhausted" | "violated" | "bound reached";
   /** Which bound it was. */
@@ -77,7 +77,7 @@ export interface Exploration {
   /** That two states were taken for one, of all that there are; 0 when they were kept whole. About. */
   readonly collisionProbability: number;
   /** What the automaton of instances consists of; see tools/simulator/modelcheck/automaton.ts. */
-  readonly parts: {
+  readonly tableSizes: {
     readonly localStates: number;
     readonly reactions: number;
     readonly messages: number;
@@ -101,18 +101,18 @@ const TWO_TO_64 = 2 ** 64;
  * @throws Error when the rewritten system does not fit, a class cannot be constructed, or is no function of its inputs, and
  *   when an invariant cannot be asked.
  */
-export function explore(system: SystemDefinition, options: ExploreOptions = {}): Exploration {
+export function modelCheck(system: SystemDefinition, options: ModelCheckOptions = {}): ModelCheckResult {
   const { rewritten, partitions, clients = system.simulation?.clients ?? 2, onProgress, exact = false } = options;
   const deployment = deploy(system, { rewritten, partitions, clients });
   const invariants = invariantsFor(system, options);
   const world = createWorld(deployment, options, invariants.some(isOverNodes));
-  const judges = new Judges(deployment, world, invariants, options.failures !== "tolerated");
-  const search = new BreadthFirst(world, options.bound ?? {}, exact, judges.judge, judges.judgeStep);
-  const begun = performance.now();
+  const checker = new InvariantChecker(deployment, world, invariants, options.failures !== "tolerated");
+  const search = new BreadthFirst(world, options.bound ?? {}, exact, checker.checkState, checker.checkStep);
+  const startedAt = performance.now();
   let [before, at] = [0, 0];
   const report = (): number => {
     const { progress } = search;
-    const seconds = (performance.now() - begun) / 1_000;
+    const seconds = (performance.now() - startedAt) / 1_000;
     onProgress?.({ ...progress, seconds, statesPerSecond: (progress.distinct - before) / (seconds - at) });
     [before, at] = [progress.distinct, seconds];
     return seconds;
@@ -123,8 +123,8 @@ export function explore(system: SystemDefinition, options: ExploreOptions = {}):
   return { ...withoutHostCalls(() => summarise(world, search, exact)), seconds };
 }
 
-function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<Exploration, "seconds"> {
-  const { diagnostic, reached, deadlocks } = search;
+function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<ModelCheckResult, "seconds"> {
+  const { violation: diagnostic, reached, deadlocks } = search;
   const { distinct, generated, depth, bytes } = search.progress;
   return {
     verdict: diagnostic !== undefined ? "violated" : reached !== undefined ? "bound reached" : "exhausted",
@@ -135,7 +135,7 @@ function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<Exp
     violation: diagnostic && { invariant: diagnostic.problem, trace: retrace(world, diagnostic.path) },
     deadlocks: { count: deadlocks.count, trace: deadlocks.path && retrace(world, deadlocks.path) },
     collisionProbability: exact ? 0 : (distinct * (generated - distinct)) / TWO_TO_64,
-    parts: {
+    tableSizes: {
       localStates: world.automaton.size,
       reactions: world.automaton.reactions,
       messages: world.wire.size,
@@ -165,7 +165,7 @@ function retrace(world: World, path: Path): readonly TraceStep[] {
 }
 
 /** @throws Error when an invariant cannot be asked. */
-function invariantsFor(system: SystemDefinition, options: ExploreOptions): readonly (Invariant | SnapshotInvariant)[] {
+function invariantsFor(system: SystemDefinition, options: ModelCheckOptions): readonly (Invariant | SnapshotInvariant)[] {
   const { rewritten, invariants, history = "recorded" } = options;
   if (invariants === undefined) {
     return [
@@ -190,46 +190,46 @@ function isOverNodes(invariant: Invariant | SnapshotInvariant): invariant is Sna
 }
 
 /** Asks the invariants. */
-class Judges {
+class InvariantChecker {
   readonly #deployment: Deployment;
   readonly #world: World;
   readonly #overNodes: readonly SnapshotInvariant[];
   readonly #overHistories: readonly Invariant[];
-  readonly #failuresCount: boolean;
+  readonly #reportsFailures: boolean;
   /** Histories that every invariant holds of. */
-  readonly #good = new Set<number>();
+  readonly #validHistories = new Set<number>();
 
   constructor(
     deployment: Deployment,
     world: World,
     invariants: readonly (Invariant | SnapshotInvariant)[],
-    failuresCount: boolean,
+    reportsFailures: boolean,
   ) {
     this.#deployment = deployment;
     this.#world = world;
     this.#overNodes = invariants.filter(isOverNodes);
     this.#overHistories = invariants.flatMap((one) => (isOverNodes(one) ? [] : [one]));
-    this.#failuresCount = failuresCount;
+    this.#reportsFailures = reportsFailures;
   }
 
-  readonly judge = (words: Uint32Array): string | undefined =>
-    this.#judgeHistory(this.#world.historyOf(words)) ?? this.#judgeNodes(words);
+  readonly checkState = (words: Uint32Array): string | undefined =>
+    this.#checkHistory(this.#world.historyOf(words)) ?? this.#checkNodes(words);
 
-  readonly judgeStep = ({ reactions }: Step): string | undefined => {
-    if (!this.#failuresCount) return undefined;
+  readonly checkStep = ({ reactions }: Step): string | undefined => {
+    if (!this.#reportsFailures) return undefined;
     for (const { failures } of reactions) if (failures.length > 0) return failures.join("; ");
     return undefined;
   };
 
-  #judgeHistory(history: number): string | undefined {
-    if (this.#overHistories.length === 0 || this.#good.has(history)) return undefined;
+  #checkHistory(history: number): string | undefined {
+    if (this.#overHistories.length === 0 || this.#validHistories.has(history)) return undefined;
     const events = this.#world.histories.eventsOf(history);
     const broken = this.#overHistories.find(({ holds }) => !holds(events));
-    if (broken === undefined) this.#good.add(history);
+    if (broken === undefined) this.#validHistories.add(history);
     return broken?.name;
   }
 
-  #judgeNodes(words: Uint32Array): string | undefined {
+  #checkNodes(words: Uint32Array): string | undefined {
     if (this.#overNodes.length === 0) return undefined;
     const snapshot = new WorldSnapshot(this.#deployment, this.#world, words);
     for (const { name, always } of this.#overNodes) {

@@ -31,18 +31,18 @@ const EVENTS: fc.Arbitrary<readonly Alternative[]> = fc.uniqueArray(
 );
 
 /** A question to a scheduler. */
-type Ask = { readonly concern: Concern; readonly n: number } | readonly Alternative[];
+type Query = { readonly concern: Concern; readonly n: number } | readonly Alternative[];
 
-const ASKS: fc.Arbitrary<readonly Ask[]> = fc.array(
+const QUERIES: fc.Arbitrary<readonly Query[]> = fc.array(
   fc.oneof(EVENTS, fc.record({ concern: fc.constantFrom(...CONCERNS), n: fc.integer({ min: 1, max: 1000 }) })),
   { maxLength: 60 },
 );
 
-const isEvents = (ask: Ask): ask is readonly Alternative[] => Array.isArray(ask);
+const isEvents = (query: Query): query is readonly Alternative[] => Array.isArray(query);
 
-function answers(scheduler: Scheduler, asks: readonly Ask[]): readonly number[] {
-  return asks.map((ask) =>
-    isEvents(ask) ? scheduler.choose(ask.length, "schedule", ask) : scheduler.choose(ask.n, ask.concern),
+function answers(scheduler: Scheduler, queries: readonly Query[]): readonly number[] {
+  return queries.map((query) =>
+    isEvents(query) ? scheduler.choose(query.length, "schedule", query) : scheduler.choose(query.n, query.concern),
   );
 }
 
@@ -51,38 +51,38 @@ describe.each(SCHEDULERS)("%s", (name) => {
 
   it("answers in range, and as its seed says", () => {
     fc.assert(
-      fc.property(fc.nat(), ASKS, (seed, asks) => {
-        const chosen = answers(create(seed), asks);
+      fc.property(fc.nat(), QUERIES, (seed, queries) => {
+        const chosen = answers(create(seed), queries);
         chosen.forEach((choice, index) => {
-          const ask = asks[index];
-          const n = ask === undefined ? 0 : isEvents(ask) ? ask.length : ask.n;
+          const query = queries[index];
+          const n = query === undefined ? 0 : isEvents(query) ? query.length : query.n;
           expect(Number.isInteger(choice) && choice >= 0 && choice < n).toBe(true);
         });
-        expect(answers(create(seed), asks)).toEqual(chosen);
+        expect(answers(create(seed), queries)).toEqual(chosen);
       }),
     );
   });
 
   it("draws for each concern from a stream of its own", () => {
     fc.assert(
-      fc.property(fc.nat(), ASKS, fc.constantFrom(...CONCERNS), (seed, asks, concern) => {
+      fc.property(fc.nat(), QUERIES, fc.constantFrom(...CONCERNS), (seed, queries, concern) => {
         // Which message of several is slow is drawn from the network's; what happens next is no matter of the others.
-        const isMine = (ask: Ask): boolean => !isEvents(ask) && ask.concern === concern;
-        const mine = asks.filter(isMine);
-        const others = asks.filter((ask) => isMine(ask) || (!isEvents(ask) && ask.concern !== concern));
-        const among = answers(create(seed), others).filter((_, index) => isMine(others[index] ?? []));
-        expect(among).toEqual(answers(create(seed), mine));
+        const isMine = (query: Query): boolean => !isEvents(query) && query.concern === concern;
+        const mine = queries.filter(isMine);
+        const others = queries.filter((query) => isMine(query) || (!isEvents(query) && query.concern !== concern));
+        const interleaved = answers(create(seed), others).filter((_, index) => isMine(others[index] ?? []));
+        expect(interleaved).toEqual(answers(create(seed), mine));
       }),
     );
   });
 
   it("leaves the workload and the faults as they are, whatever it chooses from", () => {
     fc.assert(
-      fc.property(fc.nat(), ASKS, (seed, asks) => {
+      fc.property(fc.nat(), QUERIES, (seed, queries) => {
         for (const concern of ["workload", "faults"] as const) {
-          const isMine = (ask: Ask): boolean => !isEvents(ask) && ask.concern === concern;
-          const among = answers(create(seed), asks).filter((_, index) => isMine(asks[index] ?? []));
-          expect(among).toEqual(answers(create(seed), asks.filter(isMine)));
+          const isMine = (query: Query): boolean => !isEvents(query) && query.concern === concern;
+          const interleaved = answers(create(seed), queries).filter((_, index) => isMine(queries[index] ?? []));
+          expect(interleaved).toEqual(answers(create(seed), queries.filter(isMine)));
         }
       }),
     );
@@ -237,9 +237,9 @@ describe("exhaustion", () => {
         state = [];
         isNew = true;
         const tracked: Scheduler = {
-          choose(n, concern, among) {
-            const chosen = scheduler.choose(n, concern, among);
-            state.push(among?.[chosen]?.handler ?? "");
+          choose(n, concern, interleaved) {
+            const chosen = scheduler.choose(n, concern, interleaved);
+            state.push(interleaved?.[chosen]?.handler ?? "");
             states.add([...state].sort().join(" "));
             isNew = false;
             return chosen;
@@ -264,9 +264,9 @@ describe("exhaustion", () => {
   });
 
   it("keeps to its bounds, and tries what it was told to", () => {
-    const ask = (concern: Concern) => (scheduler: Scheduler) => void scheduler.choose(3, concern);
-    expect(exhaust(ask("faults"))).toEqual({ runs: 1, pruned: 0, isComplete: true });
-    expect(exhaust(ask("faults"), { concerns: ["faults"] }).runs).toBe(3);
+    const query = (concern: Concern) => (scheduler: Scheduler) => void scheduler.choose(3, concern);
+    expect(exhaust(query("faults"))).toEqual({ runs: 1, pruned: 0, isComplete: true });
+    expect(exhaust(query("faults"), { concerns: ["faults"] }).runs).toBe(3);
     const many = Array.from({ length: 8 }, (_, i) => ({ name: `${i}` }));
     expect(exhaust((scheduler) => play(scheduler, many), { runs: 100 })).toEqual({
       runs: 100,

@@ -1,7 +1,7 @@
 import { enlarged } from "./states.ts";
 
 /** A list of numbers that only grows, four bytes each. */
-export class GrowingWords {
+export class WordList {
   #words = new Uint32Array(1 << 12);
   #length = 0;
 

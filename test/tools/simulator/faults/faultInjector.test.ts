@@ -1,4 +1,4 @@
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deployment.ts";
 import {
   nameOfTimer,
   randomScheduler,
@@ -8,12 +8,12 @@ import {
   type FaultOptions,
   type Fragment,
   type SimulatedRun,
-} from "../../../tools/simulator/index.ts";
-import { NO_FAULTS } from "../../../tools/simulator/trace/run.ts";
-import { counters, countersByName } from "../../fixtures/verify/counters.ts";
-import { leases, leasesByLock } from "../../fixtures/verify/lease.ts";
-import { answersApart, boxesByBox, vault } from "../../fixtures/verify/vault.ts";
-import { rewrittenVoting, voting } from "../../fixtures/verify/voting.ts";
+} from "../../../../tools/simulator/index.ts";
+import { NO_FAULTS } from "../../../../tools/simulator/trace/run.ts";
+import { counters, countersByName } from "../../../fixtures/verify/counters.ts";
+import { leases, leasesByLock } from "../../../fixtures/verify/lease.ts";
+import { answersApart, boxesByBox, vault } from "../../../fixtures/verify/vault.ts";
+import { rewrittenVoting, voting } from "../../../fixtures/verify/voting.ts";
 
 const SEEDS = Array.from({ length: 60 }, (_, index) => index + 1);
 
@@ -92,7 +92,7 @@ describe("stable storage", () => {
     for (const seed of SEEDS) {
       for (const { durability, sent } of fragmentsOf(run("vault", seed))) {
         if (durability.position === undefined) continue;
-        for (const { left, handler } of sent) {
+        for (const { sentAt: left, handler } of sent) {
           const early = left < (durability.stableAt ?? Infinity) ? [`seed ${String(seed)}: ${handler} left early`] : [];
           expect(early).toEqual([]);
         }
@@ -107,7 +107,7 @@ describe("stable storage", () => {
       fragmentsOf(run("answersApart", seed)).filter(({ durability }) => durability.lost),
     );
     expect(lost.length).toBeGreaterThan(5);
-    expect(lost.filter(({ durability }) => durability.left)).toEqual([]);
+    expect(lost.filter(({ durability }) => durability.hasSent)).toEqual([]);
   });
 });
 
@@ -115,12 +115,12 @@ describe("a part without volatile state", () => {
   it("is replaced alone, and what it forgot never happened", () => {
     let undone = 0;
     for (const seed of SEEDS) {
-      const { activations, comebacks } = run("counters", seed);
+      const { activations, restarts: comebacks } = run("counters", seed);
       expect(comebacks).toEqual([]);
       for (const activation of activations) {
         undone += activation.undone.length;
         for (const { durability, sent } of activation.undone)
-          expect([seed, durability.lost, durability.left, sent]).toEqual([seed, true, false, []]);
+          expect([seed, durability.lost, durability.hasSent, sent]).toEqual([seed, true, false, []]);
       }
     }
     expect(undone).toBeGreaterThan(5);
@@ -130,9 +130,9 @@ describe("a part without volatile state", () => {
 describe("a node that comes back", () => {
   it("does so in a new incarnation, which no fragment of an older activation reaches", () => {
     for (const seed of SEEDS) {
-      const { activations, comebacks, faults } = run("answersApart", seed);
+      const { activations, restarts: comebacks, faults } = run("answersApart", seed);
       expect(comebacks.map(({ ended }) => ended)).toEqual(comebacks.map((_, index) => index));
-      expect(faults.comebacks).toBe(comebacks.length);
+      expect(faults.restarts).toBe(comebacks.length);
       for (const { incarnation, fragments } of activations)
         for (const fragment of fragments) expect([seed, fragment.incarnation]).toEqual([seed, incarnation]);
     }
@@ -142,23 +142,23 @@ describe("a node that comes back", () => {
     let recoveries = 0;
     let interrupted = 0;
     for (const seed of SEEDS) {
-      const { activations, comebacks } = run("vault", seed);
+      const { activations, restarts: comebacks } = run("vault", seed);
       const recovered = activations.filter(({ cause }) => cause.kind === "recover");
-      const lives = recovered.map(({ incarnation }) => incarnation);
-      expect(lives).toEqual([...new Set(lives)]);
+      const incarnations = recovered.map(({ incarnation }) => incarnation);
+      expect(incarnations).toEqual([...new Set(incarnations)]);
       for (const { fragments, incarnation } of recovered) {
         const partitions = fragments.map(({ instance }) => instance.partition).sort();
         expect(partitions).toEqual([...new Set(partitions)]);
         if (incarnation === comebacks.length) expect(partitions).toEqual([0, 1, 2]);
         else if (partitions.length < 3) interrupted++;
       }
-      if (comebacks.length > 0) expect(lives).toContain(comebacks.length);
+      if (comebacks.length > 0) expect(incarnations).toContain(comebacks.length);
       const recoveredAt = new Set<string>();
       for (const { handler, instance, incarnation, accesses } of inOrder(activations)) {
-        const life = `${String(instance.partition)} ${String(incarnation)}`;
-        if (handler === "recovered") recoveredAt.add(life);
+        const key = `${String(instance.partition)} ${String(incarnation)}`;
+        if (handler === "recovered") recoveredAt.add(key);
         else if (incarnation > 0 && accesses.length > 0)
-          expect([seed, [...recoveredAt]]).toEqual([seed, expect.arrayContaining([life])]);
+          expect([seed, [...recoveredAt]]).toEqual([seed, expect.arrayContaining([key])]);
       }
       recoveries += recoveredAt.size;
     }

@@ -95,7 +95,7 @@ describe("a run", () => {
         scheduler: randomScheduler(seed),
       });
       expect(activations[0]?.handler).toBe("greet");
-      const beats = activations.flatMap(({ cause }) => (cause.kind === "timer" ? [cause.atRest] : []));
+      const beats = activations.flatMap(({ cause }) => (cause.kind === "timer" ? [cause.atQuiescence] : []));
       expect(beats).toHaveLength(6);
       expect(beats.filter((atRest) => atRest).length).toBeGreaterThanOrEqual(3);
     }
@@ -129,7 +129,7 @@ describe("time and chance of the host", () => {
 
   @Role()
   class Oracle {
-    @On() ask(m: { n: number }, from: Ref<Client>): void {
+    @On() query(m: { n: number }, from: Ref<Client>): void {
       try {
         call();
       } catch {
@@ -143,7 +143,7 @@ describe("time and chance of the host", () => {
     private readonly oracle = peer(() => Oracle);
 
     request(n: number): string {
-      this.oracle.ask({ n });
+      this.oracle.query({ n });
       return String(n);
     }
 

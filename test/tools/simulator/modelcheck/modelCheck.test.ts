@@ -1,10 +1,10 @@
 import { Durable, Every, Fifo, On, OnStart, peer, peers, Role, self, type Ref } from "riven";
 import {
-  explore,
-  exploredSystem,
+  modelCheck,
+  createStateSpace,
   HostCallError,
   withoutHostCalls,
-  type ExploreOptions,
+  type ModelCheckOptions,
   type Progress,
 } from "../../../../tools/simulator/index.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
@@ -30,7 +30,7 @@ class Counter {
   private readonly clients = peers(() => Client);
   @Durable() private count = 0;
   private volatile = 0;
-  private heard = "";
+  private received = "";
 
   @On() increment(m: { id: string }, from: Ref<Client>): void {
     this.count++;
@@ -38,26 +38,26 @@ class Counter {
     from.counted({ id: m.id, count: this.count });
   }
 
-  @On() @Fifo() say(m: { word: string }): void {
-    this.heard += m.word;
+  @On() @Fifo() append(m: { word: string }): void {
+    this.received += m.word;
   }
 
   @Every(10) forgetHalf(): void {
     this.volatile >>= 1;
-    if (this.heard === "never") for (const client of this.clients) client.counted({ id: "", count: 0 });
+    if (this.received === "never") for (const client of this.clients) client.counted({ id: "", count: 0 });
   }
 
-  static readonly keepsPace: SnapshotInvariant = {
+  static readonly losesNothing: SnapshotInvariant = {
     name: "nothing volatile is lost",
     always: (nodes) => nodes.all(Counter).every((counter) => counter.count === counter.volatile),
   };
 
-  static readonly hearsInOrder: SnapshotInvariant = {
+  static readonly receivesInOrder: SnapshotInvariant = {
     name: "words come in order",
-    always: (nodes) => nodes.all(Counter).every(({ heard }) => "abc".startsWith(heard)),
+    always: (nodes) => nodes.all(Counter).every(({ received: heard }) => "abc".startsWith(heard)),
   };
 
-  static readonly isAmazing: SnapshotInvariant = {
+  static readonly alwaysThrows: SnapshotInvariant = {
     name: "is amazing",
     always: (nodes) => {
       throw new Error(`${String(nodes.all(Counter).length)} counters, ${String(nodes.history.length)} events`);
@@ -80,28 +80,28 @@ class Counting extends Client {
   }
 }
 
-class Talking extends Counting {
+class Appending extends Counting {
   private readonly listener = peer(() => Counter);
 
   override request(n: number): string {
-    for (const word of "abc") this.listener.say({ word });
+    for (const word of "abc") this.listener.append({ word });
     return super.request(n);
   }
 }
 
 /** Says what nobody listens to. */
-class Muttering extends Counting {
+class SendingNoOps extends Counting {
   private readonly listener = peer(() => Counter);
 
   override request(n: number): string {
-    this.listener.say({ word: "" });
+    this.listener.append({ word: "" });
     return super.request(n);
   }
 }
 
-const muttering = system({ name: "muttering", roles: [instances(Counter, 1)], clients: { driver: Muttering } });
+const sendingNoOps = system({ name: "muttering", roles: [instances(Counter, 1)], clients: { driver: SendingNoOps } });
 const counting = system({ name: "counting", roles: [instances(Counter, 1)], clients: { driver: Counting } });
-const talking = system({ name: "talking", roles: [instances(Counter, 1)], clients: { driver: Talking } });
+const appending = system({ name: "talking", roles: [instances(Counter, 1)], clients: { driver: Appending } });
 
 /** Counts never repeat. A history that is not finished satisfies that as well. */
 const countsOnce: Invariant = {
@@ -114,53 +114,53 @@ const countsOnce: Invariant = {
   },
 };
 
-const FEW: ExploreOptions = { clients: 2, operations: 1, firings: 0 };
+const FEW: ModelCheckOptions = { clients: 2, operations: 1, firings: 0 };
 
 describe("exploring", () => {
   it("ends when every state was visited, as written and rewritten", () => {
     for (const rewritten of [undefined, rewrittenVoting]) {
-      const exploration = explore(voting, { clients: 1, operations: 2, rewritten });
-      expect(exploration).toMatchObject({ verdict: "exhausted", violation: undefined, bound: undefined });
-      expect(exploration.deadlocks).toEqual({ count: 0, trace: undefined });
-      expect(exploration.generated).toBeGreaterThan(exploration.distinct);
+      const result = modelCheck(voting, { clients: 1, operations: 2, rewritten });
+      expect(result).toMatchObject({ verdict: "exhausted", violation: undefined, bound: undefined });
+      expect(result.deadlocks).toEqual({ count: 0, trace: undefined });
+      expect(result.generated).toBeGreaterThan(result.distinct);
     }
   });
 
   it("tells how it goes", () => {
-    const heard: Progress[] = [];
-    const { distinct } = explore(counting, { ...FEW, onProgress: (progress) => heard.push(progress) });
-    expect(heard.at(-1)).toMatchObject({ distinct, queue: 0 });
+    const received: Progress[] = [];
+    const { distinct } = modelCheck(counting, { ...FEW, onProgress: (progress) => received.push(progress) });
+    expect(received.at(-1)).toMatchObject({ distinct, queue: 0 });
   });
 
   it("shows operations that are never complete, with a shortest way there", () => {
-    const { verdict, deadlocks } = explore(voting, { clients: 1, rewritten: votingWithForgetfulBroadcaster });
+    const { verdict, deadlocks } = modelCheck(voting, { clients: 1, rewritten: votingWithForgetfulBroadcaster });
     expect(verdict).toBe("exhausted");
     expect(deadlocks.count).toBeGreaterThan(0);
     expect(deadlocks.trace?.at(-1)?.description).toMatch(/^Leader\/leader#collector\.\d handles voted/);
   });
 
   it("counts a delivery that has no effect as a transition, unless it is told otherwise", () => {
-    const options: ExploreOptions = { clients: 1, issue: "at once", firings: 0 };
-    const [all, effective] = [explore(counting, options), explore(counting, { ...options, deliveries: "effective" })];
+    const options: ModelCheckOptions = { clients: 1, issue: "at once", firings: 0 };
+    const [all, effective] = [modelCheck(counting, options), modelCheck(counting, { ...options, deliveries: "effective" })];
     // The operation, and its answer; at the end the client takes that, and is another.
     expect([all.distinct, all.generated]).toEqual([3, 3]);
     expect([effective.distinct, effective.generated]).toEqual([3, 3]);
-    const idle: ExploreOptions = { ...options, clients: 2, operations: 1 };
-    expect(explore(muttering, idle).generated).toBeGreaterThan(
-      explore(muttering, { ...idle, deliveries: "effective" }).generated,
+    const idle: ModelCheckOptions = { ...options, clients: 2, operations: 1 };
+    expect(modelCheck(sendingNoOps, idle).generated).toBeGreaterThan(
+      modelCheck(sendingNoOps, { ...idle, deliveries: "effective" }).generated,
     );
   });
 });
 
 describe("bounds", () => {
   it("end it, and say so", () => {
-    expect(explore(counting, { ...FEW, bound: { states: 5 } })).toMatchObject({
+    expect(modelCheck(counting, { ...FEW, bound: { states: 5 } })).toMatchObject({
       verdict: "bound reached",
       bound: "states",
       distinct: 5,
     });
-    expect(explore(counting, { ...FEW, bound: { depth: 2 } })).toMatchObject({ bound: "depth", depth: 2 });
-    expect(explore(voting, { clients: 3, operations: 2, bound: { bytes: 1 } })).toMatchObject({
+    expect(modelCheck(counting, { ...FEW, bound: { depth: 2 } })).toMatchObject({ bound: "depth", depth: 2 });
+    expect(modelCheck(voting, { clients: 3, operations: 2, bound: { bytes: 1 } })).toMatchObject({
       verdict: "bound reached",
       bound: "bytes",
     });
@@ -169,13 +169,13 @@ describe("bounds", () => {
   it.each([{ operations: -1 }, { operations: 1.5 }, { window: 0 }])(
     "are no bounds when nothing could happen within them: %j",
     (limits) => {
-      expect(() => explore(voting, limits)).toThrow("is a whole number");
+      expect(() => modelCheck(voting, limits)).toThrow("is a whole number");
     },
   );
 
   it("are no bounds for what is smaller", () => {
-    const { distinct, depth } = explore(counting, FEW);
-    expect(explore(counting, { ...FEW, bound: { states: distinct, depth: depth + 1 } })).toMatchObject({
+    const { distinct, depth } = modelCheck(counting, FEW);
+    expect(modelCheck(counting, { ...FEW, bound: { states: distinct, depth: depth + 1 } })).toMatchObject({
       verdict: "exhausted",
       distinct,
     });
@@ -184,8 +184,8 @@ describe("bounds", () => {
 
 describe("invariants", () => {
   it("hold, or come with a shortest way to where they do not", () => {
-    expect(explore(counting, { ...FEW, invariants: [countsOnce, Counter.keepsPace] }).verdict).toBe("exhausted");
-    const { violation } = explore(counting, { ...FEW, firings: 1, invariants: [Counter.keepsPace] });
+    expect(modelCheck(counting, { ...FEW, invariants: [countsOnce, Counter.losesNothing] }).verdict).toBe("exhausted");
+    const { violation } = modelCheck(counting, { ...FEW, firings: 1, invariants: [Counter.losesNothing] });
     expect(violation?.invariant).toBe("nothing volatile is lost");
     expect(violation?.trace.map(({ description }) => description)).toEqual([
       "all start",
@@ -197,35 +197,35 @@ describe("invariants", () => {
   });
 
   it("do not hold when they throw, and see the history", () => {
-    const { violation } = explore(counting, { ...FEW, invariants: [Counter.isAmazing] });
+    const { violation } = modelCheck(counting, { ...FEW, invariants: [Counter.alwaysThrows] });
     expect(violation?.invariant).toBe("is amazing: Error: 1 counters, 0 events");
   });
 
   it("are refused where they cannot be asked", () => {
-    expect(() => explore(voting, { rewritten: rewrittenVoting, invariants: [Counter.keepsPace] })).toThrow(
+    expect(() => modelCheck(voting, { rewritten: rewrittenVoting, invariants: [Counter.losesNothing] })).toThrow(
       "nothing volatile is lost is about the nodes of the system as written, and this one is rewritten.",
     );
-    expect(() => explore(voting, { history: "forgotten", invariants: [countsOnce] })).toThrow(
+    expect(() => modelCheck(voting, { history: "omitted", invariants: [countsOnce] })).toThrow(
       "no count is given twice is about histories, and these are not part of the states",
     );
-    expect(() => explore(counting, { ...FEW, history: "forgotten", invariants: [Counter.isAmazing] })).toThrow(
+    expect(() => modelCheck(counting, { ...FEW, history: "omitted", invariants: [Counter.alwaysThrows] })).toThrow(
       "The history is not part of explored states.",
     );
   });
 });
 
 describe("handlers that throw", () => {
-  const options: ExploreOptions = { clients: 1, operations: 3, rewritten: votingWithBrittleBroadcaster };
+  const options: ModelCheckOptions = { clients: 1, operations: 3, rewritten: votingWithBrittleBroadcaster };
 
   it("are violations", () => {
-    const { verdict, violation } = explore(voting, options);
+    const { verdict, violation } = modelCheck(voting, options);
     expect(verdict).toBe("violated");
     expect(violation?.invariant).toBe("proposeVote threw Error: the third ballot of a client");
     expect(violation?.trace.at(-1)?.description).toMatch(/handles proposeVote/);
   });
 
   it("are tolerated on demand, and do nothing", () => {
-    const { verdict, deadlocks } = explore(voting, { ...options, failures: "tolerated" });
+    const { verdict, deadlocks } = modelCheck(voting, { ...options, failures: "tolerated" });
     expect(verdict).toBe("exhausted");
     expect(deadlocks.count).toBeGreaterThan(0);
   });
@@ -233,9 +233,9 @@ describe("handlers that throw", () => {
 
 describe("the network", () => {
   it("keeps the order that handlers rely on, and no other", () => {
-    const ordered = explore(talking, { clients: 1, firings: 0, invariants: [Counter.hearsInOrder] });
+    const ordered = modelCheck(appending, { clients: 1, firings: 0, invariants: [Counter.receivesInOrder] });
     expect(ordered.verdict).toBe("exhausted");
-    const mixed = explore(talking, { clients: 2, firings: 0, invariants: [Counter.hearsInOrder] });
+    const mixed = modelCheck(appending, { clients: 2, firings: 0, invariants: [Counter.receivesInOrder] });
     expect(mixed.violation?.invariant).toBe("words come in order");
   });
 
@@ -248,23 +248,23 @@ describe("the network", () => {
           return kind === "sent" || log.every((slot, index) => slot === index);
         }),
     };
-    const options: ExploreOptions = { ...FEW, invariants: [inOrder] };
-    expect(explore(replica, options).verdict).toBe("exhausted");
-    expect(explore(replica, { ...options, rewritten: throughProxies }).violation?.invariant).toBe("the log grows");
+    const options: ModelCheckOptions = { ...FEW, invariants: [inOrder] };
+    expect(modelCheck(replica, options).verdict).toBe("exhausted");
+    expect(modelCheck(replica, { ...options, rewritten: throughProxies }).violation?.invariant).toBe("the log grows");
   });
 
   it("may bring forwards on channels twice, and nobody notices", () => {
-    const options: ExploreOptions = { ...FEW, rewritten: relayed };
-    const once = explore(bank, options);
-    const twice = explore(bank, { ...options, faults: { repetitions: 1 } });
+    const options: ModelCheckOptions = { ...FEW, rewritten: relayed };
+    const once = modelCheck(bank, options);
+    const twice = modelCheck(bank, { ...options, faults: { duplicates: 1 } });
     expect([once.verdict, twice.verdict]).toEqual(["exhausted", "exhausted"]);
     expect(twice.distinct).toBeGreaterThan(once.distinct);
-    expect(twice.parts.histories).toBe(once.parts.histories);
+    expect(twice.tableSizes.histories).toBe(once.tableSizes.histories);
   });
 
   it("loses as many messages as it may", () => {
-    expect(explore(counting, { ...FEW, faults: { losses: 1 } }).deadlocks.count).toBeGreaterThan(0);
-    expect(() => explore(counting, { ...FEW, faults: { losses: -1 } })).toThrow(
+    expect(modelCheck(counting, { ...FEW, faults: { losses: 1 } }).deadlocks.count).toBeGreaterThan(0);
+    expect(() => modelCheck(counting, { ...FEW, faults: { losses: -1 } })).toThrow(
       "The number of losses is from 0 to 1023, not -1.",
     );
   });
@@ -272,15 +272,15 @@ describe("the network", () => {
 
 describe("crashes", () => {
   it("lose what is volatile, and not what is durable", () => {
-    const options: ExploreOptions = { ...FEW, faults: { crashes: 1 } };
-    expect(explore(counting, { ...options, invariants: [Counter.keepsPace] }).violation?.invariant).toBe(
+    const options: ModelCheckOptions = { ...FEW, faults: { crashes: 1 } };
+    expect(modelCheck(counting, { ...options, invariants: [Counter.losesNothing] }).violation?.invariant).toBe(
       "nothing volatile is lost",
     );
-    expect(explore(counting, { ...options, invariants: [countsOnce] }).verdict).toBe("exhausted");
+    expect(modelCheck(counting, { ...options, invariants: [countsOnce] }).verdict).toBe("exhausted");
   });
 
   it("may lose what no sync has covered, so messages wait for that", () => {
-    const { verdict, violation } = explore(counting, {
+    const { verdict, violation } = modelCheck(counting, {
       ...FEW,
       clients: 1,
       faults: { crashes: 1 },
@@ -313,15 +313,15 @@ class Leaking {
 }
 
 @Role()
-class Hasty {
+class ClockReader {
   @On() increment(m: { id: string }, from: Ref<Client>): void {
     from.counted({ id: m.id, count: Date.now() });
   }
 }
 
-function with_(role: typeof Leaking | typeof Hasty): SystemDefinition {
+function systemWith(role: typeof Leaking | typeof ClockReader): SystemDefinition {
   class Driver extends Client {
-    private readonly target = peer<Leaking | Hasty>(() => role);
+    private readonly target = peer<Leaking | ClockReader>(() => role);
 
     request(n: number): string {
       this.target.increment({ id: String(n) });
@@ -337,23 +337,23 @@ function with_(role: typeof Leaking | typeof Hasty): SystemDefinition {
 
 describe("classes that are no functions of their inputs", () => {
   it("are found out when they keep something elsewhere", () => {
-    expect(() => explore(with_(Leaking), { clients: 2, firings: 2 })).toThrow(
+    expect(() => modelCheck(systemWith(Leaking), { clients: 2, firings: 2 })).toThrow(
       "Leaking/leaking-1#main.0 is not in the same state after the same inputs.",
     );
   });
 
   it("are found out when they ask the host", () => {
-    expect(() => explore(with_(Hasty), { clients: 1 })).toThrow(HostCallError);
+    expect(() => modelCheck(systemWith(ClockReader), { clients: 1 })).toThrow(HostCallError);
   });
 });
 
 describe("an explored system", () => {
-  const explored = withoutHostCalls(() => exploredSystem(deploy(counting, { clients: 1 }), { firings: 1 }));
+  const space = withoutHostCalls(() => createStateSpace(deploy(counting, { clients: 1 }), { firings: 1 }));
 
   it("gives for a state the same successors whenever it is asked", () => {
     const [first, second] = withoutHostCalls(() => [
-      explored.successors(explored.initial),
-      explored.successors(explored.initial),
+      space.successors(space.initial),
+      space.successors(space.initial),
     ]);
     expect(first.map(({ to, event }) => [to, event])).toEqual(second.map(({ to, event }) => [to, event]));
     expect(first.map(({ event }) => event)).toEqual([
@@ -364,16 +364,16 @@ describe("an explored system", () => {
 
   it("is at rest when nothing but repeated timers is left", () => {
     withoutHostCalls(() => {
-      let state = explored.initial;
-      const rests: boolean[] = [];
+      let state = space.initial;
+      const quiescence: boolean[] = [];
       for (let i = 0; i < 3; i++) {
-        rests.push(explored.isQuiescent(state));
-        const next = explored.successors(state).find(({ describe }) => !describe().endsWith("fires forgetHalf"));
+        quiescence.push(space.isQuiescent(state));
+        const next = space.successors(state).find(({ describe }) => !describe().endsWith("fires forgetHalf"));
         state = next?.to ?? state;
       }
-      expect([...rests, explored.isQuiescent(state)]).toEqual([false, false, false, true]);
+      expect([...quiescence, space.isQuiescent(state)]).toEqual([false, false, false, true]);
     });
-    expect(explored.size).toBeGreaterThan(3);
-    expect(explored.bytes).toBeGreaterThan(0);
+    expect(space.size).toBeGreaterThan(3);
+    expect(space.bytes).toBeGreaterThan(0);
   });
 });

@@ -57,7 +57,7 @@ export class Arrivals {
 
   /** What is to be handled now that this has arrived, one after another. */
   accept(packet: Packet, outgoing: Outgoing): readonly Incoming[] {
-    const { cluster: stage, network, forwards, rounds, trace, flaws } = this.#options;
+    const { cluster, network, forwards, rounds, trace, flaws } = this.#options;
     const { destination } = packet;
     if (forwards.isDuplicated(packet)) network.send(packet);
     if (packet.isCopy === true) return [outgoing];
@@ -68,9 +68,9 @@ export class Arrivals {
       if (flaws.unordered === true) return forwards.isOutstanding(outgoing) ? [outgoing] : [];
       if (flaws.skipsGaps === true) return this.#skip(stamp, destination) ? [outgoing] : [];
     }
-    const wasStopped = stage.isStopped(destination);
+    const wasStopped = cluster.isStopped(destination);
     if (wasStopped && flaws.freezesNobody === true && stamp === undefined) return [outgoing];
-    const accepted = this.#commits.flaw(destination, stage.accept(destination, outgoing));
+    const accepted = this.#commits.flaw(destination, cluster.accept(destination, outgoing));
     if (accepted.length > 0) return accepted;
     trace.note(`${printInstance(destination)} keeps ${outgoing.handler}`);
     if (wasStopped && stamp === undefined) rounds.noteStopped();
@@ -80,8 +80,8 @@ export class Arrivals {
 
   /** What has waited at an instance, and is to be handled now that something else was. */
   takeWoken(instance: DeployedInstance): readonly Incoming[] {
-    const { cluster: stage, flaws } = this.#options;
-    const woken = stage.takeWoken(instance);
+    const { cluster, flaws } = this.#options;
+    const woken = cluster.takeWoken(instance);
     if (flaws.wakesNobody !== true || woken.length === 0) return woken;
     this.#forgotten.set(instance, [...(this.#forgotten.get(instance) ?? []), ...woken]);
     return [];
@@ -112,10 +112,10 @@ export class Arrivals {
     network.send({ destination, origin, incarnation, content: { kind: "acknowledgement", acknowledgement } });
   }
 
-  #isCopied({ content: carries }: Packet, { stamp }: Outgoing): boolean {
+  #isCopied({ content }: Packet, { stamp }: Outgoing): boolean {
     const { flaws, scheduler } = this.#options;
-    const isFlawed = flaws.repeatsForwards === true && carries.kind === "forward" && stamp?.channel !== "repeatable";
-    if (!isFlawed && !(flaws.repeatsMessages === true && carries.kind === "message")) return false;
+    const isFlawed = flaws.repeatsForwards === true && content.kind === "forward" && stamp?.channel !== "repeatable";
+    if (!isFlawed && !(flaws.repeatsMessages === true && content.kind === "message")) return false;
     return scheduler.choose(FLAWED_REPETITION, "network") === 0;
   }
 

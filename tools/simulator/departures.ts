@@ -136,10 +136,10 @@ export class Departures {
     };
   }
 
-  #transmit(outgoing: Outgoing, origin: DeployedInstance, carries: Packet["content"]): void {
+  #transmit(outgoing: Outgoing, origin: DeployedInstance, content: Packet["content"]): void {
     const { forwards, network, incarnations, flaws, hear } = this.#options;
     const { destination, stamp } = outgoing;
-    const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), carries };
+    const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), carries: content };
     forwards.noteSent(packet);
     network.send(packet);
     if (stamp !== undefined && flaws.holdsNothing === true) hear(origin, acknowledgementOf(stamp, destination));

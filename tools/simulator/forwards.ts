@@ -38,13 +38,13 @@ export class Forwards {
 
   /** Something leaves. */
   noteSent(packet: Packet): void {
-    const { content: carries } = packet;
-    if (carries.kind === "acknowledgement") return;
-    this.#contents.set(carries.outgoing, carries);
-    if (carries.kind !== "forward") return;
-    const { stamp } = carries.outgoing;
+    const { content } = packet;
+    if (content.kind === "acknowledgement") return;
+    this.#contents.set(content.outgoing, content);
+    if (content.kind !== "forward") return;
+    const { stamp } = content.outgoing;
     this.#counts[stamp?.channel ?? "once"]++;
-    if (stamp !== undefined) this.#outstanding.set(carries.outgoing, packet);
+    if (stamp !== undefined) this.#outstanding.set(content.outgoing, packet);
   }
 
   /** What a host was given, and has given out to be handled: as what it travelled, or the first of its fragments did. */
@@ -77,16 +77,16 @@ export class Forwards {
   }
 
   /** Whether what arrives now will arrive once more. */
-  isDuplicated({ content: carries }: Packet): boolean {
-    if (this.#duplication === 0 || !isReliable(carries)) return false;
+  isDuplicated({ content }: Packet): boolean {
+    if (this.#duplication === 0 || !isReliable(content)) return false;
     return this.#scheduler.choose(this.#duplication, "network") === this.#duplication - 1;
   }
 
   /** Something has not arrived. What can is sent again; everything else is an omission. */
   noteLost(packet: Packet): void {
-    const { content: carries } = packet;
-    if (!isReliable(carries)) {
-      if (carries.kind === "forward") carries.activation.lostForwards++;
+    const { content } = packet;
+    if (!isReliable(content)) {
+      if (content.kind === "forward") content.activation.lostForwards++;
     } else if (this.#isOfCurrentIncarnation(packet) && !this.#neverResends) this.#lost.push(packet);
   }
 
@@ -105,13 +105,13 @@ export class Forwards {
   /** A node has come back, and all that was under way inside of it is lost. */
   noteRestart(node: DeployedNode): void {
     this.#lost = this.#lost.filter((packet) => this.#isOfCurrentIncarnation(packet));
-    for (const [outgoing, { content: carries, origin }] of this.#outstanding) {
+    for (const [outgoing, { content, origin }] of this.#outstanding) {
       if (origin.node !== node) continue;
       this.#outstanding.delete(outgoing);
-      if (carries.kind !== "forward") continue;
-      carries.activation.lostForwards++;
-      carries.activation.isInterrupted = true;
-      carries.activation.missed.push(outgoing.destination);
+      if (content.kind !== "forward") continue;
+      content.activation.lostForwards++;
+      content.activation.isInterrupted = true;
+      content.activation.missed.push(outgoing.destination);
     }
   }
 
@@ -121,8 +121,8 @@ export class Forwards {
 }
 
 /** Whether it is sent again until it has arrived. */
-export function isReliable(carries: PacketContent): boolean {
-  return carries.kind === "acknowledgement" || (carries.kind === "forward" && carries.outgoing.stamp !== undefined);
+export function isReliable(content: PacketContent): boolean {
+  return content.kind === "acknowledgement" || (content.kind === "forward" && content.outgoing.stamp !== undefined);
 }
 
 function hasChannels({ table }: Deployment): boolean {

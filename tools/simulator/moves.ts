@@ -56,10 +56,10 @@ export class Moves {
   readonly #withOneShots: readonly DeployedInstance[];
 
   constructor(options: MovesOptions) {
-    const { deployment, cluster: stage } = options;
+    const { deployment, cluster } = options;
     this.#options = options;
-    this.#timers = timersOf(deployment, stage);
-    this.#withStorage = deployment.instances.filter((instance) => stage.storageOf(instance).length > 0);
+    this.#timers = timersOf(deployment, cluster);
+    this.#withStorage = deployment.instances.filter((instance) => cluster.storageOf(instance).length > 0);
     this.#withOneShots = deployment.instances.filter(({ role }) =>
       [...(deployment.roles.get(role)?.timers.values() ?? [])].some(({ trigger }) => trigger.kind === "after"),
     );
@@ -78,29 +78,29 @@ export class Moves {
 
   /** Messages first, in the order in which they were sent: always taking the first one is a run of its own. */
   #enabled(): readonly Move[] {
-    const { ids, network, forwards, clients, incarnations, injector: disasters, cluster: stage } = this.#options;
+    const { ids, network, forwards, clients, incarnations, injector, cluster } = this.#options;
     const moves: Move[] = network.arrivals();
     if (forwards.resendable.length > 0) moves.push({ id: ids.of(forwards), kind: "resend", place: undefined });
     for (const client of clients) if (client.mayIssue) moves.push(this.#operation(client));
     for (const instance of incarnations.unstarted) {
-      if (!stage.isStopped(instance))
+      if (!cluster.isStopped(instance))
         moves.push({ id: ids.of(instance), kind: "start", place: instance.number, instance });
     }
     this.#addSyncs(moves);
     // Generated clients do not know which messages get a reply, so they give up even when nothing was lost.
-    const mayGoUnanswered = disasters !== undefined || this.#options.deployment.system.generated !== undefined;
+    const mayGoUnanswered = injector !== undefined || this.#options.deployment.system.generated !== undefined;
     if (moves.length === 0 && mayGoUnanswered) this.#giveUp(moves);
     const isIdle = moves.length === 0;
-    const atQuiescence = isIdle && disasters?.isOver !== false;
+    const atQuiescence = isIdle && injector?.isOver !== false;
     if (isIdle && !atQuiescence) moves.push({ id: ids.of(incarnations), kind: "heal", place: undefined });
-    if (isIdle || disasters?.letTimersFire() !== false) this.#addTimers(moves, atQuiescence);
+    if (isIdle || injector?.letTimersFire() !== false) this.#addTimers(moves, atQuiescence);
     return moves;
   }
 
   #addSyncs(moves: Move[]): void {
-    const { ids, incarnations, cluster: stage } = this.#options;
+    const { ids, incarnations, cluster } = this.#options;
     for (const instance of this.#withStorage) {
-      const storage = stage.storageOf(instance);
+      const storage = cluster.storageOf(instance);
       if (!incarnations.isUp(instance) || !storage.mayEndSync) continue;
       moves.push({ id: ids.of(storage), kind: "sync", place: instance.number, instance });
     }
@@ -116,14 +116,14 @@ export class Moves {
   }
 
   #addTimers(moves: Move[], atQuiescence: boolean): void {
-    const { ids, oneShots, cluster: stage } = this.#options;
+    const { ids, oneShots, cluster } = this.#options;
     for (const timer of this.#timers) {
       const { instance, handler } = timer;
       if (!timer.mayFire(atQuiescence) || !this.#mayFireAt(instance)) continue;
       moves.push({ id: ids.of(timer), kind: "timer", place: instance.number, handler, timer, atQuiescence });
     }
     for (const instance of this.#withOneShots) {
-      const pending = stage.pendingTimers(instance);
+      const pending = cluster.pendingTimers(instance);
       if (pending.length === 0 || !this.#mayFireAt(instance)) continue;
       for (const timer of pending) {
         if (!oneShots.mayFire(instance, timer, atQuiescence)) continue;
@@ -135,7 +135,7 @@ export class Moves {
 
   /** A timer may be slow: it does not fire at an instance that is stopped. */
   #mayFireAt(instance: DeployedInstance): boolean {
-    const { incarnations, cluster: stage } = this.#options;
-    return incarnations.isUp(instance) && !stage.isStopped(instance);
+    const { incarnations, cluster } = this.#options;
+    return incarnations.isUp(instance) && !cluster.isStopped(instance);
   }
 }

@@ -109,7 +109,7 @@ export class Network {
   }
 
   send(packet: Packet): void {
-    const { origin, destination, content: carries } = packet;
+    const { origin, destination, content } = packet;
     const fifo = this.#fifo(packet);
     this.#hasFifoTraffic ||= fifo;
     this.#inFlight.push({
@@ -117,8 +117,8 @@ export class Network {
       kind: "arrival",
       place: destination.number,
       origin: origin.number,
-      isForward: carries.kind !== "message" && origin.node === destination.node,
-      handler: carries.kind === "acknowledgement" ? undefined : carries.outgoing.handler,
+      isForward: content.kind !== "message" && origin.node === destination.node,
+      handler: content.kind === "acknowledgement" ? undefined : content.outgoing.handler,
       packet,
       fifo,
       due: this.#delay?.(packet, this.#now) ?? 0,
@@ -163,6 +163,6 @@ function fifoHandlers(deployment: Deployment): (packet: Packet) => boolean {
     );
     byRole.set(role.name, new Set(handlers.map(([name]) => name)));
   }
-  return ({ destination, content: carries }) =>
-    carries.kind !== "acknowledgement" && byRole.get(destination.role)?.has(carries.outgoing.handler) === true;
+  return ({ destination, content }) =>
+    content.kind !== "acknowledgement" && byRole.get(destination.role)?.has(content.outgoing.handler) === true;
 }

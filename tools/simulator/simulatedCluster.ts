@@ -87,7 +87,7 @@ export class SimulatedCluster<Owner> {
   }
 
   perform(instance: DeployedInstance, command: Command, owner: Owner): Step {
-    const { current: life, storage, durable } = this.#slotOf(instance);
+    const { current, storage, durable } = this.#slotOf(instance);
     this.#running = owner;
     this.#released = [];
     this.#deadLetters = [];
@@ -95,13 +95,13 @@ export class SimulatedCluster<Owner> {
     storage.owner = owner;
     const before = storage.length;
     const others = storage.isAwaited;
-    const sentBefore = life.host.counters.sent;
-    if (command.kind === "expire") this.#expire(instance, life.clock, command.timer);
+    const sentBefore = current.host.counters.sent;
+    if (command.kind === "expire") this.#expire(instance, current.clock, command.timer);
     const firing = this.#recorder.take();
     this.#command = command;
-    const returned = execute(life.host, command);
+    const returned = execute(current.host, command);
     this.#command = undefined;
-    life.owners.set(life.host.counters.activations, owner);
+    current.owners.set(current.host.counters.activations, owner);
     this.#running = undefined;
     const { hasty, hastyWhenSlow } = this.#flaws;
     if (hasty === true || (hastyWhenSlow === true && storage.isBusy && !others)) storage.notifyWaiters(storage.length);
@@ -115,7 +115,7 @@ export class SimulatedCluster<Owner> {
     return {
       accesses: [...firing, ...(failure === undefined ? accesses : accesses.filter(({ kind }) => kind === "read"))],
       sent,
-      held: life.host.counters.sent - sentBefore - sent.length,
+      held: current.host.counters.sent - sentBefore - sent.length,
       deadLetters: this.#deadLetters,
       returned,
       failure,
@@ -166,7 +166,7 @@ export class SimulatedCluster<Owner> {
 
   /** What channels have made wait, in all lives. */
   get channelCounters(): { readonly held: number; readonly parked: number } {
-    const incarnations = [...this.#slots.values()].map(({ current: life }) => life.host.counters);
+    const incarnations = [...this.#slots.values()].map(({ current }) => current.host.counters);
     const sum = (count: "held" | "parked"): number =>
       incarnations.reduce((total, counters) => total + counters[count], this.#countedBefore[count]);
     return { held: sum("held"), parked: sum("parked") };

@@ -150,7 +150,7 @@ export class Simulation {
     for (; this.#now < this.#maxSteps; this.#now++) {
       this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.inspect(instance));
       if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
-      for (const event of this.#injector?.strike(this.#now) ?? []) this.#trace.note(event);
+      for (const event of this.#injector?.inject(this.#now) ?? []) this.#trace.note(event);
       const move = this.#moves.choose();
       if (move === undefined) return this.#summary(true);
       this.#applyMove(move);
@@ -231,37 +231,37 @@ export class Simulation {
   }
 
   #arrive(packet: Packet): void {
-    const { content: carries, destination } = packet;
+    const { content, destination } = packet;
     if (this.#injector?.losesMessage(packet, this.#isStale(packet)) === true) {
-      this.#trace.note(`lost ${carries.kind === "acknowledgement" ? carries.kind : carries.outgoing.handler}`);
+      this.#trace.note(`lost ${content.kind === "acknowledgement" ? content.kind : content.outgoing.handler}`);
       this.#forwards.noteLost(packet);
       return;
     }
-    if (carries.kind === "acknowledgement") return this.#acknowledge(destination, carries.acknowledgement);
+    if (content.kind === "acknowledgement") return this.#acknowledge(destination, content.acknowledgement);
     this.#ensureStarted(destination);
-    for (const incoming of this.#arrivals.accept(packet, carries.outgoing)) this.#handle(destination, incoming);
+    for (const incoming of this.#arrivals.accept(packet, content.outgoing)) this.#handle(destination, incoming);
     this.#arrivals.acknowledge(destination);
   }
 
   /** Whether it comes from an earlier life of the node, and has to be refused. */
-  #isStale({ content: carries, origin, incarnation }: Packet): boolean {
+  #isStale({ content, origin, incarnation }: Packet): boolean {
     if (
-      carries.kind === "message" ||
-      carries.kind === "fragment" ||
+      content.kind === "message" ||
+      content.kind === "fragment" ||
       incarnation === this.#incarnations.incarnationOf(origin.node)
     )
       return false;
-    return carries.kind === "acknowledgement" || this.#flaws.staleForwards !== true;
+    return content.kind === "acknowledgement" || this.#flaws.staleForwards !== true;
   }
 
   /** An instance handles what it was given, and then what has waited for that. */
   #handle(instance: DeployedInstance, incoming: Incoming): void {
-    const carries = this.#forwards.contentOf(incoming);
+    const content = this.#forwards.contentOf(incoming);
     const message = this.#messageOf(incoming);
-    if (carries.kind === "fragment") this.#rounds.noteMerged();
+    if (content.kind === "fragment") this.#rounds.noteMerged();
     const client = this.#external.clientAt(instance);
     if (client !== undefined && message !== undefined) this.#external.receive(client, incoming, message);
-    else if (carries.kind === "forward") this.#deliver(carries.activation, instance, incoming);
+    else if (content.kind === "forward") this.#deliver(content.activation, instance, incoming);
     else if (message !== undefined) {
       const cause = { kind: "message", message } as const;
       this.#deliver(this.#begin(message.id, instance, message.handler, cause), instance, incoming);
@@ -277,11 +277,11 @@ export class Simulation {
 
   /** The message that a host gives out to be handled; undefined for forwards. */
   #messageOf(incoming: Incoming): LogicalMessage | undefined {
-    const carries = this.#forwards.contentOf(incoming);
-    if (carries.kind === "message") return carries.message;
-    if (carries.kind !== "fragment") return undefined;
-    const { message } = carries.send;
-    if (message === undefined) this.#problems.push(`${carries.outgoing.handler} was put together too early.`);
+    const content = this.#forwards.contentOf(incoming);
+    if (content.kind === "message") return content.message;
+    if (content.kind !== "fragment") return undefined;
+    const { message } = content.send;
+    if (message === undefined) this.#problems.push(`${content.outgoing.handler} was put together too early.`);
     else if (message.payload !== incoming.payload) message.payload = incoming.payload;
     return message;
   }

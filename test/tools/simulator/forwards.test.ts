@@ -73,10 +73,10 @@ it("repeats repeatable forwards in some runs, and loses none", () => {
 
 it("a crash of either end cuts short what was under way, and the node comes back as a whole", () => {
   const runs = SEEDS.map((seed) => run(bank, relayed, seed, { faults: { crashes: true } }));
-  expect(runs.some(({ activations }) => activations.some(({ isInterrupted: isCutShort }) => isCutShort))).toBe(true);
+  expect(runs.some(({ activations }) => activations.some(({ isInterrupted }) => isInterrupted))).toBe(true);
   for (const { faults, activations } of runs) {
     expect(faults.replacements).toBe(0);
-    for (const { isInterrupted: isCutShort, lostForwards } of activations) expect(isCutShort).toBe(lostForwards > 0);
+    for (const { isInterrupted, lostForwards } of activations) expect(isInterrupted).toBe(lostForwards > 0);
   }
 });
 

@@ -56,10 +56,10 @@ export class FaultInjector {
 
   constructor(options: FaultInjectorOptions) {
     this.#options = options;
-    const { deployment, faults, network, cluster: stage } = options;
+    const { deployment, faults, network, cluster } = options;
     this.#networkFaults = new NetworkFaults(deployment, faults, network);
     this.#delays = new Delays(faults, network);
-    this.#slowDisks = new SlowDisks(faults, deployment.instances, (instance) => stage.storageOf(instance));
+    this.#slowDisks = new SlowDisks(faults, deployment.instances, (instance) => cluster.storageOf(instance));
   }
 
   get isOver(): boolean {
@@ -89,7 +89,7 @@ export class FaultInjector {
   }
 
   /** What goes wrong, or is repaired, before the next step. */
-  strike(now: number): readonly string[] {
+  inject(now: number): readonly string[] {
     const { faults, incarnations, network } = this.#options;
     const lastSender = this.#lastSender;
     this.#lastSender = undefined;
@@ -97,12 +97,12 @@ export class FaultInjector {
     if (!faults.isActiveAt(now)) return [];
     this.#slowDisks.advance(now);
     const events: string[] = [];
-    const { crashable: mortal } = incarnations;
-    if (lastSender !== undefined && mortal.includes(lastSender.instance.node) && faults.crashesAfter(lastSender.handler)) {
+    const { crashable } = incarnations;
+    if (lastSender !== undefined && crashable.includes(lastSender.instance.node) && faults.crashesAfter(lastSender.handler)) {
       const instances = this.#selectVictims(faults.pick(["node", "instance"]), this.#alive(lastSender.instance.node));
       for (const instance of instances) events.push(this.#crash(instance, now));
-    } else if (mortal.length > 0 && faults.happens("crashes")) {
-      for (const instance of this.#victims(mortal)) events.push(this.#crash(instance, now));
+    } else if (crashable.length > 0 && faults.happens("crashes")) {
+      for (const instance of this.#victims(crashable)) events.push(this.#crash(instance, now));
     }
     events.push(...this.#networkFaults.inject());
     const broken = [...incarnations.dead, ...this.#networkFaults.active];
@@ -183,8 +183,8 @@ export class FaultInjector {
 
   /** A process dies, and with it what its disk has not taken. */
   #tear(instance: DeployedInstance): SimulatedStorage<unknown> {
-    const { faults, cluster: stage, flaws } = this.#options;
-    const storage = stage.storageOf(instance);
+    const { faults, cluster, flaws } = this.#options;
+    const storage = cluster.storageOf(instance);
     const survivors = storage.stable + faults.upTo(storage.length - storage.stable);
     const tear = faults.tear(storage.bytesAfter(survivors));
     if (tear !== undefined) this.#tornWrites++;
@@ -207,7 +207,7 @@ export class FaultInjector {
    * others die too, and it begins its next incarnation.
    */
   #restartNode(node: DeployedNode, now: number): void {
-    const { incarnations, onRestart: onComeback } = this.#options;
+    const { incarnations, onRestart } = this.#options;
     const instances = incarnations.instancesOf(node);
     const dead = instances.filter((instance) => !incarnations.isUp(instance));
     if (dead.length === 0) return;
@@ -219,7 +219,7 @@ export class FaultInjector {
     for (const instance of instances) if (incarnations.isUp(instance)) this.#crash(instance, now);
     this.restarts.push({ node, ended: incarnations.incarnationOf(node), at: now });
     incarnations.advance(node);
-    onComeback(node);
+    onRestart(node);
     if (this.#options.flaws.swapsLogs === true) this.#swapLogs(instances);
     for (const instance of instances) this.#replace(instance);
     for (const instance of instances) incarnations.noteStart(instance);
@@ -227,28 +227,28 @@ export class FaultInjector {
 
   /** What a flawed machinery does that mistakes one partition for another. */
   #swapLogs(instances: readonly DeployedInstance[]): void {
-    const { cluster: stage } = this.#options;
+    const { cluster } = this.#options;
     const [first, second] = instances.filter(({ partition, component }, _, all) =>
       all.some((other) => other.component === component && other.partition === partition + (partition === 0 ? 1 : -1)),
     );
-    if (first !== undefined && second !== undefined) stage.storageOf(first).exchange(stage.storageOf(second));
+    if (first !== undefined && second !== undefined) cluster.storageOf(first).exchange(cluster.storageOf(second));
   }
 
   #replace(instance: DeployedInstance): void {
-    const { cluster: stage, incarnations, faults } = this.#options;
+    const { cluster, incarnations, faults } = this.#options;
     const incarnation = incarnations.incarnationOf(instance.node);
     try {
       for (let attempts = 0; attempts < MAX_RECOVERY_CRASHES && faults.crashesInRecovery(); attempts++) {
-        stage.beginRestart(instance, incarnation);
+        cluster.beginRestart(instance, incarnation);
         this.#tear(instance);
         this.#crashes++;
       }
-      stage.restart(instance, incarnation);
+      cluster.restart(instance, incarnation);
     } catch (error) {
       // A flawed reader has taken a part of a record for the record, and it makes no sense.
       if (this.#options.flaws.trustsTornRecords !== true) throw error;
-      stage.storageOf(instance).truncate(this.#whole.get(instance) ?? 0);
-      stage.restart(instance, incarnation);
+      cluster.storageOf(instance).truncate(this.#whole.get(instance) ?? 0);
+      cluster.restart(instance, incarnation);
     }
     incarnations.markUp(instance);
   }

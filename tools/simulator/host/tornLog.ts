@@ -114,9 +114,9 @@ function encodeEntry({ record, snapshot }: StoredRecord, sequence: number, stabl
   return begins ? Buffer.concat([SEGMENT_HEAD, bytes]) : bytes;
 }
 
-function applyTear(bytes: Buffer, { bytes: reached, tail: behind }: Tear): Buffer {
+function applyTear(bytes: Buffer, { bytes: reached, tail }: Tear): Buffer {
   const prefix = bytes.subarray(0, reached);
-  switch (behind) {
+  switch (tail) {
     case "nothing":
       return prefix;
     case "zeros":

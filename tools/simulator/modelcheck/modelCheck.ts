@@ -124,15 +124,15 @@ export function modelCheck(system: SystemDefinition, options: ModelCheckOptions 
 }
 
 function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<ModelCheckResult, "seconds"> {
-  const { violation: diagnostic, reached, deadlocks } = search;
+  const { violation, reached, deadlocks } = search;
   const { distinct, generated, depth, bytes } = search.progress;
   return {
-    verdict: diagnostic !== undefined ? "violated" : reached !== undefined ? "bound reached" : "exhausted",
-    bound: diagnostic === undefined ? reached : undefined,
+    verdict: violation !== undefined ? "violated" : reached !== undefined ? "bound reached" : "exhausted",
+    bound: violation === undefined ? reached : undefined,
     distinct,
     generated,
     depth,
-    violation: diagnostic && { invariant: diagnostic.problem, trace: retrace(world, diagnostic.path) },
+    violation: violation && { invariant: violation.problem, trace: retrace(world, violation.path) },
     deadlocks: { count: deadlocks.count, trace: deadlocks.path && retrace(world, deadlocks.path) },
     collisionProbability: exact ? 0 : (distinct * (generated - distinct)) / TWO_TO_64,
     tableSizes: {

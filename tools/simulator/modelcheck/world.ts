@@ -62,12 +62,12 @@ export class World {
   /** Nodes that may crash. */
   readonly #nodes: readonly (readonly DeployedInstance[])[];
 
-  constructor(deployment: Deployment, { limits, histories, faults, idleDeliveries, needsViews: looks }: WorldOptions) {
+  constructor(deployment: Deployment, { limits, histories, faults, idleDeliveries, needsViews }: WorldOptions) {
     this.#deployment = deployment;
     this.#idleDeliveries = idleDeliveries;
     this.histories = histories;
     this.wire = new Wire(deployment);
-    this.automaton = new Automaton(deployment, limits, this.wire, looks);
+    this.automaton = new Automaton(deployment, limits, this.wire, needsViews);
     this.#instances = deployment.instances.length;
     this.#history = this.#instances;
     this.#budget = packBudget(faults);
@@ -254,12 +254,12 @@ export function eventsOf({ reactions }: Step): readonly ExternalEvent[] {
   return reactions.flatMap(({ events }) => events);
 }
 
-function packBudget({ losses = 0, crashes = 0, duplicates: repetitions = 0 }: FaultBudget): number {
-  for (const [name, limit] of Object.entries({ losses, crashes, repetitions })) {
+function packBudget({ losses = 0, crashes = 0, duplicates = 0 }: FaultBudget): number {
+  for (const [name, limit] of Object.entries({ losses, crashes, duplicates })) {
     if (!Number.isInteger(limit) || limit < 0 || limit > MAX_FAULTS)
       throw new RangeError(`The number of ${name} is from 0 to ${String(MAX_FAULTS)}, not ${String(limit)}.`);
   }
-  return losses * LOSS + crashes * CRASH + repetitions * DUPLICATE;
+  return losses * LOSS + crashes * CRASH + duplicates * DUPLICATE;
 }
 
 function instancesOf({ roles }: Deployment, { role, id }: DeployedNode): readonly DeployedInstance[] {

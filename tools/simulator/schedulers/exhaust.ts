@@ -40,11 +40,11 @@ class SeenBefore extends Error {}
  * @throws Error when it is not.
  */
 export function exhaust(run: (scheduler: Scheduler) => void, options: ExhaustOptions = {}): ExhaustResult {
-  const { concerns = ["schedule"], runs: most = 1_000_000, choices = Infinity, wasSeen } = options;
+  const { concerns = ["schedule"], runs: maxRuns = 1_000_000, choices = Infinity, wasSeen } = options;
   const path: Decision[] = [];
   let runs = 0;
   let pruned = 0;
-  for (; runs < most; runs++) {
+  for (; runs < maxRuns; runs++) {
     let depth = 0;
     const choose = (n: number, concern: Concern): number => {
       if (n === 1 || !concerns.includes(concern)) return 0;

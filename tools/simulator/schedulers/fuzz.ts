@@ -36,11 +36,11 @@ export interface FuzzResult {
 const FRESH = 8;
 
 /** Ends with the first run that fails. */
-export function fuzz({ seed, runs: most, length = 512, run }: FuzzOptions): FuzzResult {
+export function fuzz({ seed, runs: maxRuns, length = 512, run }: FuzzOptions): FuzzResult {
   const draw = streamsOf(seed).strategy;
   const corpus: Uint8Array[] = [];
   const covered = new Set<string>();
-  for (let runs = 1; runs <= most; runs++) {
+  for (let runs = 1; runs <= maxRuns; runs++) {
     const bytes = corpus.length === 0 || draw(FRESH) === 0 ? drawBytes(draw, length) : mutate(draw, corpus);
     const { coverage, isFailure } = run(bytes);
     const before = covered.size;
@@ -48,7 +48,7 @@ export function fuzz({ seed, runs: most, length = 512, run }: FuzzOptions): Fuzz
     if (covered.size > before) corpus.push(bytes);
     if (isFailure) return { failing: bytes, runs, corpus, covered: covered.size };
   }
-  return { failing: undefined, runs: most, corpus, covered: covered.size };
+  return { failing: undefined, runs: maxRuns, corpus, covered: covered.size };
 }
 
 type Mutation = (draw: Draw, bytes: Uint8Array, corpus: readonly Uint8Array[]) => Uint8Array;

@@ -92,8 +92,8 @@ describe("stable storage", () => {
     for (const seed of SEEDS) {
       for (const { durability, sent } of fragmentsOf(run("vault", seed))) {
         if (durability.position === undefined) continue;
-        for (const { sentAt: left, handler } of sent) {
-          const early = left < (durability.stableAt ?? Infinity) ? [`seed ${String(seed)}: ${handler} left early`] : [];
+        for (const { sentAt, handler } of sent) {
+          const early = sentAt < (durability.stableAt ?? Infinity) ? [`seed ${String(seed)}: ${handler} left early`] : [];
           expect(early).toEqual([]);
         }
         waited += sent.length;
@@ -115,8 +115,8 @@ describe("a part without volatile state", () => {
   it("is replaced alone, and what it forgot never happened", () => {
     let undone = 0;
     for (const seed of SEEDS) {
-      const { activations, restarts: comebacks } = run("counters", seed);
-      expect(comebacks).toEqual([]);
+      const { activations, restarts } = run("counters", seed);
+      expect(restarts).toEqual([]);
       for (const activation of activations) {
         undone += activation.undone.length;
         for (const { durability, sent } of activation.undone)
@@ -130,9 +130,9 @@ describe("a part without volatile state", () => {
 describe("a node that comes back", () => {
   it("does so in a new incarnation, which no fragment of an older activation reaches", () => {
     for (const seed of SEEDS) {
-      const { activations, restarts: comebacks, faults } = run("answersApart", seed);
-      expect(comebacks.map(({ ended }) => ended)).toEqual(comebacks.map((_, index) => index));
-      expect(faults.restarts).toBe(comebacks.length);
+      const { activations, restarts, faults } = run("answersApart", seed);
+      expect(restarts.map(({ ended }) => ended)).toEqual(restarts.map((_, index) => index));
+      expect(faults.restarts).toBe(restarts.length);
       for (const { incarnation, fragments } of activations)
         for (const fragment of fragments) expect([seed, fragment.incarnation]).toEqual([seed, incarnation]);
     }
@@ -142,17 +142,17 @@ describe("a node that comes back", () => {
     let recoveries = 0;
     let interrupted = 0;
     for (const seed of SEEDS) {
-      const { activations, restarts: comebacks } = run("vault", seed);
+      const { activations, restarts } = run("vault", seed);
       const recovered = activations.filter(({ cause }) => cause.kind === "recover");
       const incarnations = recovered.map(({ incarnation }) => incarnation);
       expect(incarnations).toEqual([...new Set(incarnations)]);
       for (const { fragments, incarnation } of recovered) {
         const partitions = fragments.map(({ instance }) => instance.partition).sort();
         expect(partitions).toEqual([...new Set(partitions)]);
-        if (incarnation === comebacks.length) expect(partitions).toEqual([0, 1, 2]);
+        if (incarnation === restarts.length) expect(partitions).toEqual([0, 1, 2]);
         else if (partitions.length < 3) interrupted++;
       }
-      if (comebacks.length > 0) expect(incarnations).toContain(comebacks.length);
+      if (restarts.length > 0) expect(incarnations).toContain(restarts.length);
       const recoveredAt = new Set<string>();
       for (const { handler, instance, incarnation, accesses } of inOrder(activations)) {
         const key = `${String(instance.partition)} ${String(incarnation)}`;

@@ -56,14 +56,14 @@ it("recovers from the last snapshot that is left", () => {
 
 it("keeps in a crash what is stable, and of the rest a prefix", () => {
   fc.assert(
-    fc.property(fc.nat({ max: 8 }), fc.nat({ max: 8 }), fc.nat({ max: 12 }), (length, stable, left) => {
+    fc.property(fc.nat({ max: 8 }), fc.nat({ max: 8 }), fc.nat({ max: 12 }), (length, stable, survivors) => {
       const storage = new SimulatedStorage("somebody");
       for (let n = 0; n < length; n++) storage.append(record(n));
       storage.endSync(Math.min(stable, length));
-      storage.crash(left);
+      storage.crash(survivors);
       const recovered = content(storage);
       expect(recovered).toEqual(recovered.map((_, n) => n));
-      expect(recovered.length).toBe(Math.max(Math.min(stable, length), Math.min(left, length)));
+      expect(recovered.length).toBe(Math.max(Math.min(stable, length), Math.min(survivors, length)));
       expect(storage.stable).toBe(recovered.length);
     }),
   );
@@ -87,14 +87,14 @@ const torn = fc.record({
     maxLength: 10,
   }),
   stable: fc.nat({ max: 10 }),
-  left: fc.nat({ max: 10 }),
+  survivors: fc.nat({ max: 10 }),
   offset: fc.nat({ max: 40 }),
   tail: fc.constantFrom(...TAILS),
 });
 
 it("has, after a crash that tore a record at any byte, what was whole before that, and nothing else", () => {
   fc.assert(
-    fc.property(torn, ({ entries, stable, left, offset, tail }) => {
+    fc.property(torn, ({ entries, stable, survivors, offset, tail }) => {
       const storage = new SimulatedStorage("somebody");
       storage.snapshot(record(0)); // as processes begin
       storage.endSync(1);
@@ -104,7 +104,7 @@ it("has, after a crash that tore a record at any byte, what was whole before tha
       }
       const all = storage.recordsFrom(0);
       storage.endSync(Math.min(1 + stable, all.length));
-      const whole = Math.max(storage.stable, Math.min(1 + left, all.length));
+      const whole = Math.max(storage.stable, Math.min(1 + survivors, all.length));
       const size = storage.bytesAfter(whole);
       storage.crash(whole, size === 0 ? undefined : { bytes: offset % size, tail });
       expect(storage.recordsFrom(0)).toEqual(all.slice(0, whole));

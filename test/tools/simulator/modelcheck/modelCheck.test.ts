@@ -54,7 +54,7 @@ class Counter {
 
   static readonly receivesInOrder: SnapshotInvariant = {
     name: "words come in order",
-    always: (nodes) => nodes.all(Counter).every(({ received: heard }) => "abc".startsWith(heard)),
+    always: (nodes) => nodes.all(Counter).every(({ received }) => "abc".startsWith(received)),
   };
 
   static readonly alwaysThrows: SnapshotInvariant = {

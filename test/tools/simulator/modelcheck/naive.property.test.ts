@@ -95,7 +95,7 @@ function createSystem(rules: Rules, starts: boolean, machines: number): SystemDe
 const rule: fc.Arbitrary<Rule> = fc.record({
   writes: fc.nat({ max: 2 }),
   remembers: fc.boolean(),
-  tells: fc.nat({ max: 1 }),
+  fanOut: fc.nat({ max: 1 }),
   answers: fc.boolean(),
   throws: fc.nat({ max: 9 }).map((n) => n === 0),
 });

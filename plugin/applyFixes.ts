@@ -52,7 +52,9 @@ function firstThatMends(
   if (diagnostics.every(({ fixes }) => fixes.length === 0)) return undefined;
   const before: Before = { diagnostics, typeErrors: new Set(typeErrorsOf(open)) };
   for (const diagnostic of diagnostics) {
-    const fixes = diagnostic.fixes.filter(({ promises, disables }) => promises !== true && disables !== true);
+    const fixes = diagnostic.fixes.filter(
+      ({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true,
+    );
     const fix = fixes.find((one) => checkFix(open, diagnostic, one, before, compile));
     if (fix !== undefined) return { diagnostic, fix };
   }

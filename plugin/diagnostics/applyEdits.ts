@@ -1,8 +1,7 @@
-/** Text edits: what they make of a text, and where things come to stand. */
 import type { Span } from "../model/span.ts";
 import type { Edit, Fix } from "./diagnostic.ts";
 
-/** The text of one file with its edits, which do not overlap. Edits at one place apply in the order given. */
+/** Applies non-overlapping edits to the text of one file. Insertions at the same offset apply in the order given. */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
   let [result, end] = ["", 0];
   for (const { span, newText } of inOrder(edits)) {
@@ -12,7 +11,7 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
   return result + text.slice(end);
 }
 
-/** Whether two edits are about the same piece of text, so that they cannot both be meant. */
+/** Tests whether any two edits overlap. */
 export function overlap(edits: readonly Edit[]): boolean {
   const ordered = inOrder(edits);
   return ordered.some(({ span }, i) => {
@@ -22,8 +21,8 @@ export function overlap(edits: readonly Edit[]): boolean {
 }
 
 /**
- * Where the beginning of a span comes to stand: between these offsets. Not one place, since what is inserted exactly there
- * may belong before it or to it, and what is replaced has no inner places.
+ * Returns the range of offsets at which a span may start after the edits. The result is a range because text inserted
+ * exactly at the start may or may not belong to the span, and an offset inside replaced text has no counterpart.
  */
 export function placeAfter(
   { file, start }: Span,
@@ -50,9 +49,9 @@ function inOrder(edits: readonly Edit[]): readonly Edit[] {
 }
 
 /**
- * Gives the text that a fix inserts the line endings of the files that it changes.
+ * Converts the text that a fix inserts to the line endings of the files that it changes.
  *
- * @param texts By the path that spans name them with.
+ * @param texts The file contents, keyed by the paths in spans.
  */
 export function withLineEndings(fix: Fix, texts: ReadonlyMap<string, string>): Fix {
   const edits = fix.edits.map(({ span, newText }) => {
@@ -62,15 +61,15 @@ export function withLineEndings(fix: Fix, texts: ReadonlyMap<string, string>): F
   return { ...fix, edits };
 }
 
-/** Finds the one change that turns a text into another: their common beginning and end stay. */
+/** Finds the single replacement that turns `before` into `after` and leaves their common prefix and suffix intact. */
 export function changeBetween(
   before: string,
   after: string,
 ): { readonly start: number; readonly end: number; readonly newText: string } {
-  const most = Math.min(before.length, after.length);
+  const limit = Math.min(before.length, after.length);
   let start = 0;
-  while (start < most && before[start] === after[start]) start += 1;
-  let same = 0;
-  while (same < most - start && before[before.length - 1 - same] === after[after.length - 1 - same]) same += 1;
-  return { start, end: before.length - same, newText: after.slice(start, after.length - same) };
+  while (start < limit && before[start] === after[start]) start += 1;
+  let suffix = 0;
+  while (suffix < limit - start && before[before.length - 1 - suffix] === after[after.length - 1 - suffix]) suffix += 1;
+  return { start, end: before.length - suffix, newText: after.slice(start, after.length - suffix) };
 }

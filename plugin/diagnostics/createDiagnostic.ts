@@ -2,12 +2,12 @@ import type { Span } from "../model/span.ts";
 import { catalog, type Code } from "./catalog.ts";
 import type { Diagnostic, Fix, Related } from "./diagnostic.ts";
 
-/** A diagnostic of that code; the severity comes from the table, the help too unless a more exact one is given. */
+/** Creates a diagnostic with the severity that the catalog gives its code. */
 export function createDiagnostic(
   code: Code,
   message: string,
   span: Span,
-  more: {
+  details: {
     readonly label?: string;
     readonly related?: readonly Related[];
     readonly scenario?: readonly string[];
@@ -15,16 +15,15 @@ export function createDiagnostic(
     readonly fixes?: readonly Fix[];
   } = {},
 ): Diagnostic {
-  const entry: { readonly severity: Diagnostic["severity"] } = catalog[code];
   return {
     code,
-    severity: entry.severity,
+    severity: catalog[code].severity,
     message,
     span,
-    label: more.label,
-    related: more.related ?? [],
-    scenario: more.scenario ?? [],
-    help: more.help,
-    fixes: more.fixes ?? [],
+    label: details.label,
+    related: details.related ?? [],
+    scenario: details.scenario ?? [],
+    help: details.help,
+    fixes: details.fixes ?? [],
   };
 }

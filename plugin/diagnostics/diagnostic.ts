@@ -1,31 +1,33 @@
-/** What Riven has to say about a program. No editor types: every door (command line, editor, bundler) renders these. */
+/** The diagnostic model. It has no editor types, because the CLI, the editors and the bundlers all render it. */
 import type { Span } from "../model/span.ts";
-import type { Code, Severity } from "./catalog.ts";
+import { catalog, type Code, type Severity } from "./catalog.ts";
 
 export type { Severity };
 
+/** A secondary span of a diagnostic, with its label. */
 export interface Related {
   readonly message: string;
   readonly span: Span;
 }
 
-/** A piece of text and what to put in its place; an empty piece is a place to insert at. */
+/** Replaces the text of a span. An empty span inserts. */
 export interface Edit {
   readonly span: Span;
   readonly newText: string;
 }
 
-/** A change to the source that mends the diagnostic. */
+/** A source change that removes a diagnostic. */
 export interface Fix {
   readonly title: string;
-  /** In one file they do not overlap. */
+  /** The edits do not overlap. */
   readonly edits: readonly Edit[];
-  /** It promises something of the senders that nobody can check in the source: for people to decide. Left out: it does not. */
-  readonly promises?: true;
-  /** It disables the diagnostic, or no longer does, and mends nothing: never done unasked. Left out: it mends. */
-  readonly disables?: true;
+  /** Set if the fix declares an assumption about senders that the compiler cannot check. `--fix` skips such fixes. */
+  readonly addsAssumption?: true;
+  /** Set if the fix only adds or removes a disabling comment. `--fix` skips such fixes. */
+  readonly suppresses?: true;
 }
 
+/** An error, warning or hint about a protocol, its plan or its project. */
 export interface Diagnostic {
   readonly code: Code;
   readonly severity: Severity;
@@ -34,13 +36,24 @@ export interface Diagnostic {
   readonly span: Span;
   /** The text beside the underlined span. The catalog supplies a default. */
   readonly label?: string | undefined;
-  /** The reasons why other rules refused the same step. Only `--verbose` shows them. */
+  /** The reasons why other rules refused the same step. Only `--verbose` and JSON show them. */
   readonly otherRefusals?: readonly Related[] | undefined;
-  /** The other places that matter: what the offending expression conflicts with. */
+  /** Other relevant spans, such as the code that `span` conflicts with. */
   readonly related: readonly Related[];
-  /** What would go wrong, as a short story in the protocol's own names; empty when there is none to tell. */
+  /** The failure scenario, in the protocol's own names. Each element is rendered as one note. May be empty. */
   readonly scenario: readonly string[];
-  /** What to do about it, in words; undefined when there is nothing general to advise. */
+  /** Says what to change. The catalog supplies a default. */
   readonly help: string | undefined;
+  /** The offered fixes, best first. */
   readonly fixes: readonly Fix[];
+}
+
+/** Returns the label of a diagnostic, or the default for its code. */
+export function labelOf({ code, label }: Diagnostic): string {
+  return label ?? catalog[code].label;
+}
+
+/** Returns the help of a diagnostic, or the default for its code. */
+export function helpOf({ code, help }: Diagnostic): string {
+  return help ?? catalog[code].help;
 }

@@ -1,6 +1,6 @@
 /**
- * The candidate that a misspelt name was probably meant to be, or undefined when none is close: at most a third of its
- * letters wrong, missing, or exchanged with their neighbour; upper and lower case count as equal.
+ * Finds the candidate closest to a misspelt name, ignoring case. Returns undefined if every candidate differs in more than
+ * a third of its letters.
  */
 export function nearestName(name: string, candidates: Iterable<string>): string | undefined {
   let best: { readonly name: string; readonly distance: number } | undefined;
@@ -12,7 +12,7 @@ export function nearestName(name: string, candidates: Iterable<string>): string 
   return best?.name;
 }
 
-/** Insertions, deletions, replacements and exchanges of neighbours that lead from `a` to `b`. */
+/** Counts the insertions, deletions, substitutions and adjacent transpositions that turn `a` into `b`. */
 function editDistance(a: string, b: string): number {
   let beforePrevious: readonly number[] = [];
   let previous: readonly number[] = Array.from({ length: b.length + 1 }, (_, j) => j);
@@ -20,9 +20,9 @@ function editDistance(a: string, b: string): number {
     const current = [i];
     for (let j = 1; j <= b.length; j++) {
       const replaced = at(previous, j - 1) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      const exchanged =
+      const transposed =
         i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1] ? at(beforePrevious, j - 2) + 1 : Infinity;
-      current.push(Math.min(replaced, exchanged, at(previous, j) + 1, at(current, j - 1) + 1));
+      current.push(Math.min(replaced, transposed, at(previous, j) + 1, at(current, j - 1) + 1));
     }
     beforePrevious = previous;
     previous = current;

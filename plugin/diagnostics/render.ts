@@ -1,84 +1,131 @@
-/** Diagnostics as people read them, in a terminal. */
-import { codeFrameColumns } from "@babel/code-frame";
+/** Renders diagnostics for a terminal. */
 import { printPlace, type Span } from "../model/span.ts";
 import { catalog } from "./catalog.ts";
-import type { Diagnostic, Severity } from "./diagnostic.ts";
-import { coloursFor, count, indented, wrap, type Colours } from "./renderText.ts";
-import type { Sources } from "./sources.ts";
+import { helpOf, labelOf, type Diagnostic, type Severity } from "./diagnostic.ts";
+import { coloursFor, count, WIDTH, wrap, type Colours } from "./renderText.ts";
+import type { Sources } from "./sourceFiles.ts";
 
-/** A frame around more lines than this shows where the span begins, not all of it. */
-const LONGEST_FRAME = 8;
+/** A code frame shows only the first line of a span that has more lines than this. */
+const MAX_FRAME_LINES = 3;
 
-/** One diagnostic: what, where, what else matters, what would go wrong, and what to do. */
-export function renderDiagnostic(diagnostic: Diagnostic, sources: Sources, colour: boolean): string {
+/** The largest indentation of a label that does not fit beside its underline. */
+const MAX_LABEL_INDENT = 40;
+
+const SEVERITIES: readonly Severity[] = ["error", "warning", "hint"];
+
+const SEVERITY_COLOURS = { error: "red", warning: "yellow", hint: "blue" } as const;
+
+export interface RenderOptions {
+  /** @defaultValue false */
+  readonly colour?: boolean;
+  /**
+   * Also shows why the other rules refused the step.
+   *
+   * @defaultValue false
+   */
+  readonly verbose?: boolean;
+}
+
+/** A span to underline, and the text to put beside it. */
+interface Annotation {
+  readonly span: Span;
+  readonly label: string;
+  readonly marker: "^" | "-";
+  readonly paint: (text: string) => string;
+}
+
+/** Renders the headline, the labelled code frames, the notes, the help and the fixes of one diagnostic. */
+export function renderDiagnostic(
+  diagnostic: Diagnostic,
+  sources: Sources,
+  { colour = false, verbose = false }: RenderOptions = {},
+): string {
   const c = coloursFor(colour);
-  const { name, help } = catalog[diagnostic.code];
-  const heading = `${severityColour(diagnostic.severity, c)(diagnostic.severity)} ${c.bold(`${diagnostic.code} ${name}`)}`;
-  const related = diagnostic.related.map(({ message, span }) =>
-    [wrap(message, "  "), indented(renderPlace(span, 0, sources, colour), "  ")].join("\n"),
-  );
-  const story = diagnostic.scenario.map((line, i) => wrap(`${String(i + 1)}. ${line}`, "  ", "     "));
-  // That a warning can be disabled is nothing to repeat below each.
-  const fixes = diagnostic.fixes.filter(({ disables }) => disables !== true);
+  const { code, severity, message, span, related, scenario, fixes } = diagnostic;
+  const otherRefusals = verbose ? (diagnostic.otherRefusals ?? []) : [];
+  const paint = c[SEVERITY_COLOURS[severity]];
+  const gutter = Math.max(...[diagnostic, ...related, ...otherRefusals].map((one) => String(one.span.endLine).length));
+  const frame = (annotation: Annotation): string => renderFrame(annotation, gutter, sources, c);
+  const secondary = (at: Span, label: string): string => frame({ span: at, label, marker: "-", paint: c.cyan });
+  const tagged = (tag: string, text: string): string =>
+    c.bold(`${tag}:`) + wrap(text, " ".repeat(tag.length + 2)).slice(tag.length + 1);
   return [
-    [heading, wrap(diagnostic.message)].join("\n"),
-    indented(renderPlace(diagnostic.span, 2, sources, colour), "  "),
-    ...related,
-    ...(story.length === 0 ? [] : [["What would go wrong:", ...story].join("\n")]),
-    wrap(`What to do: ${diagnostic.help ?? help}`),
-    ...(fixes.length === 0 ? [] : [fixes.map(({ title }) => wrap(`fix: ${title}`, "", "     ")).join("\n")]),
-    c.dim(`riven explain ${diagnostic.code} tells more.`),
+    `${paint(severity)} ${c.bold(`${code} ${catalog[code].name}: ${message}`)}`,
+    frame({ span, label: labelOf(diagnostic), marker: "^", paint }),
+    ...related.map((one) => secondary(one.span, one.message)),
+    ...scenario.map((note) => tagged("note", note)),
+    tagged("help", helpOf(diagnostic)),
+    // Every warning can be suppressed, so listing that fix would only add noise.
+    ...fixes.filter(({ suppresses }) => suppresses !== true).map(({ title }) => tagged("fix", title)),
+    ...otherRefusals.flatMap((one) => [tagged("also", one.message), secondary(one.span, "")]),
+  ].join("\n");
+}
+
+/** Renders diagnostics in order of severity, followed by their count. Returns an empty string if there are none. */
+export function renderDiagnostics(
+  diagnostics: readonly Diagnostic[],
+  sources: Sources,
+  options: RenderOptions = {},
+): string {
+  const ordered = SEVERITIES.flatMap((severity) => diagnostics.filter((one) => one.severity === severity));
+  const [first] = ordered;
+  if (first === undefined) return "";
+  const hasHidden = options.verbose !== true && ordered.some(({ otherRefusals = [] }) => otherRefusals.length > 0);
+  const pointers = [
+    `Run \`riven explain ${first.code}\` for an explanation and an example.`,
+    ...(hasHidden ? ["Run `riven check --verbose` to see why the other rules do not apply."] : []),
+  ];
+  return [
+    ...ordered.map((diagnostic) => renderDiagnostic(diagnostic, sources, options)),
+    coloursFor(options.colour ?? false).dim(pointers.join("\n")),
+    countDiagnostics(diagnostics),
   ].join("\n\n");
 }
 
-/** All diagnostics, the most serious first, and a line that counts them. Empty when there are none. */
-export function renderDiagnostics(diagnostics: readonly Diagnostic[], sources: Sources, colour: boolean): string {
-  if (diagnostics.length === 0) return "";
-  const ordered = severities.flatMap((severity) =>
-    diagnostics.filter((diagnostic) => diagnostic.severity === severity),
-  );
-  return [
-    ...ordered.map((diagnostic) => renderDiagnostic(diagnostic, sources, colour)),
-    countDiagnostics(diagnostics),
-  ].join("\n\n\n");
-}
-
-/** `2 errors, 1 hint` */
+/** Counts diagnostics by severity, as in `2 errors, 1 hint`. */
 export function countDiagnostics(diagnostics: readonly Diagnostic[]): string {
-  return severities
-    .map((severity) => ({ severity, n: diagnostics.filter((diagnostic) => diagnostic.severity === severity).length }))
+  return SEVERITIES.map((severity) => ({ severity, n: diagnostics.filter((one) => one.severity === severity).length }))
     .filter(({ n }) => n > 0)
     .map(({ severity, n }) => count(n, severity))
     .join(", ");
 }
 
-const severities: readonly Severity[] = ["error", "warning", "hint"];
-
-function renderPlace(span: Span, context: number, sources: Sources, colour: boolean): string {
-  const { cyan } = coloursFor(colour);
+/** Renders the location of a span, then its source lines, dedented and underlined. */
+function renderFrame({ span, label, marker, paint }: Annotation, gutter: number, sources: Sources, c: Colours): string {
   const file = sources.name(span.file);
   const text = sources.text(span.file);
-  if (text === undefined) return cyan(file);
-  return `${cyan(printPlace({ ...span, file }))}\n${frame(span, context, text, colour)}`;
+  if (text === undefined) return `  ${c.dim("-->")} ${file}${label === "" ? "" : `: ${paint(label)}`}`;
+
+  const lastLine = span.endLine - span.line < MAX_FRAME_LINES ? span.endLine : span.line;
+  // A tab becomes one space, so that columns and underlines agree.
+  const lines = text
+    .split(/\r?\n/)
+    .slice(span.line - 1, lastLine)
+    .map((line) => line.replaceAll("\t", " ").trimEnd());
+  const dedent = Math.min(span.column - 1, ...lines.filter((line) => line !== "").map(indentOf));
+  const row = (number: string, content: string): string =>
+    `  ${c.dim(`${number.padStart(gutter)} |`)} ${content}`.trimEnd();
+  const width = WIDTH - gutter - "   | ".length;
+
+  const rows = lines.flatMap((line, i) => {
+    const number = span.line + i;
+    const start = i === 0 ? span.column - 1 : Math.max(dedent, indentOf(line));
+    const end = number === span.endLine ? span.endColumn - 1 : line.length;
+    const underline = " ".repeat(start - dedent) + marker.repeat(Math.max(1, end - start));
+    const below = i === lines.length - 1 ? placeLabel(underline, label, width) : [underline];
+    return [row(String(number), line.slice(dedent)), ...below.map((content) => row("", paint(content)))];
+  });
+  return [`  ${c.dim("-->")} ${printPlace({ ...span, file })}`, ...rows].join("\n");
 }
 
-function frame(span: Span, context: number, text: string, colour: boolean): string {
-  const whole = span.endLine - span.line < LONGEST_FRAME;
-  const end = whole ? { line: span.endLine, column: span.endColumn } : undefined;
-  return codeFrameColumns(
-    text,
-    { start: { line: span.line, column: span.column }, ...(end === undefined ? {} : { end }) },
-    { linesAbove: context, linesBelow: context, highlightCode: colour, forceColor: colour },
-  );
+/** Puts the label beside the underline if it fits in `width` columns, and below it otherwise. */
+function placeLabel(underline: string, label: string, width: number): readonly string[] {
+  if (label === "") return [underline];
+  if (underline.length + 1 + label.length <= width && !label.includes("\n")) return [`${underline} ${label}`];
+  const indent = " ".repeat(Math.min(indentOf(underline), MAX_LABEL_INDENT));
+  return [underline, ...wrap(label, indent, indent, width).split("\n")];
 }
 
-function severityColour(severity: Severity, c: Colours): (text: string) => string {
-  switch (severity) {
-    case "error":
-      return c.red;
-    case "warning":
-      return c.yellow;
-    case "hint":
-      return c.blue;
-  }
+function indentOf(line: string): number {
+  return line.length - line.trimStart().length;
 }

@@ -1,13 +1,13 @@
-/** Diagnostics for programs. The keys are public and documented in docs/reference/cli.md: add to them, never rename. */
+/** The JSON form of diagnostics. Its keys are public, and documented in docs/reference/cli.md. */
 import type { Span } from "../model/span.ts";
 import { catalog } from "./catalog.ts";
-import type { Diagnostic } from "./diagnostic.ts";
+import { helpOf, labelOf, type Diagnostic, type Related } from "./diagnostic.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** A diagnostic as plain JSON; what is undefined becomes null. `name` says how a file is called, as in the text form. */
+/** Converts a diagnostic to JSON, with every key present. `name` maps the file of a span to the path to print. */
 export function diagnosticToJson(diagnostic: Diagnostic, name: (file: string) => string): Json {
-  const place = (span: Span): Json => ({
+  const spanToJson = (span: Span): Json => ({
     file: name(span.file),
     start: span.start,
     end: span.end,
@@ -16,20 +16,23 @@ export function diagnosticToJson(diagnostic: Diagnostic, name: (file: string) =>
     endLine: span.endLine,
     endColumn: span.endColumn,
   });
+  const located = ({ message, span }: Related): Json => ({ message, span: spanToJson(span) });
   return {
     code: diagnostic.code,
     name: catalog[diagnostic.code].name,
     severity: diagnostic.severity,
     message: diagnostic.message,
-    span: place(diagnostic.span),
-    related: diagnostic.related.map(({ message, span }) => ({ message, span: place(span) })),
+    span: spanToJson(diagnostic.span),
+    label: labelOf(diagnostic),
+    related: diagnostic.related.map(located),
+    otherRefusals: (diagnostic.otherRefusals ?? []).map(located),
     scenario: diagnostic.scenario,
-    help: diagnostic.help ?? null,
-    fixes: diagnostic.fixes.map(({ title, edits, promises, disables }) => ({
+    help: helpOf(diagnostic),
+    fixes: diagnostic.fixes.map(({ title, edits, addsAssumption, suppresses }) => ({
       title,
-      promises: promises === true,
-      disables: disables === true,
-      edits: edits.map(({ span, newText }) => ({ span: place(span), newText })),
+      addsAssumption: addsAssumption === true,
+      suppresses: suppresses === true,
+      edits: edits.map(({ span, newText }) => ({ span: spanToJson(span), newText })),
     })),
   };
 }

@@ -1,4 +1,4 @@
-/** Rows of equal length as lines: the first column to the left, the others, which are numbers, to the right. */
+/** Renders rows of equal length. The first column is left-aligned; the others hold numbers and are right-aligned. */
 export function renderTable(rows: readonly (readonly string[])[], indent = ""): string {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? "").length)));
   return rows

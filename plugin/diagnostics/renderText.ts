@@ -1,34 +1,34 @@
-/** Text for terminals. */
 import pc from "picocolors";
 
 export type Colours = ReturnType<typeof pc.createColors>;
 
-/** Colours that are there, or that change nothing. */
+/** Returns the colour functions. If `enabled` is false, they return their input unchanged. */
 export function coloursFor(enabled: boolean): Colours {
   return pc.createColors(enabled);
 }
 
-const WIDTH = 100;
+/** The width of terminal output, in columns. */
+export const WIDTH = 100;
 
 /**
- * Breaks prose into lines of at most {@link WIDTH} characters. Lines that the text breaks itself stay broken.
+ * Wraps prose at `width` columns, and preserves existing line breaks.
  *
- * @param following The indentation of the lines that a line is continued on.
+ * @param following The indentation of continuation lines.
  */
-export function wrap(text: string, indent = "", following = indent): string {
+export function wrap(text: string, indent = "", following = indent, width = WIDTH): string {
   return text
     .split("\n")
-    .map((line) => wrapLine(line, indent, following))
+    .map((line) => wrapLine(line, indent, following, width))
     .join("\n");
 }
 
-function wrapLine(line: string, indent: string, following: string): string {
+function wrapLine(line: string, indent: string, following: string, width: number): string {
   const [first = "", ...words] = line.split(" ");
   const lines: string[] = [];
   let current = indent + first;
   for (const word of words) {
     const longer = `${current} ${word}`;
-    if (longer.length > WIDTH) {
+    if (longer.length > width) {
       lines.push(current);
       current = following + word;
     } else {
@@ -38,12 +38,12 @@ function wrapLine(line: string, indent: string, following: string): string {
   return [...lines, current].join("\n").trimEnd();
 }
 
-/** Every line but empty ones, moved to the right. */
+/** Indents every non-empty line. */
 export function indented(text: string, by: string): string {
   return text.replace(/^(?=.)/gm, by);
 }
 
-/** `1 diagnostic`, `2 diagnostics` */
+/** Prints a number with its noun, as in `1 error` or `2 errors`. */
 export function count(n: number, one: string, many = `${one}s`): string {
   return `${String(n)} ${n === 1 ? one : many}`;
 }

@@ -1,8 +1,15 @@
 import { readFileSync } from "node:fs";
 import { isAbsolute, join, relative, sep } from "node:path";
-import type { Sources } from "./sources.ts";
 
-/** Sources on disk: spans name them relative to `root`, people see them relative to `cwd`. */
+/** Resolves the file of a span for rendering. */
+export interface Sources {
+  /** Returns the text of the file, or undefined if there is none, as for a folder. */
+  readonly text: (file: string) => string | undefined;
+  /** Returns the path to print. */
+  readonly name: (file: string) => string;
+}
+
+/** Reads sources from disk. Paths in spans are relative to `root`, and are printed relative to `cwd`. */
 export function sourceFiles(root: string, cwd: string): Sources {
   const texts = new Map<string, string | undefined>();
   const path = (file: string): string => (isAbsolute(file) ? file : join(root, file));
@@ -15,10 +22,10 @@ export function sourceFiles(root: string, cwd: string): Sources {
   };
 }
 
-/** The text of a file; undefined for what is none (diagnostics about a missing or unreadable folder name that). */
+/** Returns undefined if `path` is not a readable file. Some diagnostics point at a folder, which may be missing. */
 function readText(path: string): string | undefined {
   try {
-    // Offsets count from after a byte order mark.
+    // Span offsets do not count the byte order mark.
     return readFileSync(path, "utf8").replace(/^\uFEFF/, "");
   } catch {
     return undefined;

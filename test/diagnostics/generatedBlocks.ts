@@ -15,7 +15,7 @@ export function refreshedPage(code: Code, { markdown, wrong }: DiagnosticPage): 
   const { name, severity, group } = catalog[code];
   const diagnostic = checkExample(wrong).find((one) => one.code === code);
   if (diagnostic === undefined) throw new Error(`The wrong example does not produce ${code}.`);
-  const output = renderDiagnostic(diagnostic, { text: (path) => wrong.files[path], name: (path) => path }, false);
+  const output = renderDiagnostic(diagnostic, { text: (path) => wrong.files[path], name: (path) => path });
   return markdown
     .replace(/^# .*/, `# ${code} ${name}`)
     .replace(/^_\w+, \w+_$/m, `_${severity}, ${group}_`)

@@ -65,7 +65,7 @@ function adapt(text: string, file: string, options: RivenOptions): AdaptedModule
   const built = adaptation.folders.map((folder) => protocols.build(folder));
   for (const { root, diagnostics } of built) {
     const errors = diagnostics.filter(({ severity }) => severity === "error");
-    if (errors.length > 0) throw new Error(renderDiagnostics(errors, sourceFiles(root, process.cwd()), false));
+    if (errors.length > 0) throw new Error(renderDiagnostics(errors, sourceFiles(root, process.cwd())));
   }
   return adaptation.adapt(built);
 }

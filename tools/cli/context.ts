@@ -33,7 +33,7 @@ export function withSharedOptions(command: Command): Command {
   return command
     .option("--json", "print one JSON object instead of text (docs/reference/cli.md lists its keys)")
     .option("--no-color", "plain text; also when NO_COLOR is set or the output is not a terminal")
-    .option("--verbose", "say what is being done, also when nobody watches");
+    .option("--verbose", "log progress to standard error, and show why every rule refused a step");
 }
 
 /** Performs a command and prints its outcome. Returns the exit code. */
@@ -44,10 +44,11 @@ export async function perform(
 ): Promise<number> {
   const options = command.opts<SharedOptions>();
   const colour = options.color && io.colour && options.json === undefined;
-  const line = progressLine(io, options.verbose === true);
+  const verbose = options.verbose === true;
+  const line = progressLine(io, verbose);
   const show = (outcome: Outcome): void => {
     line.end();
-    const diagnostics = renderDiagnostics(outcome.diagnostics, sourceFiles(outcome.root, io.cwd), colour);
+    const diagnostics = renderDiagnostics(outcome.diagnostics, sourceFiles(outcome.root, io.cwd), { colour, verbose });
     const parts = [diagnostics, outcome.text].filter((part) => part !== "");
     if (parts.length > 0) io.out(`${parts.join("\n\n")}\n`);
   };

@@ -4,7 +4,6 @@
  */
 import { catalog, type Code } from "../catalog.ts";
 import { createDiagnostic } from "../createDiagnostic.ts";
-import type { DiagnosticEntry } from "../entry.ts";
 import type { Diagnostic, Fix } from "../diagnostic.ts";
 import { nearestName } from "../nearestName.ts";
 import type { DisablingComment, Word } from "./disablingComment.ts";
@@ -64,8 +63,7 @@ function codeNamed(text: string): Code | undefined {
 }
 
 function isError(code: Code): boolean {
-  const entry: DiagnosticEntry = catalog[code];
-  return entry.severity === "error";
+  return catalog[code].severity === "error";
 }
 
 function printCode(code: Code): string {
@@ -121,7 +119,7 @@ function withoutReason({ span, words, removal }: DisablingComment, codes: number
   const reason = words[codes];
   const fixes: readonly Fix[] =
     reason === undefined
-      ? [{ title: "Remove the comment, so that the diagnostic is shown again", edits: [removal], disables: true }]
+      ? [{ title: "Remove the comment, so that the diagnostic is shown again", edits: [removal], suppresses: true }]
       : [
           {
             title: "Put `--` before the reason",

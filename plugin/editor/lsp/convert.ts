@@ -81,7 +81,7 @@ export function quickFixOf(
   published: LspDiagnostic | undefined,
   target: EditTarget,
 ): CodeAction {
-  const isBest = diagnostic.fixes.find(({ disables }) => disables !== true) === fix && fix.promises !== true;
+  const isBest = diagnostic.fixes.find(({ suppresses }) => suppresses !== true) === fix && fix.addsAssumption !== true;
   return {
     title: fix.title,
     kind: CodeActionKind.QuickFix,

@@ -29,7 +29,7 @@ export function convertDiagnostic(
     category: categoryOf(diagnostic.severity),
     code,
     source: "riven",
-    messageText: `${messageOf(diagnostic)}\n\n\`npx riven explain ${diagnostic.code}\` tells more.`,
+    messageText: `${messageOf(diagnostic)}\n\nRun \`npx riven explain ${diagnostic.code}\` for details.`,
     relatedInformation: diagnostic.related.map(({ message, span }) => ({
       file: program.getSourceFile(posix.join(root, span.file)),
       start: span.start,

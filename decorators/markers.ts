@@ -218,10 +218,21 @@ type Mark = (marks: Marks, name: string) => void;
 
 function markField(decorator: string, mark: Mark): FieldMarker {
   return (target: object | undefined, context: MemberContext): void => {
-    if (typeof target === "function") {
+    const isStandard = typeof context === "object";
+    if (isStandard ? context.static : typeof target === "function") {
       throw new TypeError(`${decorator} belongs on a field of an instance, not on a static one.`);
     }
-    mark(marksToExtend(decorator, target, context), memberName(decorator, context));
+    const name = memberName(decorator, context);
+    if (isStandard && context.kind !== "field") {
+      throw new TypeError(`${decorator} belongs on a plain field, but ${name} is declared as ${context.kind}.`);
+    }
+    // The runtime cannot reach a `#private` field, and reserves names of that form for its own entries in the log.
+    if (name.startsWith("#")) {
+      throw new TypeError(
+        `${decorator} cannot be used on ${name}. Declare the field with \`private\` instead of \`#\`.`,
+      );
+    }
+    mark(marksToExtend(decorator, target, context), name);
   };
 }
 

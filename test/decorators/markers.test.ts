@@ -210,3 +210,16 @@ describe("markers", () => {
     expect(() => Every(milliseconds)).toThrow(RangeError);
   });
 });
+
+describe("@Durable on a member that the runtime cannot store", () => {
+  const field = { kind: "field", name: "counts", static: false, private: false, metadata: {} };
+
+  it.each<[string, object, RegExp]>([
+    ["a #private field", { name: "#counts", private: true }, /cannot be used on #counts/],
+    ["a static field", { static: true }, /static/],
+    ["a symbol-named field", { name: Symbol("counts") }, /symbol/],
+    ["an auto-accessor", { kind: "accessor" }, /belongs on a plain field/],
+  ])("throws for %s", (_, member, reason) => {
+    expect(() => Durable()(undefined, { ...field, ...member } as ClassFieldDecoratorContext)).toThrow(reason);
+  });
+});

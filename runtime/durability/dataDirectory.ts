@@ -6,7 +6,7 @@ import { lockDirectory } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";
 import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
-import { logPath } from "../storage/instanceDirectory.ts";
+import { checkLogPaths, logPath } from "../storage/instanceDirectory.ts";
 import { layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
 import { identifyLog, markLogs } from "../storage/logMark.ts";
 import { DamagedLogError } from "../storage/readLog.ts";
@@ -39,6 +39,9 @@ export interface DataDirectory {
  */
 export async function takeDataDirectory(deployment: Deployment, path: string | undefined): Promise<DataDirectory> {
   if (path === undefined) {
+    const isDurable = ({ role }: InstanceAddress): boolean =>
+      deployment.roles.get(role)?.components.some(({ durable }) => durable.length > 0) === true;
+    checkLogPaths(deployment.instances.filter(isDurable));
     const nothing = (): void => undefined;
     return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
   }

@@ -7,11 +7,22 @@
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+} from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join, resolve } from "node:path";
 
-const LOCK = "lock";
+/** Role names are percent-encoded in paths, so no directory of logs begins with `@`. */
+const LOCK = "@lock";
 /** The longest socket address on every platform is 103 bytes. Node truncates longer ones silently. */
 const LONGEST_DIRECTORY_BYTES = 60;
 
@@ -37,7 +48,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
       // Exclusive: a worker of node:cluster would otherwise have its primary listen.
       await once(server.listen({ path: join(short, draft, name), exclusive: true, writableAll: true }), "listening");
       while (!succeeds(() => renameSync(join(directory, draft), lock), "ENOTEMPTY", "EEXIST", "ENOTDIR")) {
-        if (await removeStaleLock(join(short, LOCK))) continue;
+        if (await removeStaleLock(join(short, LOCK), directory)) continue;
         throw new Error(`Another run uses the data in ${directory}. Stop it first, or give another data directory.`);
       }
     });
@@ -62,16 +73,21 @@ export function holdLock(server: Server): void {
 }
 
 /** Removes what a dead holder left. @returns false when the holder is alive. */
-async function removeStaleLock(lock: string): Promise<boolean> {
-  // A plain file is no lock. Unlinking fails on the directory that a faster contender has put in its place.
-  succeeds(() => unlinkSync(lock), "ENOENT", "EISDIR", "EPERM");
+async function removeStaleLock(lock: string, directory: string): Promise<boolean> {
+  if (lstatSync(lock, { throwIfNoEntry: false })?.isDirectory() === false) throw notALock(directory);
   const names: string[] = [];
   succeeds(() => names.push(...readdirSync(lock)), "ENOENT");
   for (const name of names) {
-    if (await isListening(join(lock, name))) return false;
-    rmSync(join(lock, name), { recursive: true, force: true });
+    const path = join(lock, name);
+    if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === false) throw notALock(directory);
+    if (await isListening(path)) return false;
+    succeeds(() => unlinkSync(path), "ENOENT");
   }
   return true;
+}
+
+function notALock(directory: string): Error {
+  return new Error(`${join(directory, LOCK)} is reserved for the lock, but is or contains another file. Move it away.`);
 }
 
 /** Treats every doubt as a live holder: a stopped process whose backlog is full answers EAGAIN. */

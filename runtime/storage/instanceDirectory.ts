@@ -42,3 +42,28 @@ function namesIn(directory: string): readonly string[] {
 function fileName(text: string): string {
   return encodeURIComponent(text).replaceAll(/^\.+$/g, (dots) => "%2E".repeat(dots.length));
 }
+
+/** The names that the runtime uses at the top of a data directory. No class declaration can have one. */
+const RESERVED_NAME = /^(?:layout\.json|exchange\.|backup-\d)/i;
+
+/**
+ * Checks that every instance gets a directory of its own, even on a case-insensitive file system.
+ *
+ * @throws Error when a name is empty or reserved, or differs from another only in case.
+ */
+export function checkLogPaths(instances: readonly InstanceAddress[]): void {
+  const pathsByLowerCase = new Map<string, string>();
+  for (const instance of instances) {
+    const segments = logPath(instance).split("/");
+    if (segments.includes("") || RESERVED_NAME.test(instance.role)) {
+      throw new Error(`${segments.join("/")} cannot be the path of a log: a name is empty or reserved. Rename it.`);
+    }
+    for (const path of segments.map((_, index) => segments.slice(0, index + 1).join("/"))) {
+      const other = pathsByLowerCase.get(path.toLowerCase()) ?? path;
+      if (other !== path) {
+        throw new Error(`${other} and ${path} would share a directory on a case-insensitive file system. Rename one.`);
+      }
+      pathsByLowerCase.set(path.toLowerCase(), path);
+    }
+  }
+}

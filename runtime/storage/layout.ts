@@ -10,7 +10,7 @@ import type { DeployedComponent, DeployedRole, Deployment } from "../system/depl
 import type { InstanceAddress } from "../wire/address.ts";
 import { digest } from "../routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
-import { findLogs } from "./instanceDirectory.ts";
+import { checkLogPaths, findLogs } from "./instanceDirectory.ts";
 import type { LogMark } from "./logMark.ts";
 
 export const LAYOUT_FILE = "layout.json";
@@ -58,6 +58,7 @@ export function componentName({ role, id, component }: Omit<InstanceAddress, "pa
  * @param stored supplies what the deployment cannot know: the logs, the migrations, and the types if it has no schema
  */
 export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
+  checkLogPaths(deployment.instances.filter(({ role }) => deployment.roles.get(role)?.external === false));
   const components = [...deployment.roles.values()].flatMap((role) =>
     role.external
       ? []
@@ -205,6 +206,8 @@ export type DataProblem =
   | { readonly kind: "foreign"; readonly text: string }
   /** A log is missing, damaged or not the recorded one. `riven cluster replace` gives it up. */
   | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
+  /** A partition has yet to apply a decision that this deployment cannot deliver. A run of the old version resolves this. */
+  | { readonly kind: "pending"; readonly text: string }
   /** The durable fields of a role have changed. `riven migrate` converts them. */
   | { readonly kind: "changed"; readonly text: string; readonly role: string }
   /** State is not on the partitions that own it. `riven repartition` moves it. */

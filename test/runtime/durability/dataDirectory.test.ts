@@ -88,6 +88,15 @@ describe("a data directory", () => {
     );
   });
 
+  it.each<[readonly string[], RegExp]>([
+    [["east", "East"], /Vault\/east and Vault\/East would share a directory/],
+    [[""], /a name is empty or reserved/],
+  ])("refuses the node ids %j", async (ids, reason) => {
+    const colliding = deploy({ ...saving, roles: saving.roles.map((role) => ({ ...role, ids })) });
+    await expect(start(colliding, join(folder, "colliding"))).rejects.toThrow(reason);
+    await expect(takeDataDirectory(colliding, undefined)).rejects.toThrow(reason);
+  });
+
   it("has a place of its own for every instance, whatever its id", () => {
     const place = (id: string): string =>
       instanceDirectory("/data", { role: "Vault", id, component: "main", partition: 2 });

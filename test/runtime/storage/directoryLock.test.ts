@@ -47,9 +47,20 @@ it("counts while its holder lives, and goes to exactly one of many contenders af
   expect(readdirSync(path)).toEqual([]);
 });
 
-it("is not held by a file with the id of a live process", async () => {
-  const path = directory("file");
-  writeFileSync(join(path, "lock"), String(process.pid));
+it("leaves the logs of a role named lock alone", async () => {
+  const path = directory("role");
+  mkdirSync(join(path, "lock/lock-1/main.0"), { recursive: true });
   (await lockDirectory(path)).release();
-  expect(readdirSync(path)).toEqual([]);
+  expect(readdirSync(join(path, "lock/lock-1"))).toEqual(["main.0"]);
+});
+
+it("removes nothing but sockets from the place of the lock", async () => {
+  const [withFile, withContent] = [directory("file"), directory("content")];
+  writeFileSync(join(withFile, "@lock"), "");
+  mkdirSync(join(withContent, "@lock/notes"), { recursive: true });
+  for (const path of [withFile, withContent]) {
+    await expect(lockDirectory(path)).rejects.toThrow(/@lock is reserved for the lock/);
+    expect(readdirSync(path)).toEqual(["@lock"]);
+  }
+  expect(readdirSync(join(withContent, "@lock"))).toEqual(["notes"]);
 });

@@ -29,7 +29,7 @@ const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 *
 const DEEPEST = 32;
 
 export class DurableState {
-  readonly #names: readonly string[];
+  readonly names: readonly string[];
   readonly #own: readonly OwnState[];
   readonly #slots = new Map<string, FieldSlot>();
   readonly #place = new WritingPlace();
@@ -46,19 +46,19 @@ export class DurableState {
    */
   constructor(names: readonly string[], own: readonly OwnState[] = [], limits = SIZE_LIMITS) {
     this.#limits = limits;
-    this.#names = names;
+    this.names = names;
     this.#own = own;
     for (const { slot } of own) this.#slots.set(slot.name, slot);
   }
 
   /** Durable fields that have no slot yet. */
   get missing(): readonly string[] {
-    return this.#names.filter((name) => !this.#slots.has(name));
+    return this.names.filter((name) => !this.#slots.has(name));
   }
 
   /** Takes the slot of a field, if the field is durable. */
   adopt(slot: FieldSlot): void {
-    if (this.#names.includes(slot.name)) this.#slots.set(slot.name, slot);
+    if (this.names.includes(slot.name)) this.#slots.set(slot.name, slot);
   }
 
   watch(activity: StateActivity): void {
@@ -134,6 +134,11 @@ export class DurableState {
     return this.#checked(this.encodeSnapshot());
   }
 
+  /** Replaces the value of every durable field with a deep copy. */
+  copyFields(): void {
+    this.restore([this.#snapshot(new WeakMap()).record]);
+  }
+
   #checked(snapshot: Uint8Array): Uint8Array {
     const { snapshotBytes } = this.#limits;
     if (snapshot.length <= snapshotBytes) return snapshot;
@@ -157,7 +162,7 @@ export class DurableState {
    */
   restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean): void {
     const stored = replayFields(records);
-    if (trim !== undefined && this.#names.some((name) => !stored.has(name))) {
+    if (trim !== undefined && this.names.some((name) => !stored.has(name))) {
       const initial = replayFields([this.#snapshot(new WeakMap()).record]);
       for (const [name, value] of initial) if (!stored.has(name) && trim(name, value)) stored.set(name, value);
     }

@@ -12,6 +12,7 @@
  */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeForget } from "../../decorators/markers.ts";
+import { guardAliases } from "../durability/aliases.ts";
 import type { DurableState } from "../durability/durableState.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { containerOf, forgetEntries } from "../state/forgetting.ts";
@@ -38,6 +39,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const { observer, durable } = options;
   const forgets = describeForget(instance.constructor as RoleClass);
   const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0);
+  const initial = new Map<string, unknown>(
+    Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
+  );
   for (const [name, value] of stateOf(instance)) {
     const slot = installField(instance, name, value, tracker);
     durable?.state.adopt(slot);
@@ -48,6 +52,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       throw new Error(`${instance.constructor.name}.${name} is durable, and no state.`);
     durable?.state.adopt(installField(instance, name, undefined, tracker));
   }
+  if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
   installLateFields(instance, tracker);
   durable?.state.watch(tracker);
   const membrane = tracker.membraneOf(instance);

@@ -54,7 +54,9 @@ function describeVersion(version: Version): SystemDefinition & { readonly rewrit
       Reflect.set(this, field, initial);
     }
 
-    add = (): void => undefined;
+    add(): void {
+      return undefined;
+    }
   }
   const routes = {
     components: { [component]: { partitions: 3, partitioned: true, durable: [field], owners: { [field]: owner } } },

@@ -1,0 +1,95 @@
+/**
+ * Guards against second names for durable state that a constructor creates.
+ *
+ * Recovery puts new containers into the durable fields. Another reference to an initial container would be detached by
+ * that: writes through it would be lost, and reads would be stale. An alias that a handler creates is safe, because the log
+ * identifies containers by number, and a volatile field is initialised again at every start.
+ */
+import { contentOf, isLattice } from "../../decorators/lattice.ts";
+import { isBound } from "../state/membraneTracker.ts";
+import type { DurableState } from "./durableState.ts";
+
+/**
+ * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if a
+ * field holds a function, the durable fields get copies and the initial containers are revoked.
+ *
+ * @param fields The own properties of the instance, read before the membrane replaced them with accessors.
+ * @throws Error when a mutable container is reachable from a durable field and by any other path.
+ */
+export function guardAliases(className: string, fields: ReadonlyMap<string, unknown>, state: DurableState): void {
+  const owners = new Map<object, string>();
+  const refuseIfOwned = (value: object, field: string): void => {
+    const owner = owners.get(value);
+    if (owner === undefined) return;
+    const problem =
+      owner === field ? "holds the same mutable object twice" : `shares a mutable object with the field ${field}`;
+    throw new Error(
+      `The durable field ${className}.${owner} ${problem}. A restart could separate the two and lose writes. ` +
+        "Copy the object, or reach it through a getter.",
+    );
+  };
+  for (const field of state.names) {
+    walk(fields.get(field), (value) => {
+      refuseIfOwned(value, field);
+      if (isMutable(value)) owners.set(value, field);
+    });
+  }
+  if (owners.size === 0) return;
+
+  const closures: string[] = [];
+  for (const [field, root] of fields) {
+    if (state.names.includes(field)) continue;
+    walk(root, (value) => {
+      if (typeof value === "function") closures.push(field);
+      else refuseIfOwned(value, field);
+    });
+  }
+  if (closures.length === 0) return;
+  state.copyFields();
+  for (const [container, field] of owners) revoke(container, className, field);
+}
+
+/** Calls `visit` for every reference to an object or a function, and descends into each object once. */
+function walk(root: unknown, visit: (value: object) => void): void {
+  const seen = new Set<object>();
+  const pending = [root];
+  while (pending.length > 0) {
+    const value = pending.pop();
+    if (typeof value === "function") visit(value);
+    if (typeof value !== "object" || value === null || isBound(value)) continue;
+    visit(value);
+    if (seen.has(value)) continue;
+    seen.add(value);
+    for (const child of childrenOf(value)) pending.push(child);
+  }
+}
+
+function childrenOf(value: object): Iterable<unknown> {
+  if (ArrayBuffer.isView(value)) return [];
+  if (isLattice(value)) return [contentOf(value)];
+  if (value instanceof Map) return [...(value as Map<unknown, unknown>)].flat();
+  if (value instanceof Set) return value;
+  return Object.values(Object.getOwnPropertyDescriptors(value)).map((property): unknown => property.value);
+}
+
+function isMutable(value: object): boolean {
+  if (typeof value === "function") return false;
+  return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
+}
+
+/** Makes every use of a Map or a Set throw, and every write to a record or an array. Bytes cannot be protected. */
+function revoke(container: object, className: string, field: string): void {
+  if (ArrayBuffer.isView(container)) return;
+  if (container instanceof Map || container instanceof Set) {
+    const get = (): never => {
+      throw new TypeError(
+        `The initial value of the durable field ${className}.${field} is used under another name, which bypasses the log. ` +
+          `Use this.${field} instead of a captured reference.`,
+      );
+    };
+    for (const name of Reflect.ownKeys(Object.getPrototypeOf(container) as object)) {
+      if (name !== "constructor" && name !== Symbol.toStringTag) Object.defineProperty(container, name, { get });
+    }
+  }
+  Object.freeze(container);
+}

@@ -21,7 +21,7 @@ interface Input {
 }
 
 /** As it is written down. */
-type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array];
+export type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array];
 
 export class CoordinatorParticipant implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
@@ -82,7 +82,13 @@ export class CoordinatorParticipant implements Participant {
 
   recover(): void {
     const partitions = this.#partitions.length;
-    const earlier = new Map(this.#written.inputs.map(([round, input]) => [round, this.#read(input)]));
+    const earlier = new Map<number, Input>();
+    for (const [round, [handler, role, id, payload]] of this.#written.inputs) {
+      const from = this.#context.find({ role, id });
+      // `inspectData` has checked that every partition has applied a decision whose sender or handler is gone.
+      if (from === undefined || !this.methods.has(handler)) this.#written.drop(round);
+      else earlier.set(round, { handler, from, payload });
+    }
     this.#decisions = new Decisions(partitions, earlier);
     this.#repeats = this.#decisions.rounds;
     this.#coordinator = new Coordinator(partitions, this.#written.last);
@@ -121,6 +127,8 @@ export class CoordinatorParticipant implements Participant {
     if (done === undefined) return;
     if (this.own.length > 0 && this.#coordinator.underway + this.#decisions.rounds.length > 0) return;
     this.#onSettled = () => undefined;
+    // Removals normally share the record of the next decision. None will follow, so an empty activation writes them.
+    if (this.#written.flush()) this.#context.run(coordinationHandler("release", this.#component), () => undefined);
     done();
   }
 
@@ -180,13 +188,6 @@ export class CoordinatorParticipant implements Participant {
       this.#context.forward({ destination, handler, from, payload, internal: true, round });
     }
   }
-
-  #read([handler, role, id, payload]: WrittenInput): Input {
-    const from = this.#context.find({ role, id });
-    if (from === undefined)
-      return fail(this.#context.instance, `what is stored comes from ${role}/${id}, which is nobody`);
-    return { handler, from, payload };
-  }
 }
 
 /** What a partition says. */
@@ -236,6 +237,12 @@ class WrittenDecisions {
     this.#last.value = round;
     this.#touched.push(String(round));
     this.#hasNew = true;
+  }
+
+  /** Includes the pending removals in the next record, and returns whether there are any. */
+  flush(): boolean {
+    this.#hasNew ||= this.#touched.length > 0;
+    return this.#hasNew;
   }
 
   drop(round: number): void {

@@ -1,4 +1,5 @@
 /** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
+import type { WrittenInput } from "../coordination/coordinatorParticipant.ts";
 import { join } from "node:path";
 import type { Deployment } from "../system/deployment.ts";
 import { replayFields } from "./durableReplay.ts";
@@ -8,7 +9,7 @@ import { findMismatch } from "../schema/findMismatch.ts";
 import { isWidening, type ClosedSchema } from "../schema/isWidening.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
 import { inspectLog } from "../storage/fileLog.ts";
-import { addressOfLog } from "../storage/instanceDirectory.ts";
+import { addressOfLog, logPath } from "../storage/instanceDirectory.ts";
 import {
   compareComponents,
   compareMembers,
@@ -21,7 +22,7 @@ import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
 
 /** In the order in which problems must be resolved. */
-const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "changed", "misplaced"];
+const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
 
 /** Returns the problems, the most urgent first. */
 export function inspectData(deployment: Deployment, directory: string, stored: Layout): readonly DataProblem[] {
@@ -34,12 +35,15 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
     const text = now === undefined ? undefined : compareComponents(component, before, now);
     if (text !== undefined) problems.push({ kind: "misplaced", text, component });
   }
+  const fieldsByLog = new Map<string, ReadonlyMap<string, unknown>>();
   for (const path of stored.logs) {
     const instance = addressOfLog(path);
     const records = readRecords(directory, stored, path);
     if (records instanceof DamagedLogError) problems.push({ kind: "lost", text: records.message, instance });
     else {
-      for (const [field, value] of replayFields(records)) {
+      const fields = replayFields(records);
+      fieldsByLog.set(path, new Map([...fields].filter(([field]) => field.startsWith("#"))));
+      for (const [field, value] of fields) {
         const problem =
           inspectType(deployment, stored, wanted, instance, field, value) ??
           inspectPlaces(deployment, instance, field, value);
@@ -47,6 +51,7 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
       }
     }
   }
+  problems.push(...inspectDecisions(deployment, stored, fieldsByLog));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
@@ -54,6 +59,47 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
 export function readRecords(directory: string, stored: Layout, path: string): readonly Uint8Array[] | DamagedLogError {
   const manifest = identifyLog(directory, stored, path);
   return manifest instanceof DamagedLogError ? manifest : catchDamage(() => inspectLog(join(directory, path)));
+}
+
+/**
+ * Finds the stored decisions that some partition has not applied, and that the coordinator could not send again unchanged.
+ * Skipping one, or sending it in another node's name, would make the replicated fields diverge.
+ *
+ * @param fieldsByLog The runtime's own fields in each readable log.
+ */
+function inspectDecisions(
+  deployment: Deployment,
+  stored: Layout,
+  fieldsByLog: ReadonlyMap<string, ReadonlyMap<string, unknown>>,
+): readonly DataProblem[] {
+  return stored.logs.map(addressOfLog).flatMap((instance) => {
+    const { coordinator } = stored.components[componentName(instance)] ?? {};
+    if (coordinator === undefined) return [];
+    const applied = Number(fieldsByLog.get(logPath(instance))?.get("#round") ?? 0);
+    const log = fieldsByLog.get(logPath({ ...instance, component: coordinator, partition: 0 }));
+    const decisions = (log?.get("#decisions") ?? {}) as Readonly<Record<string, WrittenInput>>;
+    return Object.entries(decisions).flatMap(([round, input]): readonly DataProblem[] => {
+      const reason = Number(round) > applied ? findDeliveryProblem(deployment, instance, input) : undefined;
+      if (reason === undefined) return [];
+      return [{ kind: "pending", text: `${printInstance(instance)} has yet to apply round ${round}, but ${reason}` }];
+    });
+  });
+}
+
+function findDeliveryProblem(
+  { roles }: Deployment,
+  instance: InstanceAddress,
+  [name, senderRole, senderId, payload]: WrittenInput,
+): string | undefined {
+  const role = roles.get(instance.role);
+  const handler = role?.handlers.get(name);
+  if (role?.components[handler?.replicated?.component ?? -1]?.name !== instance.component) {
+    return `${instance.role}.${name} is no longer a replicated handler of ${instance.component}`;
+  }
+  const sender = roles.get(senderRole);
+  if (sender?.instances.has(senderId) !== true) return `its sender ${senderRole}/${senderId} is not part of this run`;
+  const problem = sender.external ? handler?.input?.read(senderRole, payload).problem : undefined;
+  return problem && `${instance.role}.${name} no longer accepts its message (${problem})`;
 }
 
 function typeOf({ types }: Layout, role: string, field: string): ClosedSchema | undefined {
@@ -142,6 +188,8 @@ export function describeProblems(
         problems.filter((problem) => problem.kind === "lost"),
         directory,
       );
+    case "pending":
+      return `${refusal} Start the system once with the previous code and number of clients, and stop it cleanly.`;
     case "changed":
       return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>`;
     case "misplaced":

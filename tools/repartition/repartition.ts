@@ -86,7 +86,8 @@ function findMisplaced(
     throw new Error(`There is no component ${only}. There are: ${[...names].join(", ")}.`);
   }
   const problems = inspectData(deployment, data, stored);
-  const others = problems.filter(({ kind }) => kind !== "misplaced");
+  // `endCoordination` refuses pending decisions, whether or not they can be delivered.
+  const others = problems.filter(({ kind }) => kind !== "misplaced" && kind !== "pending");
   const refusal = describeProblems(others, deployment, data);
   if (refusal !== undefined) throw others[0]?.kind === "lost" ? new RepartitionRefusal(refusal) : new Error(refusal);
   const misplaced = new Set(problems.flatMap((problem) => (problem.kind === "misplaced" ? problem.component : [])));

@@ -2,6 +2,7 @@
  * The class of external nodes that a relay speaks for: what the messages of the role have become for them. It stands
  * where the driver of a closed-loop client stands, so its messages are routed, stamped and put together like theirs.
  */
+import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import { NodeReference } from "../system/references.ts";
@@ -56,7 +57,7 @@ function createDriver(
     readonly id = currentBinding("relay").selfId;
     readonly #members = new Map(receivers.map(({ name, roleClass }) => [name, bind(roleClass)]));
 
-    request(): void {
+    [requestMethodOf(external.roleClass)](): void {
       const { to, handler, payload } = next();
       try {
         this.#members.get(to.role)?.at(to.id)[handler]?.(payload);

@@ -1,7 +1,7 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
-import { readClassParts } from "./component/classParts.ts";
+import { readClassLayout } from "./component/classLayout.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { emitIndex } from "./emitIndex.ts";
@@ -14,15 +14,15 @@ import { gatherRoleText } from "./component/roleText.ts";
 import { importEnding, type ImportEnding } from "./text/specifiers.ts";
 
 /**
- * Writes a rewritten protocol out as TypeScript: a class with its source map for every component of the roles that a
- * plan touches, `routing.ts` and `index.ts`. Equal input gives equal bytes.
+ * Emits a rewritten protocol as TypeScript: a class and a source map for every component of each rewritten role,
+ * `routing.ts` and `index.ts`. The output is deterministic.
  *
- * @param options.folder Where the files go, relative to the project's root, with forward slashes.
- * @param options.ending How relative imports end when the protocol has none to learn from; `.ts` unless said.
+ * @param options.folder The output folder, relative to the project root, with forward slashes.
+ * @param options.ending The extension of relative imports, if the protocol has none to imitate. The default is `.ts`.
  * @param options.viaPackage Redirects imports that would reach into another package by a relative path.
- * @param options.messages Digest of the types of all messages, by which two ends of a connection know that they were built alike.
- * @param options.schema Written to `schema.ts`, and exported through `index.ts`.
- * @throws EmissionError when the author's text does not allow it: a role that is not exported, for instance.
+ * @param options.messages A digest of all message types, which both ends of a connection compare.
+ * @param options.schema Written to `schema.ts` and exported from `index.ts`.
+ * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
 export function emitComponents(
   protocol: Protocol,
@@ -55,8 +55,8 @@ export function emitComponents(
   const membersOf = (role: Role, component: Component): ReadonlySet<string> => {
     const text = texts.get(role.name);
     const shifted = text?.rewritten.components.find(({ name }) => name === component.name);
-    if (text === undefined || shifted === undefined) return new Set(role.fields.map(({ name }) => name)); // the author's own class
-    const parts = readClassParts(text.role, text.module, text.source);
+    if (text === undefined || shifted === undefined) return new Set(role.fields.map(({ name }) => name)); // the role is not rewritten
+    const parts = readClassLayout(text.role, text.module, text.source);
     return selectCode(text.role, text.rewritten, shifted, parts, text.source).needed;
   };
   return [

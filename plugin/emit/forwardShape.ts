@@ -1,38 +1,40 @@
 /**
- * What travels in a forward. The sending component, the receiving one and the routing table each need to know, so it
- * is decided once: the values that the moved statement uses, narrowed to their columns, plus the columns that the
- * forward is routed by.
+ * Decides which values a forward captures, so that the sender, the receiver and the routing table agree. A forward
+ * captures the values that the moved statement uses, narrowed to the columns used, and the columns of its routing key.
  */
-import { columnsOf,type Forward,type RoutingKey } from "../model/component.ts";
-import { findColumn,type Handler } from "../model/protocol.ts";
+import { columnsOf,type Component,type Forward,type RoutingKey } from "../model/component.ts";
+import { findColumn,findHandler,type Handler,type Role } from "../model/protocol.ts";
 import type { LocalUse,Region } from "../model/effect.ts";
 import { contains } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printAccess,printPropertyName } from "./text/names.ts";
 import { propertiesOf } from "./text/typeLiteral.ts";
 
-/** A local name whose value travels. */
-export interface Travelling {
+/** A local variable or parameter that a forward captures. */
+export interface CapturedValue {
   readonly name: string;
   readonly type: string;
-  /** The properties that travel; undefined when the value travels whole. */
-  readonly columns: readonly TravellingColumn[] | undefined;
-  /** The payload path that the value is known to be; undefined when it is something else. */
+  /** Undefined when the whole value is captured. */
+  readonly columns: readonly CapturedColumn[] | undefined;
+  /** The path of the value in the handler's payload; undefined when it does not come from the payload. */
   readonly path: readonly string[] | undefined;
-  /** The moved statement uses it; otherwise it travels for the sake of the route alone. */
+  /** False when the value is captured only for routing. */
   readonly used: boolean;
 }
 
-export interface TravellingColumn {
+export interface CapturedColumn {
   readonly name: string;
-  /** It may be missing; undefined: not known, because the value is not part of a payload. */
+  /** Undefined when unknown, because the value does not come from the payload. */
   readonly optional: boolean | undefined;
-  /** Its type, where that is narrower at the moved statement than its declaration. */
+  /** Set when the type at the moved statement is narrower than the declared type. */
   readonly type: string | undefined;
 }
 
-/** A node under a local name: its id travels, and is looked up again among the peers of `field`. */
-export interface TravellingNode {
+/**
+ * A local reference to a node. The forward carries its id, and the receiver looks the id up in the `peers` field
+ * `field`.
+ */
+export interface CapturedNode {
   readonly name: string;
   readonly idName: string;
   readonly field: string;
@@ -40,16 +42,16 @@ export interface TravellingNode {
 
 export interface ForwardShape {
   readonly forward: Forward;
-  readonly values: readonly Travelling[];
-  readonly nodes: readonly TravellingNode[];
-  /** The original sender, when the moved statement uses it. It travels with every forward anyway. */
+  readonly values: readonly CapturedValue[];
+  readonly nodes: readonly CapturedNode[];
+  /** The original sender, if the moved statement uses it. The runtime attaches it to every forward. */
   readonly sender: { readonly name: string; readonly type: string } | undefined;
 }
 
 /**
- * @param handler The handler that the forward was cut out of.
- * @param key What the forward is routed by, in columns of the handler's message.
- * @throws EmissionError when a routing column is out of reach of the moved statement.
+ * @param handler The handler that contains the moved statement.
+ * @param key The forward's routing key, in terms of the handler's payload.
+ * @throws EmissionError when a routing column is not in scope at the moved statement.
  */
 export function shapeForward(handler: Handler, forward: Forward, key: RoutingKey): ForwardShape {
   for (const { name, type } of [
@@ -62,18 +64,18 @@ export function shapeForward(handler: Handler, forward: Forward, key: RoutingKey
       forward.region,
     );
   }
-  const nodes = travellingNodes(handler, forward);
+  const nodes = captureNodes(handler, forward);
   const uses = forward.live.filter(
     ({ binding, name }) => binding !== "sender" && !nodes.some((node) => node.name === name),
   );
-  const values = key.flatMap(columnsOf).reduce<readonly Travelling[]>(
+  const values = key.flatMap(columnsOf).reduce<readonly CapturedValue[]>(
     (found, path) => withRoutingColumn(found, path, handler, forward),
-    uses.map((use) => travelling(use, handler)),
+    uses.map((use) => captureValue(use, handler)),
   );
   return { forward, values, nodes, sender: senderOf(handler, forward) };
 }
 
-function travellingNodes(handler: Handler, forward: Forward): readonly TravellingNode[] {
+function captureNodes(handler: Handler, forward: Forward): readonly CapturedNode[] {
   const taken = new Set([...forward.live, ...forward.hoisted].map(({ name }) => name));
   for (const name of statementsOf(handler, forward).flatMap(namesWithin)) taken.add(name);
   return (forward.references ?? []).map(({ name, field }) => {
@@ -84,12 +86,12 @@ function travellingNodes(handler: Handler, forward: Forward): readonly Travellin
   });
 }
 
-/** The local names that occur in a region, whether bound inside or outside of it. */
+/** Lists the local names that a region declares or uses. */
 function namesWithin({ declares, uses, children }: Region): readonly string[] {
   return [...declares, ...uses.map(({ name }) => name), ...children.flatMap(namesWithin)];
 }
 
-function travelling(use: LocalUse, handler: Handler): Travelling {
+function captureValue(use: LocalUse, handler: Handler): CapturedValue {
   const path = payloadPath(use, handler);
   return {
     name: use.name,
@@ -113,31 +115,31 @@ function isOptional(handler: Handler, path: readonly string[] | undefined, name:
   return path === undefined ? undefined : findColumn(handler, [...path, name])?.optional;
 }
 
-/** The sender as the moved statement calls it: what it uses is said by what is live, and by the statement itself. */
+/** Returns the name and type under which the moved statement uses the sender. */
 function senderOf(handler: Handler, forward: Forward): ForwardShape["sender"] {
   const uses = [...forward.live, ...statementsOf(handler, forward).flatMap((region) => region.uses)];
   const use = uses.find(({ binding }) => binding === "sender");
   return use === undefined ? undefined : { name: use.name, type: use.type };
 }
 
-/** The statements that leave: the largest regions within the place that the forward names. */
+/** Returns the moved statements: the largest regions inside the forward's span. */
 function statementsOf(handler: Handler, forward: Forward): readonly Region[] {
   const search = (candidate: Region): readonly Region[] =>
     contains(forward.region, candidate.span) ? [candidate] : candidate.children.flatMap(search);
   return handler.body === undefined ? [] : search(handler.body.root);
 }
 
-/** The values, extended so that the payload column at `path` is among them. */
+/** Extends `values` so that they include the payload column at `path`. */
 function withRoutingColumn(
-  values: readonly Travelling[],
+  values: readonly CapturedValue[],
   path: readonly string[],
   handler: Handler,
   forward: Forward,
-): readonly Travelling[] {
+): readonly CapturedValue[] {
   if (values.some((value) => carries(value, path))) return values;
   const partial = values.find((value) => value.path !== undefined && beginsWith(path, value.path));
   if (partial?.path !== undefined) {
-    const name = path[partial.path.length] as string; // it does not carry the path, so the path goes on
+    const name = path[partial.path.length] as string; // `partial.path` is a proper prefix of `path`
     const column = { name, optional: isOptional(handler, partial.path, name), type: undefined };
     return values.map((value) =>
       value === partial ? { ...value, columns: [...(value.columns ?? []), column] } : value,
@@ -145,7 +147,7 @@ function withRoutingColumn(
   }
   const { payload } = handler;
   const [name] = path;
-  if (payload === undefined || name === undefined || !isInReach(handler, forward)) {
+  if (payload === undefined || name === undefined || !isPayloadInScope(handler, forward)) {
     throw new EmissionError(
       `${forward.name} is routed by ${path.join(".")}, which is out of reach of the statement that moves.`,
       forward.region,
@@ -155,8 +157,11 @@ function withRoutingColumn(
   return [{ name: payload.name, type: payload.type, columns, path: [], used: false }, ...values];
 }
 
-/** Whether the payload's parameter is visible at the moved statement: it is not in a helper, and nothing hides the name. */
-function isInReach(handler: Handler, { region }: Forward): boolean {
+/**
+ * Tests whether the payload parameter is in scope at the moved statement. It is not inside a helper, or where a local
+ * shadows it.
+ */
+function isPayloadInScope(handler: Handler, { region }: Forward): boolean {
   const name = handler.payload?.name ?? "";
   if (!/^[\p{ID_Start}$_]/u.test(name)) return false; // a destructured payload has no name
   if (region.file !== handler.span.file || region.start < handler.span.start || handler.span.end < region.end)
@@ -168,17 +173,17 @@ function isInReach(handler: Handler, { region }: Forward): boolean {
   return handler.body === undefined || !hides(handler.body.root);
 }
 
-function carries({ path: prefix, columns }: Travelling, path: readonly string[]): boolean {
+function carries({ path: prefix, columns }: CapturedValue, path: readonly string[]): boolean {
   if (prefix === undefined || !beginsWith(path, prefix)) return false;
   if (columns === undefined) return true;
   return columns.some(({ name }) => name === path[prefix.length]);
 }
 
 function beginsWith(path: readonly string[], prefix: readonly string[]): boolean {
-  return prefix.every((part, i) => part === path[i]);
+  return prefix.every((segment, i) => segment === path[i]);
 }
 
-/** Where in the forwarded object the payload column at `path` is: `["m", "id"]`. */
+/** Returns the path of a payload column within the forwarded object, such as `["m", "id"]`. */
 export function pathInForward({ values, forward }: ForwardShape, path: readonly string[]): readonly string[] {
   const carrier = values.find((value) => carries(value, path));
   if (carrier?.path === undefined) {
@@ -187,21 +192,21 @@ export function pathInForward({ values, forward }: ForwardShape, path: readonly 
   return [carrier.name, ...path.slice(carrier.path.length)];
 }
 
-/** The properties of the object that the sender makes: `m: { id: m.id }`, `total`. Hoisted values are the caller's. */
-export function printTravellingValues({ values, nodes }: ForwardShape): readonly string[] {
-  return [...values.map(printTravellingValue), ...nodes.map(({ name, idName }) => `${idName}: ${name}.id`)];
+/** Prints the properties of the forwarded object, such as `m: { id: m.id }` or `total`, except for hoisted values. */
+export function printCapturedValues({ values, nodes }: ForwardShape): readonly string[] {
+  return [...values.map(printCapturedValue), ...nodes.map(({ name, idName }) => `${idName}: ${name}.id`)];
 }
 
-function printTravellingValue({ name, columns }: Travelling): string {
+function printCapturedValue({ name, columns }: CapturedValue): string {
   if (columns === undefined) return name;
   const properties = columns.map((column) => `${printPropertyName(column.name)}: ${printAccess(name, column.name)}`);
   return `${name}: { ${properties.join(", ")} }`;
 }
 
-/** The type of the object that travels: `{ m: Pick<Ballot, "id">; total: number }`. */
+/** Prints the properties of the forwarded object's type, such as `m: Pick<Ballot, "id">` and `total: number`. */
 export function printForwardType({ values, nodes, forward }: ForwardShape): string {
   const properties = new Map([
-    ...values.map((value) => [value.name, printTravellingType(value)] as const),
+    ...values.map((value) => [value.name, printCapturedType(value)] as const),
     ...nodes.map(({ idName }) => [idName, "string"] as const),
     ...forward.hoisted.map(({ name, operand }) => [name, operand.type] as const),
   ]);
@@ -209,12 +214,12 @@ export function printForwardType({ values, nodes, forward }: ForwardShape): stri
   return `{ ${[...properties].map(([name, type]) => `${name}: ${type}`).join("; ")} }`;
 }
 
-function printTravellingType({ type, columns }: Travelling): string {
+function printCapturedType({ type, columns }: CapturedValue): string {
   if (columns === undefined) return type;
-  const isPicked = (column: TravellingColumn): boolean => column.optional === false && column.type === undefined;
+  const isPicked = (column: CapturedColumn): boolean => column.optional === false && column.type === undefined;
   const certain = columns.filter(isPicked).map(({ name }) => name);
-  // A property that may be missing is sent as undefined, which is the same value of the language. The type says so too,
-  // because under exactOptionalPropertyTypes undefined does not fit where a property may only be missing.
+  // A missing optional property is sent as `undefined`, which Riven treats as the same value. The type must admit
+  // `undefined` explicitly, because under `exactOptionalPropertyTypes` an optional property does not.
   const others = columns
     .filter((column) => !isPicked(column))
     .map(
@@ -227,7 +232,27 @@ function printTravellingType({ type, columns }: Travelling): string {
   return others.length === 0 ? picked : `${picked} & { ${others.join("; ")} }`;
 }
 
-/** A type that an index may follow. */
+/** Parenthesises a type unless it can be indexed as written. */
 function parenthesise(type: string): string {
   return /^[\p{ID_Continue}$.]+$/u.test(type) ? type : `(${type})`;
+}
+
+
+/** Lists the forwards that a component receives, each with the handler that it comes from. */
+export function shapesOf(
+  role: Role,
+  component: Component,
+): readonly { readonly shape: ForwardShape; readonly handler: Handler }[] {
+  return component.forwards.map((forward) => {
+    const handler = findHandler(role, forward.handler);
+    if (handler === undefined) {
+      throw new EmissionError(
+        `${forward.name} is cut out of ${forward.handler}, and ${role.name} has no such handler.`,
+        forward.region,
+      );
+    }
+    const route = component.partitioning?.keys[forward.name] ?? [];
+    const awaited = forward.wakes?.flatMap(({ key }) => key) ?? [];
+    return { shape: shapeForward(handler, forward, [...route, ...awaited]), handler };
+  });
 }

@@ -1,6 +1,6 @@
 /**
- * Where the names come from that a component's code refers to: what the author's module exports is imported from
- * there, what it imports is imported again, and what it keeps to itself is copied.
+ * Resolves the top-level names that a component uses. A name that the author's module exports or imports is imported.
+ * Only a declaration that is private to the module is copied.
  */
 import type { ModuleDeclaration, ModuleSource, Protocol } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -14,12 +14,12 @@ import { rebaseSpecifier, specifierOf, type ImportEnding } from "./text/specifie
 
 export interface ResolvedNames {
   readonly imports: readonly ImportedName[];
-  /** The statements to copy, in the order of the source, with their comments. */
+  /** In source order, with their comments. */
   readonly copied: readonly CopiedStatement[];
 }
 
 export interface CopiedStatement extends Range {
-  /** What is cut out: constants that share the statement and are not used. */
+  /** Removes unused constants that share the statement. */
   readonly edits: readonly Edit[];
 }
 
@@ -32,8 +32,8 @@ export interface NamingContext {
 }
 
 /**
- * @param names The names of the module's top level that the component uses, and whether as values.
- * @throws EmissionError for a role that is not exported, and for a variable that cannot be shared.
+ * @param names The top-level names that the component uses, and whether it uses each as a value.
+ * @throws EmissionError for a role that is not exported, and for a module-level variable.
  */
 export function resolveNames(
   names: Iterable<readonly [string, { readonly asValue: boolean }]>,
@@ -67,12 +67,12 @@ function copiedStatements(declarations: readonly ModuleDeclaration[], source: So
   return [...byStart.values()]
     .sort((a, b) => a.span.start - b.span.start)
     .map((declaration) => {
-      const wanted = declarations.filter(({ span }) => span.start === declaration.span.start).map(({ name }) => name);
-      return { ...rangeToCopy(declaration, source), edits: withoutDeclarators(declaration, wanted, source) };
+      const names = declarations.filter(({ span }) => span.start === declaration.span.start).map(({ name }) => name);
+      return { ...rangeToCopy(declaration, source), edits: withoutDeclarators(declaration, names, source) };
     });
 }
 
-/** The constants of a statement, `const a = 1, b = 2;`, each by its first word; none for other statements. */
+/** Splits `const a = 1, b = 2;` into its declarators, each named by its first token. Other statements have none. */
 function declarators(
   { kind, span }: ModuleDeclaration,
   { tokens }: SourceText,
@@ -94,15 +94,15 @@ function declaratorOf(declaration: ModuleDeclaration, source: SourceText): Range
 
 function withoutDeclarators(
   declaration: ModuleDeclaration,
-  wanted: readonly string[],
+  names: readonly string[],
   source: SourceText,
 ): readonly Edit[] {
   const all = declarators(declaration, source);
-  const kept = all.filter(({ name }) => wanted.includes(name));
-  if (all.length === kept.length || kept.length < wanted.length) return []; // patterns are copied whole
-  const first = all.indexOf(kept[0] as (typeof all)[number]);
+  const retained = all.filter(({ name }) => names.includes(name));
+  if (all.length === retained.length || retained.length < names.length) return []; // patterns are copied whole
+  const first = all.indexOf(retained[0] as (typeof all)[number]);
   return all.flatMap((each, i) => {
-    if (kept.includes(each)) return [];
+    if (retained.includes(each)) return [];
     const next = all[i + 1]?.start ?? each.end;
     return i < first
       ? [{ start: each.start, end: next, text: "" }]
@@ -110,11 +110,11 @@ function withoutDeclarators(
   });
 }
 
-/** How to import a declaration; undefined when it has to be copied. */
+/** Returns the import of a declaration, or undefined if the declaration must be copied. */
 function importOf(declaration: ModuleDeclaration, asValue: boolean, context: NamingContext): ImportedName | undefined {
   const { protocol, source, folder, ending } = context;
   const { name: local, kind, exported, imported } = declaration;
-  const { file } = declaration.span; // a base class may be in another one than the role
+  const { file } = declaration.span; // a base class may be in a different file from the role
   if (imported !== undefined) {
     const specifier = rebaseSpecifier(imported.module, file, folder);
     return { specifier, name: imported.name, local, typeOnly: imported.typeOnly || !asValue };

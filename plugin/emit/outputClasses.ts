@@ -1,4 +1,4 @@
-/** Which classes come out, how they are called, and which roles stay as they are. */
+/** Decides which classes are generated and how they are named. */
 import type { Component, RewrittenRole, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -6,21 +6,21 @@ import type { ImportedName } from "./text/imports.ts";
 import { componentClass, componentFile, freshName } from "./text/names.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
-/** The class that a component becomes. */
+/** The generated class of a component. */
 export interface OutputClass {
   readonly role: string;
   readonly component: string;
   readonly name: string;
-  /** Relative to the project's root. */
+  /** Relative to the project root. */
   readonly path: string;
 }
 
-/** The classes of the roles that a plan touches, in the order of the rewrite. */
+/** Lists the classes of all rewritten roles, in the order of the rewrite. */
 export function outputClasses(protocol: Protocol, rewrite: Rewrite, folder: string): readonly OutputClass[] {
-  // A generated class must not be called like anything that its statements refer to.
+  // A generated class must not shadow a name that its statements use.
   const taken = new Set(protocol.modules.flatMap(({ declarations }) => declarations.map(({ name }) => name)));
   return rewrite.roles
-    .filter((rewritten) => isTouched(rewritten) && findRole(protocol, rewritten.role)?.external === false)
+    .filter((rewritten) => isRewritten(rewritten) && findRole(protocol, rewritten.role)?.external === false)
     .flatMap(({ role, components }) =>
       components.map(({ name: component }) => ({
         role,
@@ -36,20 +36,19 @@ export function outputExtension({ roles }: Protocol): ".ts" | ".mts" {
   return roles.length > 0 && roles.every(({ file }) => file.endsWith(".mts")) ? ".mts" : ".ts";
 }
 
-/** Whether anything of a role is other than the author wrote it. */
-function isTouched({ components }: RewrittenRole): boolean {
+function isRewritten({ components }: RewrittenRole): boolean {
   const [only, ...others] = components;
-  return others.length > 0 || (only !== undefined && !isUntouched(only));
+  return others.length > 0 || (only !== undefined && !isOriginal(only));
 }
 
-function isUntouched({ forwards, partitioning, proofs }: Component): boolean {
+function isOriginal({ forwards, partitioning, proofs }: Component): boolean {
   return forwards.length === 0 && partitioning === undefined && proofs.length === 0;
 }
 
 /**
- * How a generated file imports the class of a role as the author wrote it.
+ * Returns the import of a role's original class.
  *
- * @throws EmissionError when the author's module does not export it.
+ * @throws EmissionError when the class is not exported.
  */
 export function originalRole(protocol: Protocol, role: Role, folder: string, ending: ImportEnding): ImportedName {
   if (!role.exported) {
@@ -65,7 +64,7 @@ export function originalRole(protocol: Protocol, role: Role, folder: string, end
   };
 }
 
-/** The files that a protocol was read from, for headers. */
+/** Lists the source files of a protocol, for headers. */
 export function filesOf(protocol: Protocol): string {
   return [...new Set(protocol.roles.map(({ file }) => file))].sort().join(", ");
 }

@@ -1,18 +1,18 @@
 /**
- * What the naive compiler would do: code runs where it is asked to run, with a copy of every field that it uses. Only for
- * tests of the verifier, which has to catch what the rules refuse.
+ * Builds refused steps as a naive compiler would: code runs where the plan puts it, with a private replica of every
+ * field that it uses. Only tests use this, to show that the verifier catches the rewrites that the rules refuse.
  */
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, toKeySegment, toRouteTerm } from "../analysis/keys/keyTerms.ts";
-import { travelOf } from "../analysis/slicing/travel.ts";
+import { captureOf } from "../analysis/slicing/travel.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
 import { statefulParts, type Decoupling, type HandlerSlice, type MovedPart, type Spreading } from "../rules/rule.ts";
 
-/** What has state is told in any order, and waits for nothing. */
+/** Slices a refused step. Stateful forwards are unordered, and no output waits for them. */
 export function forceStep(step: Decoupling): readonly HandlerSlice[] {
   const { protocol, role } = step;
   const stateful = statefulParts(step);
@@ -34,9 +34,8 @@ export function forceStep(step: Decoupling): readonly HandlerSlice[] {
 }
 
 /**
- * The statements as they are asked for. What the rules would have computed before is read from a copy of the field
- * instead; where even that leaves no statement to take, all of the handler goes; and the last resort is the smallest
- * statement around each effect, whatever becomes of it.
+ * Slices the requested effects out of a handler. If no proper slice exists, this falls back in order to: reading
+ * private replicas instead of hoisting; moving the whole handler; moving the smallest statement around each effect.
  */
 export function forceSlices(
   protocol: Protocol,
@@ -61,7 +60,7 @@ export function forceSlices(
     effects.map(({ id }) => id),
     everything,
   );
-  // What is declared in one half and used in the other is the one thing that no copy makes up for.
+  // A private replica cannot replace a local that is declared in one component and used in the other.
   const isTorn = naive.refused.some(({ blocker }) => blocker.kind === "assigns" && declares(blocker));
   const found = [naive, ...(isTorn ? [whole] : [])].find(({ refused }) => refused.length === 0);
   const slices = found?.slices ?? [
@@ -78,11 +77,11 @@ function declares({ name, region }: { readonly name: string; readonly region: Re
   return [region, ...region.children].some((one) => one.declares.includes(name));
 }
 
-/** A statement with all local values, and nothing computed ahead. */
+/** Returns a slice that captures all locals of a statement and hoists nothing. */
 function asItStands(role: Role, region: Region): Slice {
   const uses = region.uses
     .filter(({ binding }) => binding !== "sender")
-    .map((use) => ({ use, travel: travelOf(role, use) }));
+    .map((use) => ({ use, travel: captureOf(role, use) }));
   return {
     region,
     whole: false,
@@ -96,8 +95,8 @@ function asItStands(role: Role, region: Region): Slice {
 }
 
 /**
- * With copies, where that is what is refused; otherwise the keys as they are asked for, and messages that lack them go to the
- * first partition.
+ * Partitions a refused step: with replicated state if replication was refused, and otherwise by the requested keys. A
+ * message that lacks its key goes to the first partition.
  */
 export function forcePartitioning(step: Spreading): Partitioning {
   return forceReplication(step) ?? asAsked(step);

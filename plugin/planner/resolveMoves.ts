@@ -1,4 +1,4 @@
-/** What the names in a plan stand for: whole handlers, and effects out of handlers. */
+/** Resolves the names in a plan's `moves` to handlers, sends and fields. */
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
@@ -10,17 +10,16 @@ import type { RequestedComponent, RequestedMove } from "../model/requestedPlan.t
 import type { Span } from "../model/span.ts";
 import type { Moved, MovedPart } from "../rules/rule.ts";
 
-/** A component of the plan with everything that its names stand for. */
 export interface ResolvedComponent {
   readonly request: RequestedComponent;
   readonly handlers: readonly Moved[];
-  /** Handlers that go whole because of the fields that are named: all that they do is about them. */
+  /** Handlers that move whole because all their effects concern the named fields. */
   readonly taken: readonly Moved[];
   readonly sends: readonly MovedPart[];
   readonly fields: readonly { readonly name: string; readonly request: Span | undefined }[];
 }
 
-/** One thing that a name of the plan stands for. */
+/** One piece of code that a name in `moves` refers to. */
 type Meant =
   | { readonly kind: "handler"; readonly handler: string; readonly move: RequestedMove }
   | { readonly kind: "send"; readonly handler: string; readonly effect: number; readonly move: RequestedMove }
@@ -78,7 +77,7 @@ function meaningOf(
   return { meant };
 }
 
-/** What a field is that is no state, so that no component owns it. */
+/** Explains why a field that is not state cannot be moved. */
 function whyItStays(role: Role, { name, is }: Field): string {
   switch (is.kind) {
     case "journal":
@@ -94,7 +93,7 @@ function whyItStays(role: Role, { name, is }: Field): string {
   }
 }
 
-/** The effects on a field, and the sends that it guards or feeds. */
+/** Returns the writes to a field, and the sends that the field guards or feeds. */
 function effectsOn({ body }: Handler, field: string): readonly number[] {
   return (body?.effects ?? [])
     .filter((effect) => {
@@ -121,7 +120,7 @@ function sendNamed(
   if (found !== undefined) return { meant: [{ kind: "send", handler: from, effect: found.id, move }] };
   const known = sendsOf(handler).map((send) => printSend(handler.name, send));
   const meantToBe = nearestName(move.text.trim(), known);
-  const [unknown] = inferFootprint(role, handler).everything;
+  const [unknown] = inferFootprint(role, handler).opaque;
   const hint =
     meantToBe !== undefined
       ? `Did you mean \`${meantToBe}\`?`
@@ -154,7 +153,7 @@ function unknownMove(role: Role, move: RequestedMove, name: string): Diagnostic 
   });
 }
 
-/** Puts together what a component takes. A handler whose every effect it takes for the sake of a field goes as a whole. */
+/** Groups a component's targets by handler. A handler moves whole if the named fields take all its effects. */
 function gather(role: Role, meant: readonly Meant[]): Omit<ResolvedComponent, "request"> {
   const handlers: Moved[] = [];
   const taken: Moved[] = [];
@@ -183,7 +182,9 @@ function gather(role: Role, meant: readonly Meant[]): Omit<ResolvedComponent, "r
   return { handlers, taken, sends, fields: [...fields].map(([name, request]) => ({ name, request })) };
 }
 
-/** A field and the handlers that use it may both be named, in one component: that says the same thing twice, no more. */
+/**
+ * Reports code that is moved twice. Naming both a field and its handlers for one component is redundant but allowed.
+ */
 function repetitions(all: readonly (Meant & { readonly component: string })[]): readonly Diagnostic[] {
   return all.flatMap((later, i) => {
     const earlier = all.slice(0, i).find((one) => overlaps(one, later));
@@ -195,7 +196,7 @@ function repetitions(all: readonly (Meant & { readonly component: string })[]): 
   });
 }
 
-/** A handler that is named may lose what is about a field, and not if that is all that it does. */
+/** Reports a handler that one component names while the fields of another take all its effects. */
 function takenTwice(components: readonly ResolvedComponent[]): readonly Diagnostic[] {
   return components.flatMap(({ request, taken }) =>
     taken.flatMap((whole) => {
@@ -224,9 +225,10 @@ function overlaps(
   const sameComponent = earlier.component === later.component;
   if (earlier.kind === "field" || later.kind === "field") {
     if (sameComponent) return false;
-    // A send may leave the handler of a field that moved elsewhere, just as it may leave any handler.
+    // A send may leave any handler, including one whose field moves elsewhere.
     if (earlier.kind === "send" || later.kind === "send") return false;
-    // What is about a field may leave a handler that has a component of its own already, and to several components.
+    // A field's effects may leave a handler that has already moved, and different fields may go to different
+    // components.
     if (earlier.kind === "field" && later.kind === "field") {
       return earlier.effects.some((id) => later.effects.includes(id));
     }

@@ -1,8 +1,8 @@
-/** What `@Forget` does stands in no statement: it goes where the writes go that it follows. */
+/** A deletion by `@Forget` belongs to no statement. It runs in the same component as the write that triggers it. */
 import type { Access, Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 
-/** These effects of a handler, with the deletions by `@Forget` of entries that they write. */
+/** Adds to the effects `ids` the `@Forget` deletions from the fields that they write. */
 export function withForgetting({ effects }: HandlerBody, ids: Iterable<number>): ReadonlySet<number> {
   const together = new Set(ids);
   const written = new Set(
@@ -12,14 +12,14 @@ export function withForgetting({ effects }: HandlerBody, ids: Iterable<number>):
   return together;
 }
 
-/** The fields of which `@Forget` may delete entries when these effects of a handler have happened. */
+/** Lists the fields from which `@Forget` may delete entries after the effects `ids`. */
 export function fieldsForgottenAfter(body: HandlerBody, ids: Iterable<number>): readonly string[] {
   const together = withForgetting(body, ids);
   return body.effects.flatMap((effect) => (forgets(effect) && together.has(effect.id) ? [effect.cell.field] : []));
 }
 
-/** Whether something, such as an observation, is part of the condition of one of these deletions. */
-export function isAskedBy({ effects }: HandlerBody, ids: ReadonlySet<number>, { span }: Pick<Access, "span">): boolean {
+/** Tests whether a span lies in the condition of a `@Forget` deletion among `ids`. */
+export function isInForgetCondition({ effects }: HandlerBody, ids: ReadonlySet<number>, { span }: Pick<Access, "span">): boolean {
   return effects.some((effect) => forgets(effect) && ids.has(effect.id) && contains(effect.span, span));
 }
 

@@ -1,4 +1,4 @@
-/** What each handler reads and writes of its node's mutable state. */
+/** Infers which mutable state each handler reads and writes. */
 import {
   timerCell,
   type Access,
@@ -11,33 +11,30 @@ import { findStateField, type Handler, type Protocol, type Role } from "../../mo
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
 
-/** One access to the mutable state of the node. */
 export interface StateAccess {
   readonly handler: string;
   readonly cell: Cell;
-  /** Undefined: it reads. */
+  /** Undefined for a read. */
   readonly write: WriteOperation | undefined;
   readonly span: Span;
 }
 
-/** What one handler touches. */
 export interface Footprint {
   readonly role: string;
   readonly handler: string;
   readonly accesses: readonly StateAccess[];
-  /** Fields of the class that it uses in any way, configuration included. */
+  /** All fields that the handler uses, including configuration. */
   readonly uses: readonly string[];
-  /** Not empty: it may touch everything, for these reasons, and `accesses` says only what is known beside that. */
-  readonly everything: readonly OpaqueConstruct[];
+  /** The opaque code in the handler. If there is any, the handler may touch all state, and `accesses` is incomplete. */
+  readonly opaque: readonly OpaqueConstruct[];
 }
 
-/** What one effect touches. */
 export interface EffectFootprint {
   readonly reads: readonly Access[];
   readonly writes: Cell | undefined;
 }
 
-/** The footprints of all handlers that run inside the system. */
+/** Infers the footprints of the handlers of all internal roles. */
 export function inferFootprints(protocol: Protocol): readonly Footprint[] {
   return protocol.roles
     .filter((role) => !role.external)
@@ -46,7 +43,10 @@ export function inferFootprints(protocol: Protocol): readonly Footprint[] {
 
 const known = new WeakMap<Role, Map<Handler, Footprint>>();
 
-/** The footprint of one handler, through its private helpers. Rules ask for it thousands of times, so it is made once. */
+/**
+ * Infers the footprint of a handler, including its helpers. The result is cached, because rules request it thousands of
+ * times.
+ */
 export function inferFootprint(role: Role, handler: Handler): Footprint {
   const ofRole = known.get(role) ?? new Map<Handler, Footprint>();
   known.set(role, ofRole);
@@ -61,7 +61,7 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
   const base = { role: role.name, handler: handler.name };
   if (body === undefined) {
     const unseen = { why: "a handler whose body is not part of the program", span: handler.nameSpan };
-    return { ...base, accesses: [], uses: [...fields], everything: [...role.opaque, unseen] };
+    return { ...base, accesses: [], uses: [...fields], opaque: [...role.opaque, unseen] };
   }
   const reads = [...body.reads, ...body.effects.flatMap((effect) => inferEffectFootprint(effect).reads)];
   const writes = body.effects.flatMap((effect) => {
@@ -82,13 +82,15 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     ...base,
     accesses,
     uses: [...new Set([...body.members.filter((member) => fields.has(member)), ...touched])],
-    everything: [...role.opaque, ...body.opaque],
+    opaque: [...role.opaque, ...body.opaque],
   };
 }
 
 const ofEffects = new WeakMap<Effect, EffectFootprint>();
 
-/** What one effect reads and writes. What its terms read is included even where lowering named no access for it. */
+/**
+ * Infers the cells that an effect reads and writes, including reads in its terms for which lowering recorded no access.
+ */
 export function inferEffectFootprint(effect: Effect): EffectFootprint {
   const footprint = ofEffects.get(effect) ?? makeEffectFootprint(effect);
   ofEffects.set(effect, footprint);
@@ -109,7 +111,9 @@ interface Write {
   readonly operation: WriteOperation;
 }
 
-/** What an effect changes of the state that handlers have in common. Nobody sees a journal, so an append changes none. */
+/**
+ * Returns the write that an effect makes to shared state. Handlers cannot read a journal, so an append is not a write.
+ */
 function writeOf(effect: Effect): Write | undefined {
   switch (effect.kind) {
     case "write":
@@ -126,8 +130,8 @@ function writeOf(effect: Effect): Write | undefined {
 }
 
 /**
- * A one-shot timer that fires is no longer pending. It is the timer with the key that the handler is given, unless
- * somewhere it is armed, or disarmed, without a key.
+ * Models the firing of a one-shot timer as a deletion of its pending entry. The entry is keyed by the timer's key,
+ * unless some handler sets or clears the timer without a key.
  */
 function firings(role: Role, { trigger, nameSpan }: Handler): readonly (Write & { readonly span: Span })[] {
   if (trigger.kind !== "after") return [];
@@ -144,18 +148,18 @@ function isArmedByKey(uses: readonly TimerEffect[]): boolean {
   return uses.length > 0 && uses.every(({ key }) => key !== undefined);
 }
 
-/** The mutable fields that a handler touches. */
+/** Lists the mutable fields that a footprint touches. */
 export function stateFields(footprint: Footprint): readonly string[] {
   return [...new Set(footprint.accesses.map(({ cell }) => cell.field))];
 }
 
-/** Whether a field is mutable state. A field that is not known counts as such. */
+/** Tests whether a field is mutable state. An unknown field counts as state. */
 export function isState(role: Role, name: string): boolean {
   const field = findStateField(role, name);
   return field === undefined || field.is.kind === "state";
 }
 
-/** The terms of an effect's guard and operands. */
+/** Lists the terms in an effect's guard and operands. */
 export function termsOf(effect: Effect): readonly Term[] {
   const guards = effect.guard.map(({ term }) => term);
   switch (effect.kind) {
@@ -176,7 +180,7 @@ export function termsOf(effect: Effect): readonly Term[] {
   }
 }
 
-/** One access per place and cell: lowering hands the same object to everything that depends on it. */
+/** Keeps one access per span and cell. Lowering attaches the same access to every effect that depends on it. */
 function distinct(accesses: readonly Access[]): readonly Access[] {
   const seen = new Set<string>();
   return [...new Set(accesses)].filter(({ cell, span }) => {

@@ -1,24 +1,30 @@
-/** Effects of one activation of which only one can happen, because they are on different ways through the handler. */
+/**
+ * Decides whether two effects of one activation are mutually exclusive, because they lie on different paths through the
+ * handler.
+ */
 import type { Condition } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 
-/** @param one The conditions of one effect, outside of loops; those of the other one as well. */
-export function neverBoth(one: readonly Condition[], other: readonly Condition[]): boolean {
+/** Tests whether two guards exclude each other. Both effects must be outside loops. */
+export function areMutuallyExclusive(one: readonly Condition[], other: readonly Condition[]): boolean {
   return one.some((a) => other.some((b) => areBranches(a, b) || areCases(a, b) || isDefault(a, b) || isDefault(b, a)));
 }
 
-/** The two branches of an `if`: its condition is evaluated once. */
+/** Tests for the two branches of one `if`, whose condition is evaluated once. */
 function areBranches(a: Condition, b: Condition): boolean {
   return a.negated !== b.negated && isSameQuestion(a, b);
 }
 
-/** Whether two conditions ask the same, whichever answer they want. The place alone does not say so: a helper is called twice. */
+/**
+ * Tests whether two conditions are the same test, ignoring negation. Equal spans are not enough, because a helper may
+ * be called twice.
+ */
 export function isSameQuestion(a: Condition, b: Condition): boolean {
   return contains(a.span, b.span) && contains(b.span, a.span) && isSameValue(a.term, b.term);
 }
 
-/** What is read is known by the identity of its cell. */
+/** Compares terms, and identifies each read by the object identity of its cell. */
 function isSameValue(a: Term, b: Term): boolean {
   if (a.kind === "read" && b.kind === "read") return a.cell === b.cell;
   if (a.kind !== "pure" || b.kind !== "pure") return a === b || sameTerm(a, b);
@@ -29,7 +35,10 @@ function isSameValue(a: Term, b: Term): boolean {
   );
 }
 
-/** Clauses of a `switch`, or tests of one value, that ask for different values. One that is fallen into asks for several. */
+/**
+ * Tests for `switch` clauses or equality tests that compare one value with different constants. A clause that is
+ * reached by fall-through has several constants and does not qualify.
+ */
 function areCases(a: Condition, b: Condition): boolean {
   const [one, other] = [caseOf(a), caseOf(b)];
   return one !== undefined && other !== undefined && sameTerm(one.of, other.of) && one.is !== other.is;
@@ -42,7 +51,7 @@ function caseOf({ term, negated }: Condition): { readonly of: Term; readonly is:
   return of !== undefined && (typeof value === "string" || typeof value === "number") ? { of, is: value } : undefined;
 }
 
-/** `default`, which is none of the other clauses. */
+/** Tests whether the first condition is a `default` clause that excludes `clause`. */
 function isDefault({ term, negated }: Condition, clause: Condition): boolean {
   if (negated || clause.negated) return false;
   const [cases] = term.kind === "pure" && term.name === "!" ? term.args : [];

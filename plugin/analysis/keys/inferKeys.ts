@@ -77,7 +77,7 @@ export function inferKeys(role: Role, handlers: readonly string[], scope?: KeySc
       ...groups.filter((group) => !isKeyed(group)).flat(),
     ],
     recovering: [...problem.handlers.values()].filter(isRecovering).map(({ name }) => name),
-    opaque: [...problem.footprints.values()].flatMap(({ handler, everything }) =>
+    opaque: [...problem.footprints.values()].flatMap(({ handler, opaque: everything }) =>
       everything.map((why) => ({ ...why, handler })),
     ),
   };

@@ -64,7 +64,7 @@ function analyse(
 
 /** What cannot be looked at by effects. */
 function notFollowed(role: Role, handler: Handler): readonly OrderBlocker[] {
-  const { everything } = inferFootprint(role, handler);
+  const { opaque: everything } = inferFootprint(role, handler);
   const place = { handler: handler.name, other: undefined } as const;
   return [
     ...everything.map(({ why, span }): OrderBlocker => ({ kind: "not-understood", ...place, why, span })),

@@ -1,7 +1,7 @@
 /** What an activation does after it has looked somewhere makes what it has seen there outdated. */
 import type { WriteEffect } from "../../model/effect.ts";
 import { writtenKey, type Cell } from "../../model/term.ts";
-import { neverBoth } from "../footprints/mutualExclusion.ts";
+import { areMutuallyExclusive } from "../footprints/mutualExclusion.ts";
 import type { HandlerView } from "./views.ts";
 
 /**
@@ -17,7 +17,7 @@ export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: W
       effect.id < write.id &&
       effect.id >= after(seen) &&
       mayBeAround(effect.cell, seen) &&
-      !neverBoth(effect.guard, write.guard),
+      !areMutuallyExclusive(effect.guard, write.guard),
   );
 }
 

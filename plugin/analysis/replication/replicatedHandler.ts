@@ -57,7 +57,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
   const blockers: ReplicationBlocker[] = [];
   if (handler.trigger.kind === "message" && handler.trigger.fifo)
     blockers.push(found(handler.nameSpan, { kind: "fifo" }));
-  const opaque = inferFootprint(state.role, handler).everything;
+  const opaque = inferFootprint(state.role, handler).opaque;
   if (opaque.length > 0) {
     return {
       sends: {},

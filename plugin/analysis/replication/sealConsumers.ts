@@ -58,7 +58,7 @@ function findOrderUse(
   orderedFields: Set<string>,
 ): Span | undefined {
   // It may look at the order of everything.
-  const [opaque] = inferFootprint(role, handler).everything;
+  const [opaque] = inferFootprint(role, handler).opaque;
   if (opaque !== undefined) return opaque.span;
   const { body } = handler;
   if (body === undefined) return undefined;

@@ -1,17 +1,17 @@
 /**
- * Cuts through a handler: which statements leave when some of its effects are to run in another component, and what has
- * to travel with them.
+ * Slices a handler: finds the statements that move when some of its effects run in another component, and the values
+ * that they capture.
  *
- * What leaves touches no state but what goes to that component too: it is the longest run of statements that has no effect
- * but those that leave, and whose observations of other state, and expressions that may throw, can be evaluated before it.
- * Their values travel instead. So what the activation does to the state that stays happens where it happened before, in one
- * piece, and nothing is left that could fail after it; unless all of the handler leaves, and then all of it may fail.
+ * A slice touches only state that moves to the same component. It is the longest run of statements that has only moving
+ * effects, and whose reads of other state and throwing expressions can be hoisted, that is, evaluated upstream and
+ * forwarded as values. The activation therefore still accesses the upstream state atomically, and no code that runs
+ * later can throw. The exception is a handler that moves as a whole, which may throw anywhere.
  */
 import type { Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
-import type { Slice, SliceBlocker, Slices, RefusedEffect, Surroundings } from "./slice.ts";
-import { isWrittenLoop } from "./sliceOperands.ts";
+import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext } from "./slice.ts";
+import { isLoopStatement } from "./sliceOperands.ts";
 import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
 import { visibleNames } from "./freshNames.ts";
 import { regionReads } from "../footprints/regionReads.ts";
@@ -20,10 +20,10 @@ import { sequencesOf, type Sequence } from "./sequences.ts";
 export type { Slice, SliceBlocker, Slices, RefusedEffect } from "./slice.ts";
 
 /**
- * The statements that leave `handler` when these effects are to run elsewhere, or why an effect cannot.
+ * Finds the slices that move `effects` out of `handler`, and a blocker for each effect that cannot move.
  *
  * @param effects Ids of effects of the handler.
- * @param owned The fields of the cells (`timers.name` for a timer) that belong to where the statements go.
+ * @param owned The fields (`timers.name` for a timer) that the downstream component owns.
  */
 export function inferSlices(
   protocol: Protocol,
@@ -34,22 +34,22 @@ export function inferSlices(
 ): Slices {
   const { body } = handler;
   if (body === undefined) return { slices: [], refused: [] };
-  const around: Surroundings = {
+  const context: SliceContext = {
     role,
     handler,
     body,
-    leaving: new Set(effects),
+    moving: new Set(effects),
     owned: new Set(owned),
     taken: visibleNames(protocol, role, handler),
     text: ({ file, start, end }) => protocol.modules.find((module) => module.file === file)?.text.slice(start, end),
   };
-  return descend(around, body.root, undefined, true);
+  return descend(context, body.root, undefined, true);
 }
 
-/** The smallest statement around each of these effects, with all local values and nothing computed ahead. */
+/** Finds the smallest statement around each effect, without hoisting. */
 export function smallestStatements(handler: Handler, effects: readonly number[]): readonly Region[] {
   const smallest = (region: Region, effect: number): Region | undefined => {
-    const inner = cuttableChildren(region).find((child) => child.effects.includes(effect));
+    const inner = sliceableChildren(region).find((child) => child.effects.includes(effect));
     const found = inner === undefined ? undefined : smallest(inner, effect);
     return found ?? (isStatement(region) ? region : undefined);
   };
@@ -58,21 +58,21 @@ export function smallestStatements(handler: Handler, effects: readonly number[])
   return [...new Set(effects.flatMap((effect) => smallest(root, effect) ?? []))];
 }
 
-/** Looks for cuts inside a region that cannot leave as a whole, for the reason given. */
-function descend(around: Surroundings, region: Region, reason: SliceBlocker | undefined, isTail: boolean): Slices {
-  const children = cuttableChildren(region);
+/** Searches for slices inside a region that cannot move as a whole because of `reason`. */
+function descend(context: SliceContext, region: Region, reason: SliceBlocker | undefined, isTail: boolean): Slices {
+  const children = sliceableChildren(region);
   const covered = new Set(children.flatMap(({ effects }) => effects));
-  const direct = region.effects.filter((id) => around.leaving.has(id) && !covered.has(id));
-  const refused = direct.map((id) => refuse(around, id, reason ?? { kind: "exits", region }));
-  const isOne = (child: Region): boolean => isStatement(child) || isWrittenLoop(child, around.text);
-  const sequences = sequencesOf(region, children.filter(isOne), isTail, around.text);
+  const direct = region.effects.filter((id) => context.moving.has(id) && !covered.has(id));
+  const refused = direct.map((id) => refuse(context, id, reason ?? { kind: "exits", region }));
+  const isOne = (child: Region): boolean => isStatement(child) || isLoopStatement(child, context.text);
+  const sequences = sequencesOf(region, children.filter(isOne), isTail, context.text);
   const found = [
     ...sequences.map((sequence) =>
-      sliceSequence(around, sequence, sequences.length === 1 && region === around.body.root),
+      sliceSequence(context, sequence, sequences.length === 1 && region === context.body.root),
     ),
     ...children
-      .filter((child) => !isOne(child) && isLeaving(around, child))
-      .map((child) => descend(around, child, { kind: "exits", region: child }, true)),
+      .filter((child) => !isOne(child) && hasMovingEffect(context, child))
+      .map((child) => descend(context, child, { kind: "exits", region: child }, true)),
   ];
   return {
     slices: found.flatMap(({ slices }) => slices),
@@ -80,20 +80,20 @@ function descend(around: Surroundings, region: Region, reason: SliceBlocker | un
   };
 }
 
-/** Takes out of a block the longest runs that can leave; what they leave over is looked into. */
-function sliceSequence(around: Surroundings, sequence: Sequence, isBody: boolean): Slices {
+/** Takes the longest movable runs from a block, and searches inside the remaining statements. */
+function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolean): Slices {
   const { regions } = sequence;
   const slices: Slice[] = [];
   const refused: RefusedEffect[] = [];
   for (let first = 0; first < regions.length; first += 1) {
-    const longest = longestRun(around, sequence, first, isBody);
+    const longest = longestRun(context, sequence, first, isBody);
     const region = regions[first];
     if (longest !== undefined) {
       slices.push(longest.slice);
       first += longest.length - 1;
-    } else if (region !== undefined && isLeaving(around, region)) {
+    } else if (region !== undefined && hasMovingEffect(context, region)) {
       const isLast = sequence.isTail && first === regions.length - 1;
-      const inside = descend(around, region, blockerOf(around, sequence, first, isBody), isLast);
+      const inside = descend(context, region, blockerOf(context, sequence, first, isBody), isLast);
       slices.push(...inside.slices);
       refused.push(...inside.refused);
     }
@@ -102,32 +102,32 @@ function sliceSequence(around: Surroundings, sequence: Sequence, isBody: boolean
 }
 
 function longestRun(
-  around: Surroundings,
+  context: SliceContext,
   sequence: Sequence,
   first: number,
   isBody: boolean,
 ): { readonly slice: Slice; readonly length: number } | undefined {
   for (let end = sequence.regions.length; end > first; end -= 1) {
     const run = runOf(sequence, first, end, isBody);
-    if (run?.regions.some((region) => isLeaving(around, region)) !== true) return undefined;
-    const result = sliceStatements(around, run);
-    if ("slice" in result && isWorthwhile(around, run, result.slice))
+    if (run?.regions.some((region) => hasMovingEffect(context, region)) !== true) return undefined;
+    const result = sliceStatements(context, run);
+    if ("slice" in result && isTight(context, run, result.slice))
       return { slice: result.slice, length: run.regions.length };
   }
   return undefined;
 }
 
-/** The reason why the statement, with those that go on with what it declares, cannot leave. */
-function blockerOf(around: Surroundings, sequence: Sequence, first: number, isBody: boolean): SliceBlocker | undefined {
+/** Finds the blocker of the statement at `first`, alone or together with the statements that use its declarations. */
+function blockerOf(context: SliceContext, sequence: Sequence, first: number, isBody: boolean): SliceBlocker | undefined {
   const { regions } = sequence;
   const declared = regions.slice(first, first + 1).flatMap(namesDeclaredAt);
   const last = regions.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
   const [alone, together] = [first, Math.max(first, last)].map((end) => {
     const run = runOf(sequence, first, end + 1, isBody);
-    const result = run === undefined ? undefined : sliceStatements(around, run);
+    const result = run === undefined ? undefined : sliceStatements(context, run);
     return result !== undefined && "blocker" in result ? result.blocker : undefined;
   });
-  return alone?.kind === "assigns" && together !== undefined && together.kind !== "stays" ? together : alone;
+  return alone?.kind === "assigns" && together !== undefined && together.kind !== "unmovable" ? together : alone;
 }
 
 function runOf({ regions, isTail }: Sequence, first: number, end: number, isBody: boolean): Run | undefined {
@@ -138,39 +138,39 @@ function runOf({ regions, isTail }: Sequence, first: number, end: number, isBody
         regions: [head, ...rest],
         isTail: isTail && end === regions.length,
         isBody: isBody && first === 0 && end === regions.length,
-        beside: [...regions.slice(0, first), ...regions.slice(end)],
+        siblings: [...regions.slice(0, first), ...regions.slice(end)],
       };
 }
 
-/** Whether a run begins and ends with something that has to leave, or is needed by nothing else. */
-function isWorthwhile(around: Surroundings, { regions, isBody }: Run, slice: Slice): boolean {
-  if (isBody && around.owned.size > 0) return true;
+/** Tests whether a run is tight: its first and last statements must move, or serve only statements of the run. */
+function isTight(context: SliceContext, { regions, isBody }: Run, slice: Slice): boolean {
+  if (isBody && context.owned.size > 0) return true;
   const [first] = regions;
   const last = regions.at(-1) ?? first;
-  const hasToLeave = (region: Region): boolean => isLeaving(around, region) || touchesOwned(around, region);
+  const mustMove = (region: Region): boolean => hasMovingEffect(context, region) || touchesOwned(context, region);
   const declared = regions.flatMap(namesDeclaredAt);
   const isUsed = (name: string): boolean => regions.some(({ uses }) => uses.some((use) => use.name === name));
   const isPrepared =
     namesDeclaredAt(first).some(isUsed) && !slice.hoisted.some(({ operand }) => contains(first.span, operand.span));
-  const isEnd = hasToLeave(last) || slice.region.exits || last.uses.some(({ name }) => declared.includes(name));
-  return (hasToLeave(first) || isPrepared) && isEnd;
+  const isEnd = mustMove(last) || slice.region.exits || last.uses.some(({ name }) => declared.includes(name));
+  return (mustMove(first) || isPrepared) && isEnd;
 }
 
-function isLeaving({ leaving }: Surroundings, { effects }: Region): boolean {
-  return effects.some((id) => leaving.has(id));
+function hasMovingEffect({ moving }: SliceContext, { effects }: Region): boolean {
+  return effects.some((id) => moving.has(id));
 }
 
-function touchesOwned({ owned }: Surroundings, region: Region): boolean {
+function touchesOwned({ owned }: SliceContext, region: Region): boolean {
   return regionReads(region).some(({ cell }) => owned.has(cell.field));
 }
 
-function refuse({ body }: Surroundings, id: number, blocker: SliceBlocker): RefusedEffect {
+function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): RefusedEffect {
   const effect = body.effects.find((one) => one.id === id);
   if (effect === undefined) throw new Error("Only effects of the handler are cut out of it.");
   return { effect, blocker };
 }
 
-/** Whether a statement may be put in the place of this region. Bodies of functions and calls are no statements. */
+/** Tests whether a statement can replace this region. Function bodies and calls are not statements. */
 function isStatement(region: Region): boolean {
   switch (region.kind) {
     case "statement":
@@ -178,17 +178,17 @@ function isStatement(region: Region): boolean {
     case "block":
       return true;
     case "loop":
-      return region.declares.length > 0; // without a variable it may be a call such as `list.map(...)`
+      return region.declares.length > 0; // a loop without a variable may be a call such as `list.map(...)`
     case "call":
       return false;
   }
 }
 
 /**
- * The regions inside that a cut may go through. A body that is executed from several places stays as it is: that of a
- * helper with several callers, and that of any function that does not stand where it is called.
+ * Lists the children that may be sliced. A body that may run from several places is never sliced: that of a helper with
+ * several callers, or of a function that is not defined where it is called.
  */
-function cuttableChildren(region: Region): readonly Region[] {
+function sliceableChildren(region: Region): readonly Region[] {
   return region.children.filter((child) =>
     child.kind === "call" ? child.helper?.callSites === 1 : contains(region.span, child.span),
   );

@@ -1,21 +1,21 @@
 /**
- * A role as one of its components sees it: its handlers are exactly the code that runs there. Handlers that enter there are
- * without the statements that left; a forward is a handler of its own name, with the message of the handler that it was
- * cut out of, and only what the cut does. The result is a plain role, so that footprints, keys and the order analysis
- * judge a component as they judge a class.
+ * Projects a role onto one component. The result is an ordinary role whose handlers are exactly the code that runs in
+ * the component, so that the footprint, key and order analyses apply to it unchanged.
  *
- * What a forward is given was computed where its message entered: in its terms that is a function of the message.
+ * A handler whose message enters at the component loses its moved statements. A forward becomes a separate handler,
+ * with the payload of the original handler and the effects of its slice. A value that the upstream component computes
+ * and forwards appears in terms as an uninterpreted function of the message.
  */
-import { isAskedBy, withForgetting } from "../footprints/forgetting.ts";
+import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
 import type { Access, Condition, Destination, Effect, HandlerBody, Operand, Region } from "../../model/effect.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { subterms, type Cell, type Term } from "../../model/term.ts";
 import type { Slice } from "./inferSlices.ts";
-import { findReads, placesOf } from "../footprints/regionReads.ts";
+import { findReads, spansOf } from "../footprints/regionReads.ts";
 import { FORWARDED } from "../footprints/forwardedValue.ts";
 
-/** Statements that run in another component than the one where the message of their handler enters. */
+/** A slice of the named handler. */
 export interface PlacedSlice {
   readonly handler: string;
   readonly slice: Pick<Slice, "region" | "effects" | "live" | "references" | "hoisted">;
@@ -25,13 +25,12 @@ export interface ForwardedSlice extends PlacedSlice {
   readonly name: string;
 }
 
-/** The code of a component. */
 export interface ComponentCode {
-  /** Handlers whose messages enter there. */
+  /** The handlers whose messages enter at the component. */
   readonly handlers: readonly string[];
-  /** What left these handlers, for wherever. */
+  /** The slices that moved out of those handlers. */
   readonly left: readonly PlacedSlice[];
-  /** What runs there of handlers that enter elsewhere. */
+  /** The slices that moved in from handlers of other components. */
   readonly forwarded: readonly ForwardedSlice[];
 }
 
@@ -54,39 +53,39 @@ export function projectComponent(role: Role, code: ComponentCode): Role {
 function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]): Handler {
   const { body } = handler;
   if (body === undefined || slices.length === 0) return handler;
-  const gone = withForgetting(
+  const movedEffects = withForgetting(
     body,
     slices.flatMap(({ effects }) => effects),
   );
-  const leaves = slices.map((slice) => findReads(body, slice));
+  const movedReads = slices.map((slice) => findReads(body, slice));
   return {
     ...handler,
     body: {
       ...body,
-      effects: body.effects.filter(({ id }) => !gone.has(id)),
-      reads: body.reads.filter((read) => !leaves.some(({ only }) => only.has(read)) && !isAskedBy(body, gone, read)),
+      effects: body.effects.filter(({ id }) => !movedEffects.has(id)),
+      reads: body.reads.filter((read) => !movedReads.some(({ only }) => only.has(read)) && !isInForgetCondition(body, movedEffects, read)),
       throws: body.throws.filter(
-        (one) => !slices.some(({ region, hoisted }) => contains(region.span, one.span) && !isAhead(one.span, hoisted)),
+        (one) => !slices.some(({ region, hoisted }) => contains(region.span, one.span) && !isHoisted(one.span, hoisted)),
       ),
-      root: withoutRegions(body.root, slices, gone),
+      root: withoutRegions(body.root, slices, movedEffects),
     },
   };
 }
 
-/** The tree without what left; the values that are computed ahead are computed where it stood. */
-function withoutRegions(region: Region, slices: readonly PlacedSlice["slice"][], gone: ReadonlySet<number>): Region {
+/** Replaces each slice in a region tree with a statement that evaluates its hoisted operands. */
+function withoutRegions(region: Region, slices: readonly PlacedSlice["slice"][], movedEffects: ReadonlySet<number>): Region {
   const placed = new Set<PlacedSlice["slice"]>();
   const children = region.children.flatMap((child): readonly Region[] => {
     const slice = slices.find((one) => one.region === child || contains(one.region.span, child.span));
-    if (slice === undefined) return [withoutRegions(child, slices, gone)];
+    if (slice === undefined) return [withoutRegions(child, slices, movedEffects)];
     if (placed.has(slice)) return [];
     placed.add(slice);
-    return [ahead(slice)];
+    return [hoistingStatement(slice)];
   });
-  return { ...region, effects: region.effects.filter((id) => !gone.has(id)), children };
+  return { ...region, effects: region.effects.filter((id) => !movedEffects.has(id)), children };
 }
 
-function ahead({ region, hoisted }: PlacedSlice["slice"]): Region {
+function hoistingStatement({ region, hoisted }: PlacedSlice["slice"]): Region {
   return {
     ...region,
     kind: "statement",
@@ -104,18 +103,18 @@ function ahead({ region, hoisted }: PlacedSlice["slice"]): Region {
 
 function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]): Handler {
   const { body } = handler;
-  const trigger = { kind: "message", fifo: false } as const; // a fragment of a timer does not fire, and channels have their own order
+  const trigger = { kind: "message", fifo: false } as const; // a forward from a timer is not a firing, and channels define their own order
   if (body === undefined) return { ...handler, name, trigger };
   const { region, hoisted } = slice;
   const reads = findReads(body, slice);
   const done = withForgetting(body, slice.effects);
-  const here = body.reads.filter((read) => reads.all.has(read) || isAskedBy(body, done, read));
+  const here = body.reads.filter((read) => reads.all.has(read) || isInForgetCondition(body, done, read));
   const view = forwardedView(body, slice, here);
-  const places = placesOf(region);
+  const places = spansOf(region);
   const isInside = (span: Span): boolean => places.some((place) => contains(place, span));
   const effects = body.effects
     .filter(({ id }) => done.has(id))
-    .map((effect) => effectSeenThere(effect, view, (span) => isInside(span) || isAskedBy(body, done, { span })));
+    .map((effect) => translateEffect(effect, view, (span) => isInside(span) || isInForgetCondition(body, done, { span })));
   return {
     ...handler,
     name,
@@ -124,44 +123,47 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
       effects,
       reads: here.map(view.access),
       opaque: body.opaque,
-      throws: body.throws.filter(({ span }) => isInside(span) && !isAhead(span, hoisted)),
+      throws: body.throws.filter(({ span }) => isInside(span) && !isHoisted(span, hoisted)),
       root: region,
       members: body.members,
     },
   };
 }
 
-function isAhead(span: Span, hoisted: readonly { readonly operand: Operand }[]): boolean {
+function isHoisted(span: Span, hoisted: readonly { readonly operand: Operand }[]): boolean {
   return hoisted.some(({ operand }) => contains(operand.span, span));
 }
 
-/** What terms stand for where a forward runs. */
+/** Translates the terms of the original handler into those of the downstream component. */
 interface View {
   readonly term: (term: Term) => Term;
   readonly cell: (cell: Cell) => Cell;
   readonly access: (access: Access) => Access;
   readonly isHere: (access: Access) => boolean;
-  /** The nodes that travel, by their `peers` field: a send to all of them, in the loop around the cut, is to that one there. */
+  /**
+   * The captured nodes, by `peers` field. If the loop over a field remains upstream, a send to all of its peers becomes
+   * a send to the captured node.
+   */
   readonly nodes: ReadonlyMap<string, Term>;
 }
 
 function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: readonly Access[]): View {
-  const kept = new Set(here);
+  const retained = new Set(here);
   const elsewhere = new Map<Cell, number>();
   body.reads.forEach((read, i) => {
-    if (!kept.has(read)) elsewhere.set(read.cell, i);
+    if (!retained.has(read)) elsewhere.set(read.cell, i);
   });
   const outer = new Set(slice.region.uses.flatMap(({ term }) => (term === undefined ? [] : loopsIn(term))));
-  // What is read is known by the identity of its cell, so each has one counterpart.
+  // A read is identified by the object identity of its cell, so each cell must have exactly one translation.
   const cells = new Map<Cell, Cell>();
   const accesses = new Map<Access, Access>();
   const cell = (one: Cell): Cell => memo(cells, one, () => mapCell(one, term));
   const term = (one: Term): Term => {
     if (one.kind === "read") {
       const position = elsewhere.get(one.cell);
-      if (position !== undefined) return given(one.cell.field, position);
-      const there = cell(one.cell);
-      return there === one.cell ? one : { ...one, cell: there };
+      if (position !== undefined) return forwardedTerm(one.cell.field, position);
+      const translated = cell(one.cell);
+      return translated === one.cell ? one : { ...one, cell: translated };
     }
     if (one.kind === "element" && outer.has(one.loop)) return element(one.loop);
     return mapTerm(one, term);
@@ -171,21 +173,21 @@ function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: rea
     cell,
     access: (one) =>
       memo(accesses, one, () => {
-        const there = cell(one.cell);
-        return there === one.cell ? one : { ...one, cell: there };
+        const translated = cell(one.cell);
+        return translated === one.cell ? one : { ...one, cell: translated };
       }),
-    isHere: (access) => kept.has(access),
+    isHere: (access) => retained.has(access),
     nodes: new Map(slice.references.map(({ name, field }) => [field, nodeOf(slice, name)])),
   };
 }
 
 function element(loop: number): Term {
-  return given("element", loop);
+  return forwardedTerm("element", loop);
 }
 
 function nodeOf({ region }: PlacedSlice["slice"], name: string): Term {
   const term = region.uses.find((use) => use.name === name)?.term;
-  return term?.kind === "element" ? element(term.loop) : given(name, 0);
+  return term?.kind === "element" ? element(term.loop) : forwardedTerm(name, 0);
 }
 
 function memo<T>(known: Map<T, T>, key: T, make: () => T): T {
@@ -195,10 +197,10 @@ function memo<T>(known: Map<T, T>, key: T, make: () => T): T {
 }
 
 /**
- * A value that travels; the same one has the same number. The state that it was read from is not known here: another
- * activation with the same message and the same sender may have another value.
+ * Returns the term for a forwarded value, which `number` identifies. The downstream component does not know the state
+ * that the value was read from: another activation with the same message and sender may forward a different value.
  */
-function given(name: string, number: number): Term {
+function forwardedTerm(name: string, number: number): Term {
   const args: readonly Term[] = [{ kind: "payload", path: [] }, { kind: "sender" }, { kind: "literal", value: number }];
   return { kind: "pure", name: `the ${name}${FORWARDED}`, args, injective: false };
 }
@@ -208,7 +210,7 @@ function loopsIn(term: Term): readonly number[] {
   return term.kind === "element" ? [term.loop, ...inside] : inside;
 }
 
-function effectSeenThere(effect: Effect, view: View, isInside: (span: Span) => boolean): Effect {
+function translateEffect(effect: Effect, view: View, isInside: (span: Span) => boolean): Effect {
   const guard = effect.guard
     .filter(({ span }) => isInside(span))
     .map((condition): Condition => ({ ...condition, term: view.term(condition.term) }));
@@ -221,7 +223,7 @@ function effectSeenThere(effect: Effect, view: View, isInside: (span: Span) => b
       return {
         ...effect,
         ...base,
-        destination: destinationSeenThere(effect.destination, view),
+        destination: translateDestination(effect.destination, view),
         payload: seen(effect.payload),
       };
     case "append":
@@ -231,7 +233,7 @@ function effectSeenThere(effect: Effect, view: View, isInside: (span: Span) => b
   }
 }
 
-function destinationSeenThere(destination: Destination, view: View): Destination {
+function translateDestination(destination: Destination, view: View): Destination {
   switch (destination.kind) {
     case "one":
       return { ...destination, id: view.term(destination.id) };
@@ -245,7 +247,7 @@ function destinationSeenThere(destination: Destination, view: View): Destination
   }
 }
 
-/** Replaces the terms directly inside a term that reads nothing itself. */
+/** Maps the direct subterms of a term. A read is returned unchanged. */
 function mapTerm(term: Term, map: (term: Term) => Term): Term {
   switch (term.kind) {
     case "literal":
@@ -263,8 +265,8 @@ function mapTerm(term: Term, map: (term: Term) => Term): Term {
       return sameOr(term, term.args, map, (args) => ({ ...term, args }));
     case "record": {
       const names = Object.keys(term.fields);
-      const parts = [...term.spreads, ...Object.values(term.fields)];
-      return sameOr(term, parts, map, (mapped) => ({
+      const inner = [...term.spreads, ...Object.values(term.fields)];
+      return sameOr(term, inner, map, (mapped) => ({
         ...term,
         spreads: mapped.slice(0, term.spreads.length),
         fields: Object.fromEntries(names.map((name, i) => [name, mapped[term.spreads.length + i] as Term])),
@@ -279,12 +281,12 @@ function mapTerm(term: Term, map: (term: Term) => Term): Term {
 
 function sameOr(
   term: Term,
-  parts: readonly Term[],
+  inner: readonly Term[],
   map: (term: Term) => Term,
-  make: (parts: readonly Term[]) => Term,
+  make: (inner: readonly Term[]) => Term,
 ): Term {
-  const mapped = parts.map(map);
-  return mapped.every((part, i) => part === parts[i]) ? term : make(mapped);
+  const mapped = inner.map(map);
+  return mapped.every((subterm, i) => subterm === inner[i]) ? term : make(mapped);
 }
 
 function mapCell(cell: Cell, map: (term: Term) => Term): Cell {

@@ -1,18 +1,18 @@
-/** The blocks in a region: the model has the statements of all of them in one list. */
+/** Recovers the blocks of a region, whose statements the model stores in one flat list. */
 import type { Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
-import { isWrittenLoop } from "./sliceOperands.ts";
+import { isLoopStatement } from "./sliceOperands.ts";
 
-/** Statements that follow each other in one block. */
+/** Consecutive statements of one block. */
 export interface Sequence {
   readonly regions: readonly Region[];
-  /** The function around it ends where this does. */
+  /** True when the enclosing function ends with this sequence. */
   readonly isTail: boolean;
 }
 
 /**
  * @param statements The statements directly inside `region`.
- * @param isTail The function around `region` ends with it.
+ * @param isTail True when the enclosing function ends with `region`.
  */
 export function sequencesOf(
   region: Region,
@@ -36,13 +36,13 @@ export function sequencesOf(
   });
 }
 
-/** Whether the end of a block inside a statement is the end of the statement. */
+/** Tests whether the end of a block inside this statement also ends the statement. */
 function isTransparent({ kind, span }: Region, text: (span: Span) => string | undefined): boolean {
   switch (kind) {
     case "block":
       return true;
     case "branch":
-      return !(text(span) ?? "switch").startsWith("switch"); // one clause may go on with the next
+      return !(text(span) ?? "switch").startsWith("switch"); // a clause may fall through
     case "loop":
     case "statement":
     case "call":
@@ -50,16 +50,16 @@ function isTransparent({ kind, span }: Region, text: (span: Span) => string | un
   }
 }
 
-/** Whether a region is the body of a function: of a helper, or of a callback. */
+/** Tests whether a region is the body of a helper or a callback. */
 function isFunction(region: Region, text: (span: Span) => string | undefined): boolean {
-  return region.kind === "call" || (region.kind === "loop" && !isWrittenLoop(region, text));
+  return region.kind === "call" || (region.kind === "loop" && !isLoopStatement(region, text));
 }
 
 function between(start: number, { file, start: end, line, column }: Span): Span {
   return { file, start, end, line, column, endLine: line, endColumn: column };
 }
 
-/** Code without the white space, the comments and the empty statements that it begins with. */
+/** Strips leading white space, comments and empty statements. */
 function withoutTrivia(code: string): string {
   return code.replace(/^(?:[\s;]|\/\/.*|\/\*[^]*?\*\/)+/, "");
 }

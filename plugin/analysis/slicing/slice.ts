@@ -1,61 +1,60 @@
-/** Cuts through a handler, as data: what leaves it, what has to travel, and what stands in the way. */
+/** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
 import type { Reference } from "../../model/component.ts";
 import type { Effect, HandlerBody, LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
-/** A statement that can leave its handler, or several that follow each other (a block without braces). */
+/** One or more consecutive statements that can move out of their handler. */
 export interface Slice {
   readonly region: Region;
-  /** It is all that the handler does: the activation happens where the cut goes to. */
+  /** True when the slice is the entire handler, so that the activation takes effect downstream. */
   readonly whole: boolean;
-  /** The effects that leave with it. */
   readonly effects: readonly number[];
-  /** Local names whose values travel, narrowed to the columns used. The sender travels by itself. */
+  /** The captured local variables, narrowed to the columns used. The runtime forwards the sender itself. */
   readonly live: readonly LocalUse[];
   readonly references: readonly Reference[];
-  /** Expressions that are evaluated before it leaves, in the order of the source, each whenever it would have been. */
+  /** The expressions that are evaluated upstream, in source order, whenever the original would have evaluated them. */
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
 }
 
-/** Why a statement cannot leave. */
+/** The reason why a statement cannot move. */
 export type SliceBlocker =
-  /** It does something else too, which stays. */
-  | { readonly kind: "stays"; readonly effect: Effect; readonly region: Region }
-  /** It returns from, or breaks out of, what is around it. */
+  /** The statement also has an effect that must remain upstream. */
+  | { readonly kind: "unmovable"; readonly effect: Effect; readonly region: Region }
+  /** The statement returns from or breaks out of the enclosing code. */
   | { readonly kind: "exits"; readonly region: Region }
-  /** It assigns, declares or changes what a name stands for that the rest of the handler sees. */
+  /** The statement declares, assigns or mutates a variable that the rest of the handler uses. */
   | { readonly kind: "assigns"; readonly name: string; readonly region: Region }
-  /** The expression is not evaluated each time that the statement is. */
+  /** The operand is not evaluated every time that the statement is. */
   | { readonly kind: "conditional"; readonly operand: Operand; readonly region: Region }
-  /** The expression depends on a name that the statement itself declares, such as a loop's variable. */
+  /** The operand depends on a name that the statement declares, such as a loop variable. */
   | { readonly kind: "inner-name"; readonly name: string; readonly operand: Operand; readonly region: Region }
-  /** The expression is in a function that is called here but stands elsewhere. */
+  /** The operand is inside a function that the statement calls but does not contain. */
   | { readonly kind: "helper"; readonly helper: string; readonly operand: Operand; readonly region: Region }
-  /** Guards on state stay behind; what they guard may leave. */
+  /** The operand is a guard on upstream state. The guard cannot move, although the guarded code may. */
   | { readonly kind: "guard"; readonly operand: Operand; readonly region: Region }
-  /** The expression reads state of both sides, and has no parts that read one only. */
+  /** The operand reads state of both components, and cannot be split into subexpressions that read only one. */
   | {
-      readonly kind: "torn";
+      readonly kind: "mixed";
       readonly operand: Operand;
       readonly owned: string;
       readonly other: string;
       readonly region: Region;
     }
-  /** The name stands for state that leaves, and is bound before. */
+  /** The variable is bound to downstream state before the statement. */
   | { readonly kind: "owned-name"; readonly name: string; readonly field: string; readonly region: Region }
-  /** An object that travels would be kept as it arrives, frozen, and is no object of a message where it comes from. */
+  /** The statement would store a captured object. The copy arrives frozen, whereas the original was mutable. */
   | { readonly kind: "kept-copy"; readonly name: string; readonly effect: WriteEffect; readonly region: Region }
-  /** The value of an expression, or of a name, is not data that could be sent. */
+  /** The value of an operand or variable is not serializable. */
   | { readonly kind: "no-data"; readonly what: Operand | LocalUse; readonly region: Region }
-  /** It may ask whether two objects are the same one, and copies are not. */
+  /** The statement may compare objects by identity, which serialization does not preserve. */
   | { readonly kind: "identity"; readonly span: Span; readonly region: Region }
-  /** State is observed, or something may throw, at a place that lowering has not made an operand. */
+  /** The statement reads state or may throw outside every operand that lowering recorded. */
   | { readonly kind: "unaccounted"; readonly why: string; readonly span: Span; readonly region: Region };
 
 export interface RefusedEffect {
   readonly effect: Effect;
-  /** What stands in the way of the smallest statement around the effect. */
+  /** The blocker of the smallest statement around the effect. */
   readonly blocker: SliceBlocker;
 }
 
@@ -64,14 +63,14 @@ export interface Slices {
   readonly refused: readonly RefusedEffect[];
 }
 
-/** What a search for cuts works on. */
-export interface Surroundings {
+/** The inputs of a search for slices. */
+export interface SliceContext {
   readonly role: Role;
   readonly handler: Handler;
   readonly body: HandlerBody;
-  readonly leaving: ReadonlySet<number>;
+  readonly moving: ReadonlySet<number>;
   readonly owned: ReadonlySet<string>;
-  /** Names that what travels cannot have. */
+  /** The names that are unavailable for hoisted values. */
   readonly taken: ReadonlySet<string>;
   readonly text: (span: Span) => string | undefined;
 }

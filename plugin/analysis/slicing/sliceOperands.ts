@@ -1,100 +1,102 @@
-/** Which expressions of a statement are evaluated before it leaves. */
+/** Chooses the expressions of a moved statement that must be hoisted, that is, evaluated upstream. */
 import type { Operand, Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
-import type { Surroundings } from "./slice.ts";
+import type { SliceContext } from "./slice.ts";
 
-/** Whether an expression is evaluated whenever the statement around it is; in the body of a loop that may have no turn. */
-export type Evaluated = "always" | "per turn" | "sometimes";
+/** How often an expression is evaluated when its statement runs. A loop may have zero iterations. */
+export type Frequency = "always" | "per turn" | "sometimes";
 
 export interface FoundOperand {
   readonly operand: Operand;
-  readonly evaluated: Evaluated;
-  /** The helper whose body it is in, if that is not where the statement is. */
+  readonly evaluated: Frequency;
+  /** The helper that contains the operand, if the operand is outside the statement's own text. */
   readonly helper: string | undefined;
 }
 
-export interface Chosen {
-  /** What is evaluated before. */
-  readonly ahead: readonly FoundOperand[];
-  /** What would have to be, as it reads state that stays, and cannot, as it reads state that leaves. */
-  readonly torn: readonly Operand[];
+export interface ChosenOperands {
+  readonly hoisted: readonly FoundOperand[];
+  /**
+   * The operands that must be hoisted because they read upstream state, but cannot be because they also read downstream
+   * state.
+   */
+  readonly mixed: readonly Operand[];
 }
 
 /**
- * The expressions at and below a region that read what stays, act on what stays, or may throw. What reads nothing but
- * owned state is left where it is.
+ * Finds the operands in a region that read or change upstream state, or may throw. An operand that reads only
+ * downstream state stays in place.
  */
 export function chooseOperands(
-  around: Surroundings,
+  context: SliceContext,
   region: Region,
   mayThrow: boolean,
-  evaluated: Evaluated = "always",
+  evaluated: Frequency = "always",
   helper?: string,
-): Chosen {
-  const own = region.operands.map((operand) => choose(around, operand, mayThrow));
-  const ahead = own
-    .flatMap((one) => one.ahead)
+): ChosenOperands {
+  const own = region.operands.map((operand) => choose(context, operand, mayThrow));
+  const hoisted = own
+    .flatMap((one) => one.hoisted)
     .map((operand): FoundOperand => {
-      // The header of a loop is evaluated each turn: once before is the same for what looks, not for what acts.
+      // A loop header is evaluated on every iteration. Evaluating it once is equivalent for reads, but not for effects.
       const iterations = region.kind === "loop" && operand.effects !== undefined;
       return { operand, evaluated: iterations && evaluated === "always" ? "per turn" : evaluated, helper };
     });
-  const torn = own.flatMap((one) => one.torn);
-  let reached = evaluatedInside(around, region, evaluated);
+  const mixed = own.flatMap((one) => one.mixed);
+  let reached = evaluatedInside(context, region, evaluated);
   for (const child of region.children) {
-    const known = ahead.map(({ operand }) => operand);
+    const known = hoisted.map(({ operand }) => operand);
     if (!isValueOf(child, known)) {
       const elsewhere = contains(region.span, child.span) ? undefined : "a function that stands elsewhere";
-      const inside = chooseOperands(around, child, mayThrow, reached, child.helper?.name ?? helper ?? elsewhere);
-      ahead.push(...inside.ahead);
-      torn.push(...inside.torn);
+      const inside = chooseOperands(context, child, mayThrow, reached, child.helper?.name ?? helper ?? elsewhere);
+      hoisted.push(...inside.hoisted);
+      mixed.push(...inside.mixed);
     }
     if (child.exits) reached = "sometimes";
   }
-  return { ahead, torn };
+  return { hoisted, mixed };
 }
 
 function choose(
-  around: Surroundings,
+  context: SliceContext,
   operand: Operand,
   mayThrow: boolean,
-): { readonly ahead: readonly Operand[]; readonly torn: readonly Operand[] } {
-  const { leaving, owned } = around;
+): { readonly hoisted: readonly Operand[]; readonly mixed: readonly Operand[] } {
+  const { moving, owned } = context;
   const others = operand.reads.filter(({ cell }) => !owned.has(cell.field));
   const effects = operand.effects ?? [];
-  const isNeeded = others.length > 0 || effects.some((id) => !leaving.has(id));
-  if (!isNeeded && (mayThrow || operand.throws === undefined)) return { ahead: [], torn: [] };
-  if (others.length === operand.reads.length && !effects.some((id) => leaving.has(id)))
-    return { ahead: [operand], torn: [] };
-  const parts = (operand.parts ?? []).map((part) => choose(around, part, mayThrow));
-  const ahead = parts.flatMap((part) => part.ahead);
-  const isCovered = others.every((read) => ahead.some(({ reads }) => reads.includes(read)));
-  const torn = parts.flatMap((part) => part.torn);
-  return { ahead, torn: isCovered || torn.length > 0 ? torn : [operand] };
+  const isNeeded = others.length > 0 || effects.some((id) => !moving.has(id));
+  if (!isNeeded && (mayThrow || operand.throws === undefined)) return { hoisted: [], mixed: [] };
+  if (others.length === operand.reads.length && !effects.some((id) => moving.has(id)))
+    return { hoisted: [operand], mixed: [] };
+  const parts = (operand.parts ?? []).map((inner) => choose(context, inner, mayThrow));
+  const hoisted = parts.flatMap((inner) => inner.hoisted);
+  const isCovered = others.every((read) => hoisted.some(({ reads }) => reads.includes(read)));
+  const mixed = parts.flatMap((inner) => inner.mixed);
+  return { hoisted, mixed: isCovered || mixed.length > 0 ? mixed : [operand] };
 }
 
-function evaluatedInside({ text }: Surroundings, region: Region, evaluated: Evaluated): Evaluated {
+function evaluatedInside({ text }: SliceContext, region: Region, evaluated: Frequency): Frequency {
   switch (region.kind) {
     case "block":
     case "call":
       return evaluated;
     case "loop":
-      return isWrittenLoop(region, text) && evaluated !== "sometimes" ? "per turn" : "sometimes";
-    case "statement": // callbacks and functions that it calls, perhaps
+      return isLoopStatement(region, text) && evaluated !== "sometimes" ? "per turn" : "sometimes";
+    case "statement": // it may or may not call its callbacks and functions
     case "branch":
       return "sometimes";
   }
 }
 
-/** Whether a loop is a statement, and not a call such as `list.forEach(...)`. */
-export function isWrittenLoop(region: Region, text: Surroundings["text"]): boolean {
+/** Tests whether a loop is a statement rather than a call such as `list.forEach(...)`. */
+export function isLoopStatement(region: Region, text: SliceContext["text"]): boolean {
   return region.kind === "loop" && (region.declares.length > 0 || /^(?:for|while|do)\b/.test(text(region.span) ?? ""));
 }
 
 /**
- * Whether a region is the body of a function that only computes the value of one of these expressions: what it observes
- * and does is then observed and done when the expression is evaluated. Observations are compared by identity: each
- * evaluation has its own.
+ * Tests whether a region is a function body that only computes the value of one of `operands`, so that hoisting the
+ * operand also hoists the body's reads and effects. Reads are compared by identity, because each evaluation has its
+ * own.
  */
 function isValueOf(child: Region, operands: readonly Operand[]): boolean {
   if (!child.effects.every((id) => operands.some(({ effects }) => effects?.includes(id) === true))) return false;

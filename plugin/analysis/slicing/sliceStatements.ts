@@ -1,29 +1,29 @@
-/** Whether statements that follow each other can leave their handler together, and what travels then. */
+/** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
 import type { Effect, HandlerBody, LocalUse, Operand, Region } from "../../model/effect.ts";
 import { timerCell } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
-import { severalObjects } from "./copies.ts";
-import type { Slice, SliceBlocker, Surroundings } from "./slice.ts";
+import { mayLoseAliasing } from "./aliasing.ts";
+import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
 import { freshName, operandName } from "./freshNames.ts";
 import { findStoredCopy } from "./storedCopies.ts";
 import { occursOnlyIn } from "./occurrences.ts";
-import { placesOf } from "../footprints/regionReads.ts";
-import { mayTravel, travelOf } from "./travel.ts";
+import { spansOf } from "../footprints/regionReads.ts";
+import { isSerializableType, captureOf } from "./travel.ts";
 
-/** Statements that follow each other, and where they stand. */
+/** Consecutive statements and their position in the handler. */
 export interface Run {
   readonly regions: readonly [Region, ...Region[]];
-  /** The function around them ends with them. */
+  /** True when the enclosing function ends with these statements. */
   readonly isTail: boolean;
-  /** They are all that the handler does. */
+  /** True when these statements are the entire handler. */
   readonly isBody: boolean;
   /** The other statements of the block. */
-  readonly beside: readonly Region[];
+  readonly siblings: readonly Region[];
 }
 
-/** What they are as one statement. */
+/** Combines consecutive statements into one region. */
 export function joinRegions(regions: Run["regions"]): Region {
   const [first] = regions;
   const last = regions.at(-1) ?? first;
@@ -32,7 +32,7 @@ export function joinRegions(regions: Run["regions"]): Region {
   const outer = (names: readonly string[]): readonly string[] => [
     ...new Set(names.filter((name) => !declared.has(name))),
   ];
-  const leaves = regions.filter(({ exits }) => exits);
+  const exiting = regions.filter(({ exits }) => exits);
   return {
     kind: "block",
     span: { ...first.span, end: last.span.end, endLine: last.span.endLine, endColumn: last.span.endColumn },
@@ -42,15 +42,15 @@ export function joinRegions(regions: Run["regions"]): Region {
     declares: [],
     uses: mergeUses(regions.flatMap(({ uses }) => uses).filter(({ name }) => !declared.has(name))),
     operands: [],
-    exits: leaves.length > 0,
-    endsFunction: leaves.length > 0 && leaves.every(({ endsFunction }) => endsFunction === true),
+    exits: exiting.length > 0,
+    endsFunction: exiting.length > 0 && exiting.every(({ endsFunction }) => endsFunction === true),
     assigns: outer(regions.flatMap(({ assigns }) => assigns)),
     changes: outer(regions.flatMap(({ changes }) => changes)),
     comparisons: regions.flatMap(({ comparisons }) => comparisons),
   };
 }
 
-/** One use for each name; types are those at the first. */
+/** Merges the uses of each name. The first use determines the types. */
 function mergeUses(uses: readonly LocalUse[]): readonly LocalUse[] {
   const merged = new Map<string, LocalUse>();
   for (const use of uses) {
@@ -72,28 +72,28 @@ function mergeUses(uses: readonly LocalUse[]): readonly LocalUse[] {
   return [...merged.values()];
 }
 
-/** The names that a statement declares for those that follow. */
+/** Lists the names that a statement declares for the statements after it. */
 export function namesDeclaredAt({ kind, declares }: Region): readonly string[] {
   return kind === "statement" ? declares : [];
 }
 
 export function sliceStatements(
-  around: Surroundings,
+  context: SliceContext,
   run: Run,
 ): { readonly slice: Slice } | { readonly blocker: SliceBlocker } {
-  const { body } = around;
+  const { body } = context;
   const region = joinRegions(run.regions);
-  const mayThrow = run.isBody && around.owned.size > 0;
-  const { ahead: found, torn } = chooseOperands(around, region, mayThrow);
+  const mayThrow = run.isBody && context.owned.size > 0;
+  const { ahead: found, mixed } = chooseOperands(context, region, mayThrow);
   const operands = found.map(({ operand }) => operand).toSorted((a, b) => a.span.start - b.span.start);
 
   const certain = found.filter(({ operand, evaluated }) => evaluated === "always" && !operand.conditional);
   const acting = new Set(certain.flatMap(({ operand }) => operand.effects ?? []));
-  const stays = region.effects.find((id) => !acting.has(id) && !mayLeave(around, id));
-  const effect = body.effects.find(({ id }) => id === stays);
-  if (effect !== undefined) return { blocker: { kind: "stays", effect, region } };
+  const unmovable = region.effects.find((id) => !acting.has(id) && !mayMove(context, id));
+  const effect = body.effects.find(({ id }) => id === unmovable);
+  if (effect !== undefined) return { blocker: { kind: "unmovable", effect, region } };
   if (region.exits && !(run.isTail && region.endsFunction === true)) return { blocker: { kind: "exits", region } };
-  const shared = run.regions.flatMap(namesDeclaredAt).filter((name) => isUsedIn(run.beside, name));
+  const shared = run.regions.flatMap(namesDeclaredAt).filter((name) => isUsedIn(run.siblings, name));
   const [assigned] = [...region.assigns, ...region.changes, ...shared];
   if (assigned !== undefined) return { blocker: { kind: "assigns", name: assigned, region } };
 
@@ -105,22 +105,21 @@ export function sliceStatements(
     if (blocker !== undefined) return { blocker };
   }
   const blocker =
-    tornBlocker(around, torn, region) ??
-    unaccountedBlocker(around, region, operands, mayThrow) ??
-    nameBlocker(around, region, operands);
+    mixedReadBlocker(context, mixed, region) ??
+    unaccountedBlocker(context, region, operands, mayThrow) ??
+    nameBlocker(context, region, operands);
   if (blocker !== undefined) return { blocker };
-  return { slice: makeSlice(around, region, run.isBody && acting.size === 0, operands) };
+  return { slice: makeSlice(context, region, run.isBody && acting.size === 0, operands) };
 }
 
-/** Whether an effect is one of those that leave, and is on nothing that stays. */
-function mayLeave({ body, leaving, owned }: Surroundings, id: number): boolean {
+/** Tests whether an effect is selected to move and writes no upstream state. */
+function mayMove({ body, moving, owned }: SliceContext, id: number): boolean {
   const effect = body.effects.find((one) => one.id === id);
-  if (effect === undefined || !leaving.has(id)) return false;
+  if (effect === undefined || !moving.has(id)) return false;
   const field = changedField(effect);
   return field === undefined || owned.has(field);
 }
 
-/** What an effect changes of the state. */
 function changedField(effect: Effect): string | undefined {
   switch (effect.kind) {
     case "write":
@@ -137,14 +136,14 @@ function isUsedIn(regions: readonly Region[], name: string): boolean {
   return regions.some(({ uses }) => uses.some((use) => use.name === name));
 }
 
-function tornBlocker({ owned }: Surroundings, [operand]: readonly Operand[], region: Region): SliceBlocker | undefined {
+function mixedReadBlocker({ owned }: SliceContext, [operand]: readonly Operand[], region: Region): SliceBlocker | undefined {
   const fields = operand?.reads.map(({ cell }) => cell.field) ?? [];
   const [own] = fields.filter((field) => owned.has(field));
   const [other] = fields.filter((field) => !owned.has(field));
   if (operand === undefined || other === undefined) return undefined;
   return own === undefined
     ? { kind: "conditional", operand, region }
-    : { kind: "torn", operand, owned: own, other, region };
+    : { kind: "mixed", operand, owned: own, other, region };
 }
 
 function operandBlocker(
@@ -155,10 +154,10 @@ function operandBlocker(
   if (helper !== undefined) return { kind: "helper", helper, operand, region };
   const inner = operand.uses.find((name) => declared.has(name));
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
-  // Where a loop has no turn, looking at the state once for nothing does no harm; throwing or acting for nothing would.
+  // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly = evaluated === "per turn" && (operand.throws !== undefined || operand.effects !== undefined);
   if (evaluated === "sometimes" || isEarly || operand.conditional) return { kind: "conditional", operand, region };
-  return operand.isUnencodable !== true && mayTravel(operand.type)
+  return operand.isUnencodable !== true && isSerializableType(operand.type)
     ? undefined
     : { kind: "no-data", what: operand, region };
 }
@@ -169,14 +168,14 @@ function namesDeclaredIn(region: Region): ReadonlySet<string> {
   return names;
 }
 
-/** Fails closed: every observation of what stays, and every possible exception, has to be part of an operand. */
+/** Fails closed: every read of upstream state and every possible exception must lie inside a hoisted operand. */
 function unaccountedBlocker(
-  around: Surroundings,
+  context: SliceContext,
   region: Region,
   operands: readonly Operand[],
   mayThrow: boolean,
 ): SliceBlocker | undefined {
-  const found = findUnaccounted(around.body, around.owned, region, operands, mayThrow);
+  const found = findUnaccounted(context.body, context.owned, region, operands, mayThrow);
   return found === undefined ? undefined : { kind: "unaccounted", ...found, region };
 }
 
@@ -187,7 +186,7 @@ function findUnaccounted(
   operands: readonly Operand[],
   mayThrow: boolean,
 ): { readonly why: string; readonly span: Span } | undefined {
-  const places = placesOf(region);
+  const places = spansOf(region);
   const isOpen = (span: Span): boolean =>
     places.some((place) => contains(place, span)) && !operands.some((operand) => contains(operand.span, span));
   const read = body.reads.find(
@@ -198,26 +197,28 @@ function findUnaccounted(
   return body.throws.find((one) => isOpen(one.span) && !operands.some(({ throws }) => throws === one));
 }
 
-/** What stands in the way of the values of local names. */
-function nameBlocker(around: Surroundings, region: Region, ahead: readonly Operand[]): SliceBlocker | undefined {
-  const { role, handler, owned } = around;
-  const uses = travellingUses(around, region, ahead);
+/** Finds a reason why the local variables of a region cannot be captured. */
+function nameBlocker(context: SliceContext, region: Region, ahead: readonly Operand[]): SliceBlocker | undefined {
+  const { role, handler, owned } = context;
+  const uses = capturedUses(context, region, ahead);
   for (const { name, term } of uses) {
     const read = term === undefined ? undefined : cellsRead(term).find(({ field }) => owned.has(field));
     if (read !== undefined) return { kind: "owned-name", name, field: read.field, region };
   }
   const [, secondSender] = region.uses.filter(({ binding }) => binding === "sender");
-  const stuck = secondSender ?? uses.find((use) => travelOf(role, use).kind === "none");
-  if (stuck !== undefined) return { kind: "no-data", what: stuck, region };
-  const copied = uses.filter((use) => travelOf(role, use).kind === "value");
+  const uncapturable = secondSender ?? uses.find((use) => captureOf(role, use).kind === "none");
+  if (uncapturable !== undefined) return { kind: "no-data", what: uncapturable, region };
+  const copied = uses.filter((use) => captureOf(role, use).kind === "value");
   const comparison = region.comparisons.find((span) => !ahead.some((operand) => contains(operand.span, span)));
-  if (comparison !== undefined && severalObjects(handler, copied, ahead))
+  if (comparison !== undefined && mayLoseAliasing(handler, copied, ahead))
     return { kind: "identity", span: comparison, region };
-  return findStoredCopy(around, region, copied, ahead);
+  return findStoredCopy(context, region, copied, ahead);
 }
 
-/** The names whose values the statement needs where it goes: not those that only occur in what is evaluated before. */
-function travellingUses({ text }: Surroundings, region: Region, ahead: readonly Operand[]): readonly LocalUse[] {
+/**
+ * Lists the variables that the statement needs downstream, which excludes those that occur only in hoisted operands.
+ */
+function capturedUses({ text }: SliceContext, region: Region, ahead: readonly Operand[]): readonly LocalUse[] {
   const written = text(region.span);
   const spans = ahead.map(({ span }) => span);
   return region.uses.filter(
@@ -226,21 +227,21 @@ function travellingUses({ text }: Surroundings, region: Region, ahead: readonly 
   );
 }
 
-function makeSlice(around: Surroundings, region: Region, whole: boolean, operands: readonly Operand[]): Slice {
-  const taken = new Set(around.taken);
+function makeSlice(context: SliceContext, region: Region, whole: boolean, operands: readonly Operand[]): Slice {
+  const taken = new Set(context.taken);
   const hoisted = operands.map((operand) => {
     const name = freshName(operandName(operand), taken);
     taken.add(name);
     return { operand, name };
   });
-  const travels = travellingUses(around, region, operands).map((use) => ({ use, travel: travelOf(around.role, use) }));
+  const captures = capturedUses(context, region, operands).map((use) => ({ use, capture: captureOf(context.role, use) }));
   return {
     region,
     whole,
-    effects: region.effects.filter((id) => around.leaving.has(id)),
-    live: travels.filter(({ travel }) => travel.kind === "value").map(({ use }) => use),
-    references: travels.flatMap(({ use, travel }) =>
-      travel.kind === "reference" ? [{ name: use.name, field: travel.field }] : [],
+    effects: region.effects.filter((id) => context.moving.has(id)),
+    live: captures.filter(({ capture }) => capture.kind === "value").map(({ use }) => use),
+    references: captures.flatMap(({ use, capture }) =>
+      capture.kind === "reference" ? [{ name: use.name, field: capture.field }] : [],
     ),
     hoisted,
   };

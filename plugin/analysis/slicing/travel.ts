@@ -4,7 +4,7 @@ import type { Role } from "../../model/protocol.ts";
 import type { Term } from "../../model/term.ts";
 
 /** How the value of a local name gets to another component. */
-export type Travel =
+export type Capture =
   | { readonly kind: "value" }
   /** As an id, from which `this.field.at(id)` makes the node again. */
   | { readonly kind: "reference"; readonly field: string }
@@ -19,7 +19,7 @@ const DATA =
   /^(?:\s|readonly\b|string\b|number\b|bigint\b|boolean\b|true\b|false\b|null\b|undefined\b|Uint8Array\b|ReadonlyMap\b|ReadonlySet\b|ReadonlyArray\b|Record\b|Map\b|Set\b|Array\b|"[^"]*"|-?\d+n?|[<>|[\](),])*$/;
 
 /** How the value of this name travels. Fails closed: what is not known to be data does not travel. */
-export function travelOf(role: Role, use: LocalUse): Travel {
+export function captureOf(role: Role, use: LocalUse): Capture {
   // Every payload is data, whatever its type is called; and only the id of a node is data.
   if (use.binding === "payload" || isOnlyId(use)) return { kind: "value" };
   const node = /^Ref<\s*([\p{ID_Continue}$]+)\s*>$/u.exec(use.type)?.[1];
@@ -34,7 +34,7 @@ export function travelOf(role: Role, use: LocalUse): Travel {
 }
 
 /** Whether values of this type may travel, as far as its text tells. For what is read from state, which is data. */
-export function mayTravel(type: string): boolean {
+export function isSerializableType(type: string): boolean {
   return !NOT_DATA.test(type);
 }
 

@@ -1,64 +1,64 @@
-/** What changes in a member that stays in a component. */
-import { departureEdits } from "./forwardCall.ts";
+/** Computes the edits to a member that a component retains. */
+import { callEdits } from "./forwardCall.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import { parameterEdits, readParameterList, type ParameterList } from "./parameterEdits.ts";
 import type { Edit } from "../text/pieceWriter.ts";
-import { remainingRanges, type Departure, type SelectedCode, type Staying } from "./selectCode.ts";
+import { remainingRanges, type OutgoingSlice, type SelectedCode, type RetainedMember } from "./selectCode.ts";
 import { freeNames, readSourceText, subtract, type Range, type SourceText } from "../text/sourceText.ts";
 
-/** Another component, which this one forwards to. */
+/** A component to which this one sends forwards. */
 export interface Neighbour {
   readonly component: string;
-  /** The member that holds the sender to it. */
+  /** The generated field that holds the `component()` reference. */
   readonly field: string;
   readonly output: OutputClass;
 }
 
-export interface EditedMember extends Staying {
+export interface EditedMember extends RetainedMember {
   readonly edits: readonly Edit[];
-  /** What of its text is still there. */
+  /** The ranges of the member's text that survive the edits. */
   readonly remaining: readonly Range[];
 }
 
 export function editMember(
-  staying: Staying,
+  retained: RetainedMember,
   selected: SelectedCode,
   neighbours: readonly Neighbour[],
   source: SourceText,
 ): EditedMember {
-  const { part, departures } = staying;
-  const decorators = part.member.decorators.map((decorator) => withSpaceBehind(decorator, source.text));
-  const calls = editsOf(departures, neighbours, source);
-  const code = remainingRanges(part, departures).flatMap((range) => subtract(range, decorators));
-  const parameters = editsOfParameters(staying, selected, code, calls, source);
+  const { classMember, outgoing } = retained;
+  const decorators = classMember.member.decorators.map((decorator) => removeWithSpace(decorator, source.text));
+  const calls = forwardCallEdits(outgoing, neighbours, source);
+  const code = remainingRanges(classMember, outgoing).flatMap((range) => subtract(range, decorators));
+  const parameters = editsOfParameters(retained, selected, code, calls, source);
   const removed = parameters.filter(({ text }) => text === "");
   return {
-    ...staying,
+    ...retained,
     edits: [...decorators, ...calls, ...parameters],
     remaining: code.flatMap((range) => subtract(range, removed)),
   };
 }
 
 function editsOfParameters(
-  { part, departures }: Staying,
+  { classMember, outgoing }: RetainedMember,
   { members, needed }: SelectedCode,
   code: readonly Range[],
   calls: readonly Edit[],
   source: SourceText,
 ): readonly Edit[] {
-  const { name, kind } = part.member;
-  if (departures.length === 0 && kind !== "constructor") return []; // as the author wrote it
-  const list = readParameterList(part, source);
+  const { name, kind } = classMember.member;
+  if (outgoing.length === 0 && kind !== "constructor") return []; // the method is unchanged
+  const list = readParameterList(classMember, source);
   if (list === undefined) return [];
   const used = new Set([
     ...freeNames(source, [...code.flatMap((range) => subtract(range, [list])), ...defaultsIn(list)]).keys(),
     ...calls.flatMap(({ text }) => [...freeNames(readSourceText(text), [{ start: 0, end: text.length }]).keys()]),
   ]);
-  const isCalledHere = kind !== "handler" || members.some(({ part: { member } }) => member.uses.includes(name));
+  const isCalledHere = kind !== "handler" || members.some(({ classMember: { member } }) => member.uses.includes(name));
   return parameterEdits(list, used, needed, isCalledHere);
 }
 
-/** Behind the names that parameters bind: their types, and defaults, which may refer to other parameters. */
+/** Returns the ranges of the parameters' types and default values, which may refer to other parameters. */
 function defaultsIn({ parameters }: ParameterList): readonly Range[] {
   return parameters.flatMap(({ names, end }) => {
     const last = names.at(-1);
@@ -66,20 +66,20 @@ function defaultsIn({ parameters }: ParameterList): readonly Range[] {
   });
 }
 
-/** The calls that stand where statements have left. */
-export function editsOf(
-  departures: readonly Departure[],
+/** Returns the edits that replace moved statements with calls to their forwards. */
+export function forwardCallEdits(
+  outgoing: readonly OutgoingSlice[],
   neighbours: readonly Neighbour[],
   source: SourceText,
 ): readonly Edit[] {
-  return departures.flatMap((departure) => {
-    const neighbour = neighbours.find(({ component }) => component === departure.target);
-    return neighbour === undefined ? [] : departureEdits(departure, neighbour.field, source);
+  return outgoing.flatMap((moved) => {
+    const neighbour = neighbours.find(({ component }) => component === moved.target);
+    return neighbour === undefined ? [] : callEdits(moved, neighbour.field, source);
   });
 }
 
-/** Removes a decorator together with the white space that separates it from what follows. */
-export function withSpaceBehind({ start, end }: Range, text: string): Edit {
+/** Returns an edit that removes a range and the white space after it. */
+export function removeWithSpace({ start, end }: Range, text: string): Edit {
   const space = /^\s*/.exec(text.slice(end))?.[0] ?? "";
   return { start, end: end + space.length, text: "" };
 }

@@ -1,11 +1,11 @@
-/** One component as a file: its class, cut out of the author's, and the source map that leads back. */
+/** Emits one component: a class assembled from the author's text, and its source map. */
 import { posix } from "node:path";
 import type { Component, ReplicatedSend, Replication, RewrittenRole } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
-import { readClassParts, type ClassMember, type ClassParts } from "./classParts.ts";
+import { readClassLayout, type ClassMember, type ClassLayout } from "./classLayout.ts";
 import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
-import { editMember, editsOf, withSpaceBehind, type EditedMember, type Neighbour } from "./editMember.ts";
-import { arrivalEdits, needsSemicolon, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
+import { editMember, forwardCallEdits, removeWithSpace, type EditedMember, type Neighbour } from "./editMember.ts";
+import { bodyEdits, needsSemicolon, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
 import { printForwardType } from "../forwardShape.ts";
 import { printImports, type ImportedName } from "../text/imports.ts";
 import { beginsLine, hasBlankLine, indentationAt } from "../text/layout.ts";
@@ -14,7 +14,7 @@ import { camelCase, freshName } from "../text/names.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { PieceWriter, type Edit, type Origin } from "../text/pieceWriter.ts";
-import { arrivingRanges, selectCode, type Arrival, type SelectedCode } from "./selectCode.ts";
+import { incomingRanges, selectCode, type IncomingSlice, type SelectedCode } from "./selectCode.ts";
 import { freeNames, readSourceText, subtract, within, type SourceText } from "../text/sourceText.ts";
 import { specifierOf } from "../text/specifiers.ts";
 
@@ -22,22 +22,20 @@ export interface ComponentToEmit extends NamingContext {
   readonly role: Role;
   readonly rewritten: RewrittenRole;
   readonly component: Component;
-  /** The classes of all components of the role. */
   readonly viaPackage: ViaPackage;
   readonly classes: readonly OutputClass[];
-  /** The files that its text comes from. */
+  /** The source files that contribute text to the role. */
   readonly origins: readonly Origin[];
 }
 
-/** The file of a component, and its source map. */
 export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   const { role, rewritten, component, module, source } = input;
   const output = classOf(input, component.name);
-  const parts = readClassParts(role, module, source);
-  const selected = selectCode(role, rewritten, component, parts, source);
+  const layout = readClassLayout(role, module, source);
+  const selected = selectCode(role, rewritten, component, layout, source);
   const neighbours = findNeighbours(input, selected);
-  const members = selected.members.map((staying) => editMember(staying, selected, neighbours, source));
-  const names = usedNames(input, parts, members, selected.arrivals);
+  const members = selected.members.map((retained) => editMember(retained, selected, neighbours, source));
+  const names = usedNames(input, layout, members, selected.incoming);
   const { imports, copied } = resolveNames(names, input);
 
   const origins = input.origins.map((origin) => ({
@@ -53,8 +51,8 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
     writer.original(range, range.edits);
   }
   writer.generated(copied.length > 0 ? "\n\n" : "\n");
-  writer.original(parts.head, headEdits(role, parts, output.name, source));
-  writeBody(writer, { input, parts, members, neighbours, arrivals: selected.arrivals });
+  writer.original(layout.head, headEdits(role, layout, output.name, source));
+  writeBody(writer, { input, layout, members, neighbours, incoming: selected.incoming });
   const file = posix.basename(output.path);
   writer.generated(`\n//# sourceMappingURL=${file}.map\n`);
   return [
@@ -94,10 +92,10 @@ function describeSend(send: ReplicatedSend): string {
   }
 }
 
-function findNeighbours(input: ComponentToEmit, { members, arrivals }: SelectedCode): readonly Neighbour[] {
+function findNeighbours(input: ComponentToEmit, { members, incoming }: SelectedCode): readonly Neighbour[] {
   const { role } = input;
   const taken = new Set([...role.members, ...role.fields].map(({ name }) => name));
-  const targets = [...members, ...arrivals].flatMap(({ departures }) => departures.map(({ target }) => target));
+  const targets = [...members, ...incoming].flatMap(({ outgoing }) => outgoing.map(({ target }) => target));
   return [...new Set(targets)].sort().map((component) => ({
     component,
     field: freshName(camelCase(component), taken),
@@ -127,17 +125,17 @@ function importsOfNeighbours(
   ];
 }
 
-/** What `component` of the package is called in a file whose author may use that name. */
+/** Returns the local name for Riven's `component` function, which may collide with one of the author's names. */
 function componentName(declarations: readonly { readonly name: string }[]): string {
   return freshName("component", new Set(declarations.map(({ name }) => name)));
 }
 
-/** The names of the module's top level that the component refers to, and whether it does so as to values. */
+/** Finds the top-level names that the component uses, and whether it uses each as a value. */
 function usedNames(
   { module, role, source }: ComponentToEmit,
-  parts: ClassParts,
+  layout: ClassLayout,
   members: readonly EditedMember[],
-  arrivals: readonly Arrival[],
+  incoming: readonly IncomingSlice[],
 ): ReadonlyMap<string, { readonly asValue: boolean }> {
   const used = new Map<string, { readonly asValue: boolean }>();
   const note = (names: ReadonlyMap<string, { readonly asValue: boolean }>, known: readonly string[]): void => {
@@ -147,28 +145,28 @@ function usedNames(
     }
   };
   const topLevel = module.declarations.map(({ name }) => name);
-  for (const { part, remaining } of members) note(freeNames(source, remaining), part.member.names);
-  for (const arrival of arrivals) {
-    const owner = parts.members.find((part) => within(part, arrival));
-    note(freeNames(source, arrivingRanges(arrival)), owner?.member.names ?? []);
-    const types = `${printForwardType(arrival.shape)}; ${arrival.sender?.type ?? ""}`;
+  for (const { classMember, remaining } of members) note(freeNames(source, remaining), classMember.member.names);
+  for (const slice of incoming) {
+    const owner = layout.members.find((classMember) => within(classMember, slice));
+    note(freeNames(source, incomingRanges(slice)), owner?.member.names ?? []);
+    const types = `${printForwardType(slice.shape)}; ${slice.sender?.type ?? ""}`;
     const inTypes = freeNames(readSourceText(types), [{ start: 0, end: types.length }]);
     note(new Map([...inTypes.keys()].map((name) => [name, { asValue: false }])), topLevel);
   }
-  note(freeNames(source, subtract({ start: role.nameSpan.end, end: parts.head.end }, parts.heritage)), topLevel);
+  note(freeNames(source, subtract({ start: role.nameSpan.end, end: layout.head.end }, layout.heritage)), topLevel);
   return used;
 }
 
 function headEdits(
   role: Role,
-  { head, decorators, heritage }: ClassParts,
+  { head, decorators, heritage }: ClassLayout,
   name: string,
   { text }: SourceText,
 ): readonly Edit[] {
   const start = decorators.at(-1)?.end ?? head.start;
   const words = /(?<=\bexport\s+)default\s+/.exec(text.slice(head.start, role.nameSpan.start));
   return [
-    ...decorators.map((decorator) => withSpaceBehind(decorator, text)),
+    ...decorators.map((decorator) => removeWithSpace(decorator, text)),
     ...(words === null || start > role.nameSpan.start
       ? []
       : [{ start: head.start + words.index, end: head.start + words.index + words[0].length, text: "" }]),
@@ -179,62 +177,61 @@ function headEdits(
 
 interface Body {
   readonly input: ComponentToEmit;
-  readonly parts: ClassParts;
+  readonly layout: ClassLayout;
   readonly members: readonly EditedMember[];
   readonly neighbours: readonly Neighbour[];
-  readonly arrivals: readonly Arrival[];
+  readonly incoming: readonly IncomingSlice[];
 }
 
-/** Everything behind the opening brace of the class, the closing one included. */
+/** Writes the class from after its opening brace through its closing brace. */
 function writeBody(writer: PieceWriter, body: Body): void {
-  const { input, parts, members, neighbours, arrivals } = body;
+  const { input, layout, members, neighbours, incoming } = body;
   const { source, module } = input;
-  const indentation = memberIndentation(parts, source);
-  const fields = members.findLastIndex(({ part }) => part.member.kind === "field");
+  const indentation = memberIndentation(layout, source);
+  const fields = members.findLastIndex(({ classMember }) => classMember.member.kind === "field");
   const senders = neighbours.map(({ field, output, component }) => {
     const call = `${componentName(module.declarations)}<${output.name}>(${JSON.stringify(component)})`;
     return `\n${indentation}private readonly ${field} = ${call};`;
   });
 
   if (fields < 0) writer.generated(senders.join(""));
-  for (const [i, { part, edits }] of members.entries()) {
-    const previous = members[i - 1]?.part;
-    const isSeparate = previous === undefined ? false : separated(parts, previous, part, source);
+  for (const [i, { classMember, edits }] of members.entries()) {
+    const previous = members[i - 1]?.classMember;
+    const isSeparate = previous === undefined ? false : hasBlankLineBetween(layout, previous, classMember, source);
     const followsSenders = senders.length > 0 && i === fields + 1;
     writer.generated(isSeparate || followsSenders ? "\n\n" : "\n");
-    writer.generated(beginsLine(source.text, part.start) ? indentationAt(source.text, part.start) : indentation);
-    writer.original(part, edits);
+    writer.generated(beginsLine(source.text, classMember.start) ? indentationAt(source.text, classMember.start) : indentation);
+    writer.original(classMember, edits);
     if (i === fields) writer.generated(senders.join(""));
   }
-  for (const [i, arrival] of arrivals.entries()) {
+  for (const [i, slice] of incoming.entries()) {
     writer.generated(members.length + senders.length + i > 0 ? "\n\n" : "\n");
-    writeArrival(writer, arrival, body, indentation);
+    writeForwardMethod(writer, slice, body, indentation);
   }
   writer.generated("\n");
-  writer.original(parts.close);
+  writer.original(layout.close);
 }
 
-/** How far the members of the class are indented. */
-function memberIndentation({ members }: ClassParts, { text }: SourceText): string {
+function memberIndentation({ members }: ClassLayout, { text }: SourceText): string {
   const onItsOwn = members.find(({ start }) => beginsLine(text, start));
   const found = onItsOwn === undefined ? "" : indentationAt(text, onItsOwn.start);
   return found === "" ? "  " : found;
 }
 
-/** Whether the author has an empty line somewhere between two members. */
-function separated({ members }: ClassParts, from: ClassMember, to: ClassMember, { text }: SourceText): boolean {
+/** Tests whether the source has a blank line anywhere between two members. */
+function hasBlankLineBetween({ members }: ClassLayout, from: ClassMember, to: ClassMember, { text }: SourceText): boolean {
   const between = members.slice(members.indexOf(from), members.indexOf(to) + 1);
-  return between.some((part, i) => hasBlankLine(text.slice(between[i - 1]?.end ?? part.start, part.start)));
+  return between.some((classMember, i) => hasBlankLine(text.slice(between[i - 1]?.end ?? classMember.start, classMember.start)));
 }
 
-function writeArrival(writer: PieceWriter, arrival: Arrival, { input, neighbours }: Body, indentation: string): void {
+function writeForwardMethod(writer: PieceWriter, slice: IncomingSlice, { input, neighbours }: Body, indentation: string): void {
   const { source } = input;
   const inside = indentation + indentation;
-  writer.generated(printMethodHead(arrival, classOf(input, arrival.shape.forward.from).name, indentation));
-  writer.generated(`\n${inside}${printMethodPrologue(arrival.shape, inside)}`);
-  writer.original(arrival, [
-    ...arrivalEdits(arrival, source, inside),
-    ...editsOf(arrival.departures, neighbours, source),
+  writer.generated(printMethodHead(slice, classOf(input, slice.shape.forward.from).name, indentation));
+  writer.generated(`\n${inside}${printMethodPrologue(slice.shape, inside)}`);
+  writer.original(slice, [
+    ...bodyEdits(slice, source, inside),
+    ...forwardCallEdits(slice.outgoing, neighbours, source),
   ]);
-  writer.generated(`${needsSemicolon(arrival, source) ? ";" : ""}\n${indentation}}`);
+  writer.generated(`${needsSemicolon(slice, source) ? ";" : ""}\n${indentation}}`);
 }

@@ -1,21 +1,21 @@
-/** The two ends of a forward as text: the call that stands where a statement was, and the method that receives it. */
+/** Prints both ends of a forward: the call that replaces a moved statement, and the method that receives the call. */
 import { LINE_WIDTH } from "../text/emittedFile.ts";
-import { printForwardType, printTravellingValues, type ForwardShape } from "../forwardShape.ts";
+import { printForwardType, printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
 import type { Edit } from "../text/pieceWriter.ts";
-import type { Arrival, Departure } from "./selectCode.ts";
+import type { IncomingSlice, OutgoingSlice } from "./selectCode.ts";
 import type { SourceText } from "../text/sourceText.ts";
 
 /**
- * What turns a statement that leaves into the call that forwards to it. The expressions that are evaluated before the
- * move stay where they are in the source, so that they keep their places in the map.
+ * Returns the edits that turn a moved statement into a call to its forward. Hoisted expressions stay in place, so that
+ * the source map still covers them.
  *
- * @param field The member that holds the sender to the other component.
+ * @param field The field that refers to the receiving component.
  */
-export function departureEdits(departure: Departure, field: string, { text }: SourceText): readonly Edit[] {
-  const { shape, start, end } = departure;
+export function callEdits(moved: OutgoingSlice, field: string, { text }: SourceText): readonly Edit[] {
+  const { shape, start, end } = moved;
   const hoisted = hoistedOnce(shape);
-  const values = printTravellingValues(shape);
+  const values = printCapturedValues(shape);
   const pieces = [
     ...values,
     ...hoisted.map(({ name, operand }) => `${name}: ${text.slice(operand.span.start, operand.span.end)}`),
@@ -43,20 +43,20 @@ export function departureEdits(departure: Departure, field: string, { text }: So
   return edits;
 }
 
-/** The hoisted expressions in the order of the source; equal ones travel under one name, and are evaluated once. */
+/** Lists the hoisted expressions in source order. Equal expressions share a name and are evaluated once. */
 function hoistedOnce({ forward }: ForwardShape): ForwardShape["forward"]["hoisted"] {
   const sorted = [...forward.hoisted].sort((a, b) => a.operand.span.start - b.operand.span.start);
   return sorted.filter(({ name }, i) => sorted.findIndex((other) => other.name === name) === i);
 }
 
-/** Whether the call has to end the statement itself, because what it replaces did. */
+/** Tests whether the call needs a semicolon because the replaced text ended a statement. */
 function endsStatement({ forward: { region } }: ForwardShape, text: string): boolean {
   if (/[;}]$/.test(text.slice(region.start, region.end))) return true;
   return !/^\s*[;),\]]/.test(text.slice(region.end));
 }
 
-/** The first lines of the method that receives a forward, up to and with the opening brace. */
-export function printMethodHead({ shape, sender }: Arrival, forwarder: string, indentation: string): string {
+/** Prints the comment and signature of the receiving method, through the opening brace. */
+export function printMethodHead({ shape, sender }: IncomingSlice, forwarder: string, indentation: string): string {
   const { forward, values, nodes } = shape;
   const used = [
     ...values.filter((value) => value.used).map(({ name }) => name),
@@ -75,30 +75,29 @@ export function printMethodHead({ shape, sender }: Arrival, forwarder: string, i
   return `${comment}${indentation}${forward.name}(\n${lines}${indentation}): void {`;
 }
 
-/** The statements before the moved one: the nodes that it sends to, found again by their ids. */
+/** Prints the statements that resolve captured node ids to references. */
 export function printMethodPrologue({ nodes }: ForwardShape, indentation: string): string {
   return nodes
     .map(({ name, idName, field }) => `const ${name} = this.${field}.at(${idName});\n${indentation}`)
     .join("");
 }
 
-/** What turns the statement into the body of that method: the names of hoisted values, and its new indentation. */
-export function arrivalEdits(arrival: Arrival, source: SourceText, indentation: string): readonly Edit[] {
-  const names = arrival.shape.forward.hoisted.map(({ name, operand: { span } }) => ({
+/** Returns the edits that turn a moved statement into a method body: they substitute hoisted values and reindent. */
+export function bodyEdits(slice: IncomingSlice, source: SourceText, indentation: string): readonly Edit[] {
+  const names = slice.shape.forward.hoisted.map(({ name, operand: { span } }) => ({
     start: span.start,
     end: span.end,
     text: name,
   }));
-  return [...names, ...indentEdits(arrival, source, indentation)];
+  return [...names, ...indentEdits(slice, source, indentation)];
 }
 
-/** Whether the moved text needs a semicolon to be a statement. */
-export function needsSemicolon({ shape: { forward }, start, end }: Arrival, { text }: SourceText): boolean {
+export function needsSemicolon({ shape: { forward }, start, end }: IncomingSlice, { text }: SourceText): boolean {
   return start !== end && !/[;}]$/.test(text.slice(forward.region.start, forward.region.end));
 }
 
-/** Moves every line but the first from the indentation that the text has to the one that it gets. */
-function indentEdits({ start, end }: Arrival, { text, tokens }: SourceText, indentation: string): readonly Edit[] {
+/** Reindents every line after the first. */
+function indentEdits({ start, end }: IncomingSlice, { text, tokens }: SourceText, indentation: string): readonly Edit[] {
   const old = indentationAt(text, start);
   const edits: Edit[] = [];
   for (let line = text.indexOf("\n", start) + 1; line > 0 && line < end; line = text.indexOf("\n", line) + 1) {
@@ -106,7 +105,7 @@ function indentEdits({ start, end }: Arrival, { text, tokens }: SourceText, inde
       ({ kind, ...token }) => kind === "template" && token.start < line && line <= token.end - 1,
     );
     const present = indentationAt(text, line);
-    if (frozen || /^[ \t]*\r?\n/.test(text.slice(line))) continue; // a template's text is not layout
+    if (frozen || /^[ \t]*\r?\n/.test(text.slice(line))) continue; // white space in a template literal is content
     const next = present.startsWith(old) ? indentation + present.slice(old.length) : indentation;
     if (next !== present) edits.push({ start: line, end: line + present.length, text: next });
   }

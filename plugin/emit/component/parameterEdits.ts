@@ -1,19 +1,19 @@
-/** What becomes of the parameters of a method when a statement that used them has left. */
+/** Removes or renames the parameters that become unused when a statement moves out of a method. */
 import { bracketDepths, splitAtCommas } from "../text/brackets.ts";
-import type { ClassMember } from "./classParts.ts";
+import type { ClassMember } from "./classLayout.ts";
 import type { Edit } from "../text/pieceWriter.ts";
 import type { Range, SourceText } from "../text/sourceText.ts";
 import type { Token } from "../text/tokens.ts";
 
 interface Parameter extends Range {
-  /** What it binds: a name; the names of a pattern without renamings, defaults and rests; the names in another pattern. */
+  /** A flat pattern is an object pattern without renamings, defaults or a rest element. */
   readonly form: "name" | "flat pattern" | "pattern";
   readonly names: readonly Token[];
-  /** The first of the words that make a constructor's parameter a field. */
+  /** The first modifier of a parameter property. */
   readonly modifier: Token | undefined;
 }
 
-/** What stands between the parentheses behind the name of a method. */
+/** The text between a method's parentheses. */
 export interface ParameterList extends Range {
   readonly parameters: readonly Parameter[];
 }
@@ -35,11 +35,11 @@ export function readParameterList(
 }
 
 /**
- * Drops or renames what nothing refers to any more, so that a strict compiler has nothing to say.
+ * Drops or renames unused parameters, so that the output compiles under `noUnusedParameters`.
  *
- * @param used The names that the rest of the method still refers to.
- * @param fields Of a constructor, the fields that are needed: a parameter that makes another field no longer does.
- * @param fixed Whether the number of parameters has to stay, because the class itself calls the method.
+ * @param used The names that the rest of the method still uses.
+ * @param fields The fields that the component needs. Any other parameter property becomes a plain parameter.
+ * @param fixed True when the class itself calls the method, so that the number of parameters must not change.
  */
 export function parameterEdits(
   { start, end, parameters }: ParameterList,
@@ -47,12 +47,12 @@ export function parameterEdits(
   fields: ReadonlySet<string>,
   fixed: boolean,
 ): readonly Edit[] {
-  const kept = fixed
+  const retained = fixed
     ? parameters.length
     : parameters.findLastIndex(({ names }) => names.some(({ text }) => used.has(text))) + 1;
-  const renamed = parameters.slice(0, kept).flatMap((parameter) => dropUnused(parameter, used, fields));
-  if (kept === parameters.length) return renamed;
-  return [...renamed, { start: parameters[kept - 1]?.end ?? start, end, text: "" }];
+  const renamed = parameters.slice(0, retained).flatMap((parameter) => dropUnused(parameter, used, fields));
+  if (retained === parameters.length) return renamed;
+  return [...renamed, { start: parameters[retained - 1]?.end ?? start, end, text: "" }];
 }
 
 const MODIFIERS = new Set(["public", "private", "protected", "readonly", "override"]);
@@ -73,7 +73,7 @@ function readParameter(tokens: readonly Token[]): readonly Parameter[] {
   return [{ ...range, form: isFlat ? "flat pattern" : "pattern", names: inside.filter(({ kind }) => kind === "name") }];
 }
 
-/** An unused name gets an underscore, which says that it is; of a flat pattern the unused elements go. */
+/** Prefixes an unused name with an underscore, or removes the unused elements of a flat pattern. */
 function dropUnused(
   { form, names, modifier }: Parameter,
   used: ReadonlySet<string>,
@@ -90,9 +90,9 @@ function dropUnused(
       return start === first.start && underscore === "" ? [] : [{ start, end: first.start, text: underscore }];
     }
     case "flat pattern": {
-      const kept = names.filter(({ text }) => used.has(text)).map(({ text }) => text);
-      if (kept.length === names.length) return [];
-      return [{ start: first.start, end: last.end, text: kept.join(", ") }];
+      const retained = names.filter(({ text }) => used.has(text)).map(({ text }) => text);
+      if (retained.length === names.length) return [];
+      return [{ start: first.start, end: last.end, text: retained.join(", ") }];
     }
     case "pattern":
       return [];

@@ -1,6 +1,6 @@
 /**
- * The text that a role is made of. Its class may inherit members from classes in other files; then the text is those
- * files and the role's own behind each other, base classes first, and every offset counts from the beginning of that.
+ * Gathers the source text of a role. When the role inherits members from other files, the text is the concatenation of
+ * those files and its own, base classes first, and all offsets refer to that concatenation.
  */
 import { posix } from "node:path";
 import type { RewrittenRole } from "../../model/component.ts";
@@ -13,23 +13,20 @@ import { readSourceText, type SourceText } from "../text/sourceText.ts";
 export interface RoleText {
   readonly role: Role;
   readonly rewritten: RewrittenRole;
-  /** What is declared at the top of any of the files. */
+  /** Holds the top-level declarations of all the files. */
   readonly module: ModuleSource;
   readonly source: SourceText;
-  /** The files that the text consists of. */
   readonly origins: readonly Origin[];
 }
 
-/**
- * @throws EmissionError when a name that inherited code uses means something else in the role's file.
- */
+/** @throws EmissionError when inherited code uses a name that has a different meaning in the role's file. */
 export function gatherRoleText(
   role: Role,
   rewritten: RewrittenRole,
   modules: readonly ModuleSource[],
 ): RoleText | undefined {
   const named = new Set([role.file, ...role.members.map(({ span }) => span.file)]);
-  // Members are listed from the class itself upwards.
+  // Members are listed from the subclass to its bases.
   const files = [...named].reverse().flatMap((file) => modules.find((module) => module.file === file) ?? []);
   const own = modules.find(({ file }) => file === role.file);
   if (own === undefined || files.length < named.size) return undefined;
@@ -57,7 +54,7 @@ export function gatherRoleText(
   };
 }
 
-/** A copy of plain data in which the spans of each file are so much further behind. */
+/** Returns a function that deep-copies plain data and shifts every span by the offset of its file. */
 function shiftBy(offsets: ReadonlyMap<string, number>): <T>(value: T) => T {
   const copies = new Map<object, unknown>();
   const copy = (value: unknown): unknown => {
@@ -66,12 +63,12 @@ function shiftBy(offsets: ReadonlyMap<string, number>): <T>(value: T) => T {
     if (known !== undefined) return known;
     const made = Array.isArray(value)
       ? value.map(copy)
-      : Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)]));
+      : Object.fromEntries(Object.entries(value).map(([key, classMember]) => [key, copy(classMember)]));
     const moved = isSpan(value) ? { ...value, ...moveSpan(value, offsets.get(value.file) ?? 0) } : made;
     copies.set(value, moved);
     return moved;
   };
-  return <T>(value: T) => copy(value) as T; // a copy has the shape of what it copies
+  return <T>(value: T) => copy(value) as T; // the copy has the shape of the original
 }
 
 function isSpan(value: object): value is Span {
@@ -82,7 +79,10 @@ function moveSpan({ start, end }: Span, by: number): Pick<Span, "start" | "end">
   return { start: start + by, end: end + by };
 }
 
-/** The declarations of all modules, the role's own first; what several import from one place is declared once. */
+/**
+ * Merges the declarations of all modules, starting with the role's own. An import that several modules share appears
+ * once.
+ */
 function joinDeclarations(role: Role, own: ModuleSource, bases: readonly ModuleSource[]): readonly ModuleDeclaration[] {
   let joined: readonly ModuleDeclaration[] = own.declarations;
   for (const base of bases) {
@@ -92,12 +92,12 @@ function joinDeclarations(role: Role, own: ModuleSource, bases: readonly ModuleS
     );
     const added: ModuleDeclaration[] = [];
     for (const declaration of base.declarations) {
-      const rivals = joined.filter(({ name }) => name === declaration.name);
-      const same = rivals.find((rival) => targetOf(rival) === targetOf(declaration));
-      if (rivals.length === 0) added.push(declaration);
+      const namesakes = joined.filter(({ name }) => name === declaration.name);
+      const same = namesakes.find((namesake) => targetOf(namesake) === targetOf(declaration));
+      if (namesakes.length === 0) added.push(declaration);
       else if (same === undefined && used.has(declaration.name)) throw ambiguous(role, declaration, inherited[0]?.name);
       else if (same?.imported?.typeOnly === true && declaration.imported?.typeOnly !== true) {
-        joined = joined.map((rival) => (rival === same ? declaration : rival));
+        joined = joined.map((namesake) => (namesake === same ? declaration : namesake));
       }
     }
     joined = [...joined, ...added];
@@ -114,7 +114,7 @@ function ambiguous({ name, file }: Role, declaration: ModuleDeclaration, member 
   );
 }
 
-/** What a name stands for: a declaration of some module. */
+/** Returns a string that identifies the declaration to which a name resolves. */
 function targetOf({ name, span, imported, exported }: ModuleDeclaration): string {
   if (imported === undefined) return exported ? `${withoutEnding(span.file)}#${name}` : `only in ${span.file}#${name}`;
   const isRelative = imported.module.startsWith(".");

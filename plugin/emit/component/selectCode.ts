@@ -1,50 +1,48 @@
 /**
- * Which of a role's code runs in one component: the members that stay, the statements that arrive from elsewhere, what
- * of both is cut out, and which members and names all that needs in turn.
+ * Selects the code that runs in one component: the members that it retains, the statements that move in, the statements
+ * that move out of either, and the members that this code needs transitively.
  */
-import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
+import type { Component,Forward,RewrittenRole } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
-import type { ClassMember, ClassParts } from "./classParts.ts";
+import type { ClassMember,ClassLayout } from "./classLayout.ts";
 import { EmissionError } from "../emissionError.ts";
-import type { ForwardShape } from "../forwardShape.ts";
-import { endWithComment, startWithComments, trimRange } from "../text/layout.ts";
+import { type ForwardShape,shapesOf } from "../forwardShape.ts";
+import { endWithComment,startWithComments,trimRange } from "../text/layout.ts";
 import {
-  freeNames,
-  memberNames,
-  subtract,
-  tokensWithin,
-  within,
-  type Range,
-  type SourceText,
+freeNames,
+memberNames,
+subtract,
+tokensWithin,
+within,
+type Range,
+type SourceText,
 } from "../text/sourceText.ts";
-import { shapesOf } from "../shapesOf.ts";
 
-/** A statement that leaves: in its place stands the call that forwards to `target`. */
-export interface Departure extends Range {
+/** A statement that moves out of the component. A forward to `target` replaces it. */
+export interface OutgoingSlice extends Range {
   readonly shape: ForwardShape;
   readonly target: string;
 }
 
-/** A statement that arrives, as the body of a method of its own. */
-export interface Arrival extends Range {
+/** A statement that moves into the component and becomes the body of a new method. */
+export interface IncomingSlice extends Range {
   readonly shape: ForwardShape;
-  /** The original sender, when what stays of the statement uses it. */
+  /** The original sender, if the code that runs here uses it. */
   readonly sender: ForwardShape["sender"];
-  /** What of it leaves again, for a third component. */
-  readonly departures: readonly Departure[];
+  /** Nested statements that move on to a third component. */
+  readonly outgoing: readonly OutgoingSlice[];
 }
 
-/** A member that stays. */
-export interface Staying {
-  readonly part: ClassMember;
-  readonly departures: readonly Departure[];
+export interface RetainedMember {
+  readonly classMember: ClassMember;
+  readonly outgoing: readonly OutgoingSlice[];
 }
 
 export interface SelectedCode {
-  /** In the order of the source. */
-  readonly members: readonly Staying[];
-  readonly arrivals: readonly Arrival[];
-  /** The names of the members and constructor parameters that all this needs. */
+  /** In source order. */
+  readonly members: readonly RetainedMember[];
+  readonly incoming: readonly IncomingSlice[];
+  /** The names of the members and constructor parameters that the selected code needs. */
   readonly needed: ReadonlySet<string>;
 }
 
@@ -52,48 +50,46 @@ export function selectCode(
   role: Role,
   rewritten: RewrittenRole,
   component: Component,
-  parts: ClassParts,
+  layout: ClassLayout,
   source: SourceText,
 ): SelectedCode {
   const shapes = rewritten.components.flatMap((target) =>
     shapesOf(role, target).map(({ shape }) => ({ shape, target: target.name })),
   );
-  const leaving = shapes
+  const allOutgoing = shapes
     .filter(({ shape }) => shape.forward.from === component.name)
     .map(({ shape, target }) => ({ ...movedText(shape.forward, source), shape, target }));
-  const departuresIn = (range: Range): readonly Departure[] => {
-    const inside = leaving.filter((departure) => within(range, departure));
-    return inside.filter((departure) => !inside.some((other) => other !== departure && within(other, departure)));
+  const outgoingIn = (range: Range): readonly OutgoingSlice[] => {
+    const inside = allOutgoing.filter((moved) => within(range, moved));
+    return inside.filter((moved) => !inside.some((other) => other !== moved && within(other, moved)));
   };
-  const arrivals = shapes
+  const incoming = shapes
     .filter(({ target }) => target === component.name)
     .map(({ shape }) => {
-      const arrival = { ...movedText(shape.forward, source), shape, sender: undefined };
-      const departures = departuresIn(arrival);
-      const names = freeNames(source, arrivingRanges({ ...arrival, departures }));
-      return { ...arrival, departures, sender: names.has(shape.sender?.name ?? "") ? shape.sender : undefined };
+      const slice = { ...movedText(shape.forward, source), shape, sender: undefined };
+      const outgoing = outgoingIn(slice);
+      const names = freeNames(source, incomingRanges({ ...slice, outgoing }));
+      return { ...slice, outgoing, sender: names.has(shape.sender?.name ?? "") ? shape.sender : undefined };
     });
-  const needed = neededMembers(role, component, arrivals, parts, source, departuresIn);
-  const members = parts.members
-    .filter((part) => needed.parts.has(part))
-    .map((part) => ({ part, departures: departuresIn(part) }));
-  assertPlaced(leaving, [...members, ...arrivals]);
-  return { members, arrivals, needed: needed.names };
+  const needed = neededMembers(role, component, incoming, layout, source, outgoingIn);
+  const members = layout.members
+    .filter((classMember) => needed.layout.has(classMember))
+    .map((classMember) => ({ classMember, outgoing: outgoingIn(classMember) }));
+  assertPlaced(allOutgoing, [...members, ...incoming]);
+  return { members, incoming, needed: needed.names };
 }
 
-/** A statement can only leave from where it runs. */
-function assertPlaced(leaving: readonly Departure[], places: readonly Pick<Staying, "departures">[]): void {
-  const placed = places.flatMap(({ departures }) => departures.map(({ shape }) => shape));
-  for (const { shape } of leaving) {
+/** Checks that every moved statement comes from code that runs in this component. */
+function assertPlaced(allOutgoing: readonly OutgoingSlice[], places: readonly Pick<RetainedMember, "outgoing">[]): void {
+  const placed = places.flatMap(({ outgoing }) => outgoing.map(({ shape }) => shape));
+  for (const { shape } of allOutgoing) {
     if (placed.includes(shape)) continue;
     const { name, from, region } = shape.forward;
     throw new EmissionError(`${name} is cut out of ${from}, which does not run that code.`, region);
   }
 }
 
-/**
- * The text that moves with a statement: the comments above it and behind it too. Of a block, its inside.
- */
+/** Returns the text that moves: a statement with its leading and trailing comments, or the contents of a block. */
 function movedText({ region }: Forward, source: SourceText): Range {
   const { text } = source;
   if (isBlock(region, source)) {
@@ -102,7 +98,7 @@ function movedText({ region }: Forward, source: SourceText): Range {
   return { start: startWithComments(source, region.start), end: endWithComment(source, region.end) };
 }
 
-/** Whether a piece of source is one block, and not several statements of which the first and the last are blocks. */
+/** Tests whether a range is a single block. `{ a } b; { c }` also starts and ends with braces, but is not one. */
 function isBlock(range: Range, { tokens }: SourceText): boolean {
   const inside = tokensWithin(tokens, range).filter(({ kind }) => kind !== "comment");
   let depth = 0;
@@ -114,63 +110,66 @@ function isBlock(range: Range, { tokens }: SourceText): boolean {
   return inside[0]?.text === "{" && close === inside.length - 1;
 }
 
-/** What of a piece of source is still evaluated where it stands. */
-export function remainingRanges(range: Range, departures: readonly Departure[]): readonly Range[] {
-  const hoisted = departures.flatMap(({ shape }) => shape.forward.hoisted.map(({ operand }) => operand.span));
-  return [...subtract(range, departures), ...hoisted];
+/**
+ * Returns the ranges that are still evaluated in place: the code outside moved statements, and their hoisted
+ * expressions.
+ */
+export function remainingRanges(range: Range, outgoing: readonly OutgoingSlice[]): readonly Range[] {
+  const hoisted = outgoing.flatMap(({ shape }) => shape.forward.hoisted.map(({ operand }) => operand.span));
+  return [...subtract(range, outgoing), ...hoisted];
 }
 
-/** What of an arriving statement is evaluated here. */
-export function arrivingRanges(arrival: Arrival): readonly Range[] {
-  const hoisted = arrival.shape.forward.hoisted.map(({ operand }) => operand.span);
-  return remainingRanges(arrival, arrival.departures).flatMap((range) => subtract(range, hoisted));
+/** Returns the ranges of an incoming statement that this component evaluates. */
+export function incomingRanges(slice: IncomingSlice): readonly Range[] {
+  const hoisted = slice.shape.forward.hoisted.map(({ operand }) => operand.span);
+  return remainingRanges(slice, slice.outgoing).flatMap((range) => subtract(range, hoisted));
 }
 
 function neededMembers(
   role: Role,
   component: Component,
-  arrivals: readonly Arrival[],
-  parts: ClassParts,
+  incoming: readonly IncomingSlice[],
+  layout: ClassLayout,
   source: SourceText,
-  departuresIn: (range: Range) => readonly Departure[],
-): { readonly parts: ReadonlySet<ClassMember>; readonly names: ReadonlySet<string> } {
+  outgoingIn: (range: Range) => readonly OutgoingSlice[],
+): { readonly layout: ReadonlySet<ClassMember>; readonly names: ReadonlySet<string> } {
   const needed = new Set<ClassMember>();
   const visited = new Set<string>();
   const visit = (names: Iterable<string>): void => {
     for (const name of names) {
       visited.add(name);
-      for (const part of providersOf(name, role, parts)) {
-        if (needed.has(part)) continue;
-        needed.add(part);
-        const mentioned = memberNames(source, remainingRanges(part, departuresIn(part)));
-        // A constructor is kept as it is, so everything that it initialises is kept too.
+      for (const classMember of providersOf(name, role, layout)) {
+        if (needed.has(classMember)) continue;
+        needed.add(classMember);
+        const mentioned = memberNames(source, remainingRanges(classMember, outgoingIn(classMember)));
+        // A constructor is copied unchanged, so every field that it initialises is needed too.
         const uses =
-          part.member.kind === "constructor" ? part.member.uses : part.member.uses.filter((use) => mentioned.has(use));
+          classMember.member.kind === "constructor" ? classMember.member.uses : classMember.member.uses.filter((use) => mentioned.has(use));
         visit(uses);
       }
     }
   };
   visit(component.handlers);
-  for (const arrival of arrivals) {
-    const owner = parts.members.find((part) => within(part, arrival));
+  for (const slice of incoming) {
+    const owner = layout.members.find((classMember) => within(classMember, slice));
     if (owner === undefined) {
       throw new EmissionError(
-        `${arrival.shape.forward.name} is cut out of no member of ${role.name}.`,
-        arrival.shape.forward.region,
+        `${slice.shape.forward.name} is cut out of no member of ${role.name}.`,
+        slice.shape.forward.region,
       );
     }
-    const mentioned = memberNames(source, arrivingRanges(arrival));
-    visit([...owner.member.uses.filter((use) => mentioned.has(use)), ...arrival.shape.nodes.map(({ field }) => field)]);
+    const mentioned = memberNames(source, incomingRanges(slice));
+    visit([...owner.member.uses.filter((use) => mentioned.has(use)), ...slice.shape.nodes.map(({ field }) => field)]);
   }
-  return { parts: needed, names: visited };
+  return { layout: needed, names: visited };
 }
 
-/** The members that a name needs: those of that name, and the constructor, if it is what gives the field its value. */
-function providersOf(name: string, role: Role, parts: ClassParts): readonly ClassMember[] {
+/** Finds the members that provide a name: those with that name, and the constructor if it initialises the field. */
+function providersOf(name: string, role: Role, layout: ClassLayout): readonly ClassMember[] {
   const fields = role.fields.filter((field) => field.name === name).map(({ span }) => span);
-  return parts.members.filter((part) => {
-    const { member } = part;
+  return layout.members.filter((classMember) => {
+    const { member } = classMember;
     if (member.kind !== "constructor") return member.name === name;
-    return member.uses.includes(name) || fields.some((span) => within(part, span));
+    return member.uses.includes(name) || fields.some((span) => within(classMember, span));
   });
 }

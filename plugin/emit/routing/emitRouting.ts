@@ -2,13 +2,13 @@ import type { Component, Forward, Rewrite } from "../../model/component.ts";
 import { findColumn, findHandler, findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "../text/emittedFile.ts";
 import { filesOf, outputExtension } from "../outputClasses.ts";
-import type { ForwardShape } from "../forwardShape.ts";
+import { type ForwardShape, shapesOf } from "../forwardShape.ts";
 import { printImports } from "../text/imports.ts";
 import {
   FORWARD,
   printBy,
   printKeyFunction,
-  printWaiting,
+  printAwaitedEntry,
   readerOfForward,
   readerOfMessage,
   type KeyReader,
@@ -19,13 +19,12 @@ import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
 import { RoutingNames } from "./routingNames.ts";
-import { shapesOf } from "../shapesOf.ts";
 import type { ImportEnding } from "../text/specifiers.ts";
 
 /**
- * `routing.ts`: which component takes each message, and by what it chooses the partition. External roles have none.
+ * Emits `routing.ts`, which maps each message of an internal role to a component and a partition key.
  *
- * @param membersOf The names of the members that the class of a component has.
+ * @param membersOf Returns the names of the members of a component's class.
  */
 export function emitRouting(
   protocol: Protocol,
@@ -118,14 +117,17 @@ function printComponent(
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
     ...(fields.length === 0 ? [] : [`durable: [${fields.map((field) => JSON.stringify(field.name)).join(", ")}]`]),
-    ...(fields.length === 0 && hasToRemember(role, component) ? ["remembersStart: true"] : []),
+    ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),
   ]);
 }
 
-/** As it is written, a node that stores anything knows whether it starts or comes back. So does the part that has to act on that. */
-function hasToRemember(role: Role, { handlers }: Component): boolean {
+/**
+ * Tests whether a component must record that it has started. An original node with any durable state can distinguish a
+ * first start from a restart, so a component with a start or recovery handler must too, even if it stores nothing else.
+ */
+function mustRecordStart(role: Role, { handlers }: Component): boolean {
   const stores = role.fields.some(({ is, durable }) => durable || is.kind === "journal");
   return (
     stores &&
@@ -136,7 +138,7 @@ function hasToRemember(role: Role, { handlers }: Component): boolean {
   );
 }
 
-/** On one line where it fits. */
+/** Prints an entry, on one line if it fits. */
 function printEntry(name: string, properties: readonly string[]): readonly string[] {
   const line = `${printPropertyName(name)}: { ${properties.join(", ")} },`;
   if (line.length + 8 <= LINE_WIDTH && !line.includes("\n")) return [line];
@@ -147,7 +149,7 @@ function printEntry(name: string, properties: readonly string[]): readonly strin
   ];
 }
 
-/** A function that is too long for its line has its result on the next one. */
+/** Breaks an overlong arrow function after the arrow. */
 function breakArrow(property: string): string {
   return property.length + 11 <= LINE_WIDTH || property.includes("\n")
     ? property
@@ -172,7 +174,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     const reader = readerOfMessage(handler, names);
     const parks = component.parks?.[name];
     return printRoute(name, component, reader, [
-      ...(parks === undefined ? [] : [`parks: ${printWaiting(parks, reader)}`]),
+      ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
       ...printReplicated(role, component, name, names),
     ]);
   });
@@ -183,10 +185,12 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
   return [...direct, ...forwarded];
 }
 
-/** What is said of a forward alone: how it travels, when it need not, and what may be waiting for it. */
+/**
+ * Prints the properties that only forwards have: the channel, the suppression bound and the parked messages to wake.
+ */
 function printInternal(shape: ForwardShape, handler: Handler, reader: KeyReader): readonly string[] {
   const { channel, above, wakes } = shape.forward;
-  const waiting = wakes?.map((one) => printWaiting(one, reader)) ?? [];
+  const waiting = wakes?.map((one) => printAwaitedEntry(one, reader)) ?? [];
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
@@ -195,17 +199,17 @@ function printInternal(shape: ForwardShape, handler: Handler, reader: KeyReader)
   ];
 }
 
-/** `(f: { m: { ballot: number } }) => f.m.ballot` */
+/** Prints a function such as `(f: { m: { ballot: number } }) => f.m.ballot`. */
 function printBound(shape: ForwardShape, handler: Handler, { name, path }: NonNullable<Forward["above"]>): string {
   const value = shape.values.find((one) => one.name === name);
   const column = value?.path === undefined ? undefined : findColumn(handler, [...value.path, ...path]);
   const hoisted = shape.forward.hoisted.find((one) => one.name === name)?.operand.type;
   const known = column?.type ?? (path.length === 0 ? (hoisted ?? value?.type) : undefined);
   const type = [...path].reduceRight(
-    (inner, part) => `{ ${printPropertyName(part)}: ${inner} }`,
+    (inner, segment) => `{ ${printPropertyName(segment)}: ${inner} }`,
     printBoundType(known),
   );
-  const access = path.reduce((object, part) => printAccess(object, part), printAccess(FORWARD, name));
+  const access = path.reduce((object, segment) => printAccess(object, segment), printAccess(FORWARD, name));
   return `(${FORWARD}: { ${printPropertyName(name)}: ${type} }) => ${access}`;
 }
 
@@ -220,11 +224,11 @@ function printRoute(name: string, component: Component, reader: KeyReader, more:
   ]);
 }
 
-/** The type of what is compared: as the author says it where that needs no imports, otherwise anything comparable. */
+/** Returns the author's type if it needs no imports, and otherwise the general type `Bound`. */
 function printBoundType(type = "Bound"): string {
   const isPlain = type
     .replace(/^readonly\b|[[\](),]/g, "|")
     .split("|")
-    .every((part) => /^\s*(?:number|bigint|string|readonly)?\s*$/.test(part));
+    .every((segment) => /^\s*(?:number|bigint|string|readonly)?\s*$/.test(segment));
   return isPlain ? type : "Bound";
 }

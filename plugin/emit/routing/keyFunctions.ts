@@ -1,68 +1,70 @@
-/** Keys as functions in the routing table: what senders evaluate on a message, or on what travels in a forward. */
+/** Prints routing keys as the functions that senders apply to a message or a forward. */
 import { columnsOf, type RoutingKey, usesSender, type AwaitedEntry } from "../../model/component.ts";
 import { findColumn, type Handler } from "../../model/protocol.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 import { pathInForward, type ForwardShape } from "../forwardShape.ts";
 import { printAccess, printPropertyName } from "../text/names.ts";
 
-/** How senders read a message: the expression's root, and the columns with their types. */
+/** Describes how a key function accesses the columns of its argument. */
 export interface KeyReader {
   readonly root: string;
-  /** Where a column of the handler's message is, below the root. */
+  /** Maps a column of the handler's payload to its path below `root`. */
   readonly locate: (path: readonly string[]) => readonly string[];
   readonly handler: Handler;
-  /** What the routing table calls a function or constant of a module. */
+  /** Returns the routing table's local name for an exported function or constant. */
   readonly declared: (file: string, name: string) => string;
-  /** The type of the message that a handler takes. */
   readonly payloadType: (handler: Handler) => string;
 }
 
-/** How the routing table refers to what the author has declared. */
-export type Wording = Pick<KeyReader, "declared" | "payloadType">;
+/** Resolves the author's declarations to names in the routing table. */
+export type NameResolver = Pick<KeyReader, "declared" | "payloadType">;
 
-/** What a forward is called in its key function. */
+/** The parameter name of a forward's key function. */
 export const FORWARD = "f";
 
-export function readerOfMessage(handler: Handler, wording: Wording): KeyReader {
-  return { ...wording, root: "m", locate: (path) => path, handler };
+export function readerOfMessage(handler: Handler, resolver: NameResolver): KeyReader {
+  return { ...resolver, root: "m", locate: (path) => path, handler };
 }
 
-export function readerOfForward(shape: ForwardShape, handler: Handler, wording: Wording): KeyReader {
-  return { ...wording, root: FORWARD, locate: (path) => pathInForward(shape, path), handler };
+export function readerOfForward(shape: ForwardShape, handler: Handler, resolver: NameResolver): KeyReader {
+  return { ...resolver, root: FORWARD, locate: (path) => pathInForward(shape, path), handler };
 }
 
-export function printWaiting({ field, key }: AwaitedEntry, reader: KeyReader): string {
+export function printAwaitedEntry({ field, key }: AwaitedEntry, reader: KeyReader): string {
   return `{ field: ${JSON.stringify(field)}, key: ${printKeyFunction(key, reader)} }`;
 }
 
-/** The key as people read it: `m.id`, `from.id`, `[m.shop, hash(m.sku)]`; of a forward, by the names that travel in it. */
+/**
+ * Prints a key for display, such as `m.id`, `from.id` or `[m.shop, hash(m.sku)]`. A forward's key uses the captured
+ * names.
+ */
 export function printBy(key: RoutingKey, { root, locate, declared }: KeyReader): string {
   const column = (path: readonly string[]): string => {
     const [first = "", ...rest] = root === FORWARD ? locate(path) : [root, ...locate(path)];
     return rest.reduce((object, name) => printAccess(object, name), first);
   };
-  return tuple(key.map((part) => printKeySegment(part, { column, declared })));
+  return tuple(key.map((segment) => printKeySegment(segment, { column, declared })));
 }
 
-/** `(m: { id: string }) => m.id` */
+/** Prints a function such as `(m: { id: string }) => m.id`. */
 export function printKeyFunction(key: RoutingKey, reader: KeyReader): string {
   const columns = key.flatMap(columnsOf);
   const column = (path: readonly string[]): string => printColumn(path, reader);
-  const parts = key.map((part) => printKeySegment(part, { column, declared: reader.declared }));
-  const computed = key.flatMap((part) => (part.kind === "applied" ? columnsOf(part) : []));
+  const segments = key.map((segment) => printKeySegment(segment, { column, declared: reader.declared }));
+  const computed = key.flatMap((segment) => (segment.kind === "applied" ? columnsOf(segment) : []));
   const payload =
     columns.length === 0 ? "_: unknown" : `${reader.root}: ${printPayloadType(columns, computed, reader)}`;
   const sender = key.some(usesSender) ? ", from: { id: string }" : "";
-  return `(${payload}${sender}) => ${tuple(parts)}`;
+  return `(${payload}${sender}) => ${tuple(segments)}`;
 }
 
-function tuple(parts: readonly string[]): string {
-  return parts.length === 1 ? parts.join() : `[${parts.join(", ")}]`;
+function tuple(segments: readonly string[]): string {
+  return segments.length === 1 ? segments.join() : `[${segments.join(", ")}]`;
 }
 
 function printColumn(column: readonly string[], { root, locate, handler }: KeyReader): string {
   const path = locate(column);
-  // The payload's columns are the last steps of the path; what comes before them is a value that always travels.
+  // The path ends with the payload's columns. The steps before them name a captured value, which is never missing.
   const before = path.length - column.length;
   return path.reduce((object, name, i) => {
     const missing = i > before && findColumn(handler, column.slice(0, i - before))?.optional === true;
@@ -70,14 +72,14 @@ function printColumn(column: readonly string[], { root, locate, handler }: KeyRe
   }, root);
 }
 
-/** The type of an object that has these columns and nothing else. */
+/** A property in the type of a key function's parameter. */
 interface TypeNode {
   readonly optional: boolean;
   readonly type: string;
   readonly children: Map<string, TypeNode>;
 }
 
-/** @param computed The columns that functions are applied to: those have to be of the type that they are. */
+/** @param computed The columns that are passed to functions, and therefore need their exact types. */
 function printPayloadType(
   columns: readonly (readonly string[])[],
   computed: readonly (readonly string[])[],
@@ -115,10 +117,10 @@ function printLevel(level: ReadonlyMap<string, TypeNode>): string {
 
 const PRIMITIVE = /^(?:string|number|bigint|boolean|null|undefined|true|false|-?[\d.]+n?|"[^"]*"|'[^']*')$/;
 
-/** The type of a key column: as the author says it where that needs no imports. */
+/** Returns the author's type of a key column if it needs no imports. */
 function printKeyType(type: string | undefined, otherwise: () => string): string {
   if (type === undefined) return otherwise();
-  const isPlain = type.split("|").every((part) => PRIMITIVE.test(part.trim()));
+  const isPlain = type.split("|").every((segment) => PRIMITIVE.test(segment.trim()));
   return isPlain ? type : otherwise();
 }
 
@@ -126,7 +128,7 @@ function anyKey(): string {
   return "KeyValue";
 }
 
-/** `Parameters<Storage["put"]>[0]["value"]`; of what may be missing on the way, what it is when it is there. */
+/** Prints a type such as `Parameters<Storage["put"]>[0]["value"]`, applying `NonNullable` to the intermediate steps. */
 function columnType(payload: string, path: readonly string[]): string {
   return path.reduce((type, name, i) => {
     const object = i === 0 ? type : `NonNullable<${type}>`;

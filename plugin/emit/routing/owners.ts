@@ -1,4 +1,4 @@
-/** Which partition keeps an entry of a durable field, as functions of the keys that lead to it. */
+/** Prints the functions that map the keys of a durable entry to the routing key of the partition that owns it. */
 import { type Field, findColumn, findHandler, type Role } from "../../model/protocol.ts";
 import { columnsOf, type Component, type Partitioning, type RoutingKey } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
@@ -6,7 +6,7 @@ import { printObject } from "../text/objects.ts";
 import { printPropertyName } from "../text/names.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
-/** `owners: { log: (keys: readonly [number]) => keys[0] }`; nothing when none of the fields is spread. */
+/** Prints `owners: { log: (keys: readonly [number]) => keys[0] }`, or nothing if no durable field is partitioned. */
 export function printOwners(
   role: Role,
   { partitioning }: Component,
@@ -38,43 +38,44 @@ function printOwner(
   const types = keyTypes(field.type);
   const width = Math.max(-1, ...used) + 1;
   const keys = Array.from({ length: width }, (_, i) => (used.includes(i) ? (types[i] ?? "never") : "unknown"));
-  // Plain objects make strings of their keys, also of those that messages are routed by as numbers; functions know it.
+  // A plain object converts its keys to strings, so a column that is routed as a number is converted back. Applied
+  // functions already account for this.
   const numbers = owner.map(
-    ({ kind }, part) => kind === "column" && !isMap(field.type) && isRoutedByNumbers(role, partitioning, part),
+    ({ kind }, segment) => kind === "column" && !isMap(field.type) && isRoutedByNumbers(role, partitioning, segment),
   );
-  const parts = owner.map((part, i) =>
-    printKeySegment(part, {
+  const segments = owner.map((segment, i) =>
+    printKeySegment(segment, {
       column: ([position = "0"]) => (numbers[i] === true ? `Number(keys[${position}])` : `keys[${position}]`),
       declared: names.declared,
     }),
   );
-  const value = parts.length === 1 ? parts.join() : `[${parts.join(", ")}]`;
+  const value = segments.length === 1 ? segments.join() : `[${segments.join(", ")}]`;
   return `(keys: readonly [${keys.join(", ")}]) => ${value}`;
 }
 
-function isRoutedByNumbers(role: Role, { keys }: Partitioning, part: number): boolean {
+function isRoutedByNumbers(role: Role, { keys }: Partitioning, segment: number): boolean {
   const columns = Object.entries(keys).flatMap(([name, key]) => {
     const handler = findHandler(role, name);
-    const column = key[part];
+    const column = key[segment];
     return handler === undefined || column?.kind !== "column" ? [] : [findColumn(handler, column.path)?.type];
   });
   return columns.length > 0 && columns.every((type) => type === "number");
 }
 
-/** What keeps keys as they are: maps and sets, and the lattices. */
-const KEEPS_KEYS = "Map|Set|GrowMap|GrowSet|Counter|Tally|Once";
+/** The collections that do not convert their keys to strings. */
+const KEY_PRESERVING = "Map|Set|GrowMap|GrowSet|Counter|Tally|Once";
 
 function isMap(type: string): boolean {
-  return new RegExp(`^(?:Readonly)?(?:${KEEPS_KEYS})<`).test(type);
+  return new RegExp(`^(?:Readonly)?(?:${KEY_PRESERVING})<`).test(type);
 }
 
-/** The types of the keys of nested maps, sets and lattices, outermost first, as far as they need no imports. */
+/** Lists the key types of nested collections, outermost first. A type that would need an import is undefined. */
 function keyTypes(type: string): readonly (string | undefined)[] {
-  const [, kind, inside] = new RegExp(`^(?:Readonly)?(${KEEPS_KEYS}|Record)<(.*)>$`).exec(type) ?? [];
+  const [, kind, inside] = new RegExp(`^(?:Readonly)?(${KEY_PRESERVING}|Record)<(.*)>$`).exec(type) ?? [];
   if (inside === undefined) return [];
   const key = /^(?:string|number|bigint|boolean|"[^"]*"|[\s|])+/.exec(inside)?.[0] ?? "";
   const rest = inside.slice(key.length);
-  if (rest === "") return [key.trim()]; // a set, or a lattice whose members are keyed by one thing
+  if (rest === "") return [key.trim()]; // a set, or a lattice with a single key
   if (kind === "Set" || kind === "GrowSet") return [undefined];
   const isWhole = rest.startsWith(",");
   const value = isWhole ? rest.slice(1).trim() : "";

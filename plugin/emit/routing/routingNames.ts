@@ -1,14 +1,14 @@
-/** How the routing table refers to what the author's modules export, and what it has to import for that. */
+/** Assigns local names to the author's declarations that the routing table uses, and collects their imports. */
 import { findRole, type Handler, type ModuleDeclaration, type Protocol, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { ImportedName } from "../text/imports.ts";
-import type { Wording } from "./keyFunctions.ts";
+import type { NameResolver } from "./keyFunctions.ts";
 import { originalRole } from "../outputClasses.ts";
 import { freeNames, readSourceText } from "../text/sourceText.ts";
 import { rebaseSpecifier, specifierOf, type ImportEnding } from "../text/specifiers.ts";
 
-/** Names that the table has a meaning for: its own, and those of parameters of its functions. */
-const OWN = [
+/** The names that the routing table itself uses, including function parameters. */
+const RESERVED = [
   "routing",
   "RoutingTable",
   "KeyValue",
@@ -22,10 +22,9 @@ const OWN = [
   "_",
 ];
 
-/** Collects imports while the table is printed. */
-export class RoutingNames implements Wording {
+export class RoutingNames implements NameResolver {
   private readonly found = new Map<string, ImportedName>();
-  private readonly taken = new Set(OWN);
+  private readonly taken = new Set(RESERVED);
 
   constructor(
     private readonly protocol: Protocol,
@@ -33,7 +32,6 @@ export class RoutingNames implements Wording {
     private readonly ending: ImportEnding,
   ) {}
 
-  /** Everything that was asked for. */
   get imports(): readonly ImportedName[] {
     return [...this.found.values()];
   }
@@ -43,7 +41,7 @@ export class RoutingNames implements Wording {
 
   readonly payloadType = (handler: Handler): string => this.messageType(handler.role, handler.name);
 
-  /** `Parameters<Leader["vote"]>[0]` */
+  /** Prints a type such as `Parameters<Leader["vote"]>[0]`. */
   messageType(roleName: string, message: string): string {
     const role = findRole(this.protocol, roleName);
     if (role === undefined) throw new Error(`There is no role ${roleName}.`);
@@ -52,9 +50,9 @@ export class RoutingNames implements Wording {
   }
 
   /**
-   * An expression of the role's module, as it is written there; what it uses is imported under its own name.
+   * Returns an expression from the role's module unchanged, and imports the names that it uses.
    *
-   * @throws EmissionError when the module keeps to itself what is used.
+   * @throws EmissionError when one of those names is not exported.
    */
   expression(text: string, role: Role): string {
     const source = readSourceText(text);
@@ -66,27 +64,27 @@ export class RoutingNames implements Wording {
     return text;
   }
 
-  private import(wanted: ImportedName): string {
-    const key = JSON.stringify([wanted.specifier, wanted.name]);
+  private import(request: ImportedName): string {
+    const key = JSON.stringify([request.specifier, request.name]);
     const known = this.found.get(key);
-    const local = known?.local ?? this.free(wanted.local);
+    const local = known?.local ?? this.free(request.local);
     this.taken.add(local);
-    this.found.set(key, { ...wanted, local, typeOnly: wanted.typeOnly && known?.typeOnly !== false });
+    this.found.set(key, { ...request, local, typeOnly: request.typeOnly && known?.typeOnly !== false });
     return local;
   }
 
-  /** `hash`, or the first of `hash2`, `hash3` … that means nothing here. */
-  private free(wanted: string): string {
-    let name = wanted;
-    for (let n = 2; this.taken.has(name); n += 1) name = `${wanted}${String(n)}`;
+  /** Returns the preferred name or, after a collision, one that mentions its module: `hashFromProtocol`. */
+  private free(request: string): string {
+    let name = request;
+    for (let n = 2; this.taken.has(name); n += 1) name = `${request}${String(n)}`;
     return name;
   }
 
-  private importAs(wanted: ImportedName | undefined, { name, span }: ModuleDeclaration): void {
-    if (wanted === undefined) {
+  private importAs(request: ImportedName | undefined, { name, span }: ModuleDeclaration): void {
+    if (request === undefined) {
       throw new EmissionError(`Whoever puts together a sealed list has to compare by ${name}: export it.`, span);
     }
-    if (this.import(wanted) !== name) {
+    if (this.import(request) !== name) {
       throw new EmissionError(`The routing table has another meaning for ${name}: give it another name.`, span);
     }
   }

@@ -1,6 +1,6 @@
 import type { Token } from "./tokens.ts";
 
-/** How many brackets each token stands in, type arguments included; a bracket itself counts as outside. */
+/** Returns the nesting depth of each token, counting angle brackets. A bracket has the depth of its surroundings. */
 export function bracketDepths(code: readonly Token[]): readonly number[] {
   let depth = 0;
   return code.map(({ text }) => {
@@ -11,13 +11,13 @@ export function bracketDepths(code: readonly Token[]): readonly number[] {
   });
 }
 
-/** The items of a list: what stands between the commas that are in no bracket. */
+/** Splits a list at its top-level commas. */
 export function splitAtCommas(inside: readonly Token[]): readonly (readonly Token[])[] {
   const depths = bracketDepths(inside);
-  const parts: Token[][] = [[]];
+  const items: Token[][] = [[]];
   for (const [i, token] of inside.entries()) {
-    if (token.text === "," && depths[i] === 0) parts.push([]);
-    else parts.at(-1)?.push(token);
+    if (token.text === "," && depths[i] === 0) items.push([]);
+    else items.at(-1)?.push(token);
   }
-  return parts.filter((part) => part.length > 0);
+  return items.filter((item) => item.length > 0);
 }

@@ -1,16 +1,15 @@
-/** The import block of a generated file. */
+/** Prints the import block of a generated file. */
 import { LINE_WIDTH } from "./emittedFile.ts";
 
-/** One name that a file imports. */
 export interface ImportedName {
   readonly specifier: string;
-  /** The name over there; `default` and `*` (the whole namespace) are special. */
+  /** The exported name, `default`, or `*` for the namespace. */
   readonly name: string;
   readonly local: string;
   readonly typeOnly: boolean;
 }
 
-/** The import statements for these names: one per module, packages first, sorted throughout. */
+/** Prints sorted import statements, one per module, with packages first. */
 export function printImports(names: readonly ImportedName[]): string {
   const bySpecifier = groupBy(mergeSame(names), (name) => name.specifier);
   return [...bySpecifier.entries()]
@@ -19,7 +18,7 @@ export function printImports(names: readonly ImportedName[]): string {
     .join("");
 }
 
-/** A name that is asked for twice is imported once: as a value, if either use needs one. */
+/** Merges duplicate imports. The result is a value import if any duplicate is. */
 function mergeSame(names: readonly ImportedName[]): readonly ImportedName[] {
   const groups = groupBy(names, ({ specifier, name, local }) => JSON.stringify([specifier, name, local]));
   return [...groups.values()].flatMap((group) =>
@@ -41,7 +40,7 @@ function printNamed(names: readonly ImportedName[], from: string): string {
   const allTypes = names.every(({ typeOnly }) => typeOnly);
   // `import type A, { B }` is not allowed, and `import A, { type B }` would import a type A as a value.
   const main = names.find(({ name, typeOnly }) => name === "default" && (!typeOnly || names.length === 1));
-  const parts = names
+  const items = names
     .filter((name) => name !== main)
     .sort((a, b) => compareBy([a.local.toLowerCase(), a.local], [b.local.toLowerCase(), b.local]))
     .map(({ name, local, typeOnly }) => {
@@ -49,23 +48,23 @@ function printNamed(names: readonly ImportedName[], from: string): string {
       return typeOnly && !allTypes ? `type ${renamed}` : renamed;
     });
   const start = `import ${allTypes ? "type " : ""}${main?.local ?? ""}`;
-  if (parts.length === 0) return `${start} ${from}`;
+  if (items.length === 0) return `${start} ${from}`;
   const before = main === undefined ? start : `${start}, `;
-  const line = `${before}{ ${parts.join(", ")} } ${from}`;
-  return line.length <= LINE_WIDTH + 1 ? line : `${before}{\n${parts.map((part) => `  ${part},\n`).join("")}} ${from}`;
+  const line = `${before}{ ${items.join(", ")} } ${from}`;
+  return line.length <= LINE_WIDTH + 1 ? line : `${before}{\n${items.map((item) => `  ${item},\n`).join("")}} ${from}`;
 }
 
-/** Packages, then what is above, then what is beside. */
+/** Ranks packages first, then parent folders, then siblings. */
 function distance(specifier: string): string {
   if (specifier.startsWith("./")) return "2";
   return specifier.startsWith("../") ? "1" : "0";
 }
 
-/** Orders by the first parts that differ, by code units: the same on every machine. */
+/** Compares lexicographically by code unit, so that the order does not depend on the locale. */
 function compareBy(a: readonly string[], b: readonly string[]): number {
-  for (const [i, part] of a.entries()) {
+  for (const [i, item] of a.entries()) {
     const other = b[i] ?? "";
-    if (part !== other) return part < other ? -1 : 1;
+    if (item !== other) return item < other ? -1 : 1;
   }
   return 0;
 }

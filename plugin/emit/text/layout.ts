@@ -1,23 +1,20 @@
-/** Where things stand on the page: lines, indentation, and the comments that belong to a piece of code. */
+/** Helpers for lines, indentation and the comments attached to code. */
 import type { Range, SourceText } from "./sourceText.ts";
 import type { Token } from "./tokens.ts";
 
-/** The offset at which the line of this offset begins. */
 export function lineStart(text: string, offset: number): number {
   return text.lastIndexOf("\n", offset - 1) + 1;
 }
 
-/** The white space that the line of this offset begins with. */
 export function indentationAt(text: string, offset: number): string {
   return /^[ \t]*/.exec(text.slice(lineStart(text, offset)))?.[0] ?? "";
 }
 
-/** Whether nothing but white space stands before this offset in its line. */
+/** Tests whether only white space precedes `offset` on its line. */
 export function beginsLine(text: string, offset: number): boolean {
   return text.slice(lineStart(text, offset), offset).trim() === "";
 }
 
-/** A range without white space at its ends. */
 export function trimRange(text: string, { start, end }: Range): Range {
   const inside = text.slice(start, end);
   const trimmed = inside.trim();
@@ -25,12 +22,14 @@ export function trimRange(text: string, { start, end }: Range): Range {
   return { start: from, end: from + trimmed.length };
 }
 
-/** Whether a piece of white space contains an empty line. */
 export function hasBlankLine(gap: string): boolean {
   return /\n[ \t\r]*\n/.test(gap);
 }
 
-/** Where the comments directly above the code at `start` begin: no empty line between, each on a line of its own. */
+/**
+ * Extends `start` backwards over the comments directly above it. Each must begin its line, with no blank line in
+ * between.
+ */
 export function startWithComments(source: SourceText, start: number): number {
   let begin = start;
   if (!beginsLine(source.text, start)) return begin;
@@ -41,7 +40,7 @@ export function startWithComments(source: SourceText, start: number): number {
   return begin;
 }
 
-/** The comments between an offset and the code before it, the nearest first. */
+/** Yields the comments between `offset` and the preceding code, nearest first. */
 function* commentsBefore(source: SourceText, offset: number): Iterable<Token> {
   const index = source.tokens.findLastIndex((token) => token.end <= offset);
   for (let i = index; i >= 0; i -= 1) {
@@ -51,7 +50,7 @@ function* commentsBefore(source: SourceText, offset: number): Iterable<Token> {
   }
 }
 
-/** Where a comment that follows on the same line, as the last thing there, ends; otherwise `end` itself. */
+/** Extends `end` over a comment that finishes the same line. */
 export function endWithComment(source: SourceText, end: number): number {
   const newline = source.text.indexOf("\n", end);
   const rest = trimRange(source.text, { start: end, end: newline < 0 ? source.text.length : newline });
@@ -59,12 +58,15 @@ export function endWithComment(source: SourceText, end: number): number {
   return comment !== undefined && comment.end === rest.end ? comment.end : end;
 }
 
-/** Wraps words at `width` columns; every line begins with `prefix`, or the first with `first`. */
+/**
+ * Wraps text at `width` columns, but never inside a code span. The first line starts with `first`, the others with
+ * `prefix`.
+ */
 export function wrap(text: string, width: number, prefix: string, first = prefix): string {
   const lines: string[] = [];
   let line = first;
   let empty = true;
-  for (const word of text.split(/\s+/).filter((part) => part !== "")) {
+  for (const word of text.split(/\s+/).filter((item) => item !== "")) {
     if (!empty && line.length + 1 + word.length > width) {
       lines.push(line);
       [line, empty] = [prefix, true];

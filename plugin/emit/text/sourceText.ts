@@ -1,19 +1,18 @@
-/** A source file as emission sees it: its text, and what its tokens are. */
+/** Tokenizes source text, and classifies the names in it. */
 import { tokenize, type Token } from "./tokens.ts";
 
-/** From one offset up to, and without, another. */
+/** A half-open range of offsets. */
 export interface Range {
   readonly start: number;
   readonly end: number;
 }
 
-/** What a name in the source stands for. */
 export type NameUse =
-  /** A name that is looked up in the scopes around it; `asValue` unless it is certainly part of a type. */
+  /** A name that is resolved in the enclosing scopes. `asValue` is false only if the name is certainly in a type. */
   | { readonly kind: "free"; readonly asValue: boolean }
-  /** What is behind `this.` */
+  /** A name after `this.`. */
   | { readonly kind: "member" }
-  /** A property of something else, a key in a literal, a parameter of a function type. */
+  /** A property of another object, a key in a literal, or a parameter of a function type. */
   | { readonly kind: "property" };
 
 export interface NameToken extends Token {
@@ -23,7 +22,6 @@ export interface NameToken extends Token {
 export interface SourceText {
   readonly text: string;
   readonly tokens: readonly Token[];
-  /** The names among the tokens. */
   readonly names: readonly NameToken[];
 }
 
@@ -35,7 +33,7 @@ export function readSourceText(text: string): SourceText {
   return { text, tokens, names };
 }
 
-/** The bracket that each token stands in, or undefined outside of all. */
+/** Returns the innermost open bracket at each token, or undefined at the top level. */
 function innermostOpeners(code: readonly Token[]): readonly (string | undefined)[] {
   const open: string[] = [];
   return code.map((token) => {
@@ -60,7 +58,10 @@ function useOf(code: readonly Token[], openers: readonly (string | undefined)[],
 
 const BEFORE_TYPE = new Set(["<", "as", "satisfies", "keyof", "implements", "is"]);
 
-/** Whether a name is certainly part of a type. In doubt it is not: importing a class as a value is never wrong. */
+/**
+ * Tests whether a name is certainly in a type. Answering false is always safe, because a class can be imported as a
+ * value.
+ */
 function isInType(code: readonly Token[], openers: readonly (string | undefined)[], i: number): boolean {
   const before = textAt(code, i - 1);
   if (BEFORE_TYPE.has(before)) return true;
@@ -70,13 +71,13 @@ function isInType(code: readonly Token[], openers: readonly (string | undefined)
   return false;
 }
 
-/** `||` and `&&` are two tokens here. */
+/** Tests for `||` or `&&`, which the lexer splits into two tokens. */
 function isDoubled(code: readonly Token[], i: number): boolean {
   const [first, second] = [code[i - 1], code[i]];
   return first !== undefined && second !== undefined && first.text === second.text && first.end === second.start;
 }
 
-/** Whether the comma at `i` separates type arguments: back to a `<` there is nothing but types. */
+/** Tests whether the comma at `i` separates type arguments: only type syntax lies between it and an unmatched `<`. */
 function isTypeArgument(code: readonly Token[], i: number): boolean {
   let depth = 0;
   for (let at = i - 1; at >= 0; at -= 1) {
@@ -89,7 +90,7 @@ function isTypeArgument(code: readonly Token[], i: number): boolean {
   return false;
 }
 
-/** Whether the colon at `i` stands before the type of a parameter, variable, field or result. */
+/** Tests whether the colon at `i` starts the type annotation of a parameter, variable, field or result. */
 function isAnnotation(code: readonly Token[], openers: readonly (string | undefined)[], i: number): boolean {
   const subject = textAt(code, i - 1) === "?" ? i - 2 : i - 1;
   if (textAt(code, subject) === ")") return textAt(code, i + 2) === "{" || textAt(code, i + 2) === "=>";
@@ -103,7 +104,7 @@ function textAt(code: readonly Token[], i: number): string {
   return code[i]?.text ?? "";
 }
 
-/** The names that free occurrences in these ranges refer to, and whether any is used as a value. */
+/** Finds the free names in `ranges`, and whether each is ever used as a value. */
 export function freeNames(
   source: SourceText,
   ranges: readonly Range[],
@@ -116,7 +117,7 @@ export function freeNames(
   return found;
 }
 
-/** The members that are named behind `this.` in these ranges; every name there, where `this` itself is passed around. */
+/** Finds the names that follow `this.` in `ranges`. If `this` occurs by itself, every name in the ranges counts. */
 export function memberNames(source: SourceText, ranges: readonly Range[]): ReadonlySet<string> {
   const names = namesIn(source, ranges);
   const bare = names.some(
@@ -125,21 +126,21 @@ export function memberNames(source: SourceText, ranges: readonly Range[]): Reado
   return new Set(names.filter(({ use }) => bare || use.kind === "member").map(({ text }) => text));
 }
 
-/** In the order of the source, and once each, also where ranges overlap. */
+/** Lists the names in source order, once each even if ranges overlap. */
 function namesIn(source: SourceText, ranges: readonly Range[]): readonly NameToken[] {
   const names = new Set(ranges.flatMap((range) => tokensWithin(source.names, range)));
   return [...names].sort((a, b) => a.start - b.start);
 }
 
-/** Those of some tokens, which are in the order of the source, that lie within a range. Emission asks this a thousand times. */
+/** Returns the tokens within a range. `tokens` must be sorted: this hot path uses binary search. */
 export function tokensWithin<T extends Token>(tokens: readonly T[], { start, end }: Range): readonly T[] {
   const first = firstFrom(tokens, start);
-  const behind = firstFrom(tokens, end);
-  const within = tokens.slice(first, behind);
+  const afterLast = firstFrom(tokens, end);
+  const within = tokens.slice(first, afterLast);
   return (within.at(-1)?.end ?? 0) > end ? within.slice(0, -1) : within;
 }
 
-/** The index of the first token that begins at an offset or later. */
+/** Returns the index of the first token that starts at or after `offset`. */
 function firstFrom(tokens: readonly Token[], offset: number): number {
   let [low, high] = [0, tokens.length];
   while (low < high) {
@@ -150,7 +151,7 @@ function firstFrom(tokens: readonly Token[], offset: number): number {
   return low;
 }
 
-/** What is left of a range without some others; these may overlap. */
+/** Removes `holes`, which may overlap, from a range. */
 export function subtract(range: Range, holes: readonly Range[]): readonly Range[] {
   let left: readonly Range[] = [range];
   for (const hole of holes) {
@@ -166,7 +167,6 @@ export function subtract(range: Range, holes: readonly Range[]): readonly Range[
   return left;
 }
 
-/** Whether `inner` lies within `outer`. */
 export function within(outer: Range, inner: Range): boolean {
   return outer.start <= inner.start && inner.end <= outer.end;
 }

@@ -1,4 +1,4 @@
-/** What is known of an activation before all of it has happened: what it sends, and what others send that come after it. */
+/** Finds the sends that can reveal an activation before its forwarded fragment has run. */
 import type { Causes } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
@@ -7,11 +7,13 @@ import { findHandler, type Role } from "../../model/protocol.ts";
 import type { Decoupling, Part } from "../rule.ts";
 
 /**
- * All that handlers of the component send but what leaves with these cuts, wherever it is sent from. Only of handlers that
- * are cut, or that come after one that is: because they touch a cell that it touches, or one that such a handler touches, or
- * because both are `@Fifo`: the reply to a later ordered message reveals that the earlier one was handled. (Those
- * that come after it because of a message are at the end of a path.) And all that components send that forward to this one:
- * what is told late here may come before what they have done since.
+ * Returns the sends that can reveal an activation of a sliced handler:
+ * - the sends of the sliced handlers that are outside `slices`, wherever they run;
+ * - the sends of handlers that follow a sliced handler, transitively, in conflict order or in channel order (the reply
+ *   to a later `@Fifo` message reveals that the earlier one was handled);
+ * - all sends of upstream components, which may have moved on while their forwards are in flight.
+ *
+ * Causal order is not followed here, because the caller's path search covers it.
  */
 export function causesOf(step: Decoupling, component: Part, slices: readonly PlacedSlice[]): readonly Causes[] {
   const { role } = step;
@@ -28,7 +30,7 @@ export function causesOf(step: Decoupling, component: Part, slices: readonly Pla
   return [...entering, ...upstream.map((handler): Causes => ({ handler, effects: undefined }))];
 }
 
-/** The components that forward state to this one, directly or through others. */
+/** Returns the components that forward state to `component`, directly or transitively. */
 function upstreamOf({ others }: Decoupling, component: Part): readonly Part[] {
   const found: Part[] = [];
   const pending = [component];
@@ -47,7 +49,7 @@ function followersOf(seen: Role, found: ReadonlySet<string>): readonly string[] 
     const handler = findHandler(seen, name);
     const footprint = handler === undefined ? undefined : inferFootprint(seen, handler);
     if (footprint === undefined) return new Set();
-    return new Set(footprint.everything.length > 0 ? seen.fields.map((field) => field.name) : stateOf(footprint));
+    return new Set(footprint.opaque.length > 0 ? seen.fields.map((field) => field.name) : stateOf(footprint));
   };
   const known = new Set([...found].flatMap((name) => [...uses(name)]));
   const ordered = seen.handlers.filter(isFifo).map(({ name }) => name);

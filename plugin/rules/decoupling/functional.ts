@@ -1,28 +1,33 @@
 /**
- * Functional decoupling: sends go to a component of their own that has no state; the handler forwards what they need.
- * (Chu et al., section 3.3 and appendix A.3.)
+ * Functional decoupling moves sends to a stateless component C2. The handler stays in C1 and forwards the values that
+ * the sends need. (Chu et al., section 3.3 and appendix A.3.)
  *
- * Precondition: what leaves consists of sends, in whole statements, never of writes, appends to journals, or timers; it observes no mutable state and nothing in it can throw,
- * because every expression that does either is evaluated before the statement leaves, whenever it would have been, and
- * its value travels; the other values that it uses are plain data, nodes, or configuration; no message of it goes to a
- * `@Fifo` handler; and no handler of the role that is not understood could change the configuration that it uses.
+ * Precondition:
+ * - The slice consists of whole statements whose only effects are sends: no writes, journal appends or timers.
+ * - The slice observes no mutable state and cannot throw. An expression that does either is hoisted: C1 evaluates it,
+ *   under the same conditions as the original, and forwards its value.
+ * - The other values that the slice uses are plain data, node references or configuration.
+ * - The slice sends to no `@Fifo` handler.
+ * - No opaque handler of the role could change the configuration that the slice uses.
  *
- * τ(a) = the instant at which the fragment of a in C1 ran.
- * - Conflict order: only the fragment in C1 touches state, and it does everything that a did to the state, in one piece:
- *   what was evaluated ahead was evaluated in it, and the statement that left writes nothing, so the values are the same
- *   as at the original place. Fragments in C1 run one after the other.
- * - Causal order: if b consumes a message that some fragment of a sent, then that fragment ran at or after τ(a), and b
- *   runs after it was sent. So τ(a) < τ(b), whichever component sent it.
- * - External order: an output of a is received after τ(a); what an external node sends after that is consumed later still.
- * - Channel order: nothing that leaves goes to a `@Fifo` handler; what stays leaves C1 in its order as before, and
- *   messages still enter at C1 only.
- * Every edge goes from an earlier τ to a later one, so there is no cycle. Quiescence: a forward is consumed without
- * condition, and nothing in it can throw, so none stays behind; one that is lost is a sending omission of the node.
+ * τ(a) is the instant at which the fragment of a in C1 ran.
+ * - Conflict order: only the fragment in C1 accesses state, and it performs all of a's accesses atomically. Hoisted
+ *   expressions have their original values, because the slice writes nothing. Fragments in C1 run one at a time.
+ * - Causal order: if b consumes a message that a fragment of a sent, that fragment ran at or after τ(a), and b runs
+ *   later. So τ(a) < τ(b), whichever component sent the message.
+ * - External order: an output of a is received after τ(a), and any message that an external node sends afterwards is
+ *   consumed later still.
+ * - Channel order: the slice sends to no `@Fifo` handler, the other sends leave C1 in their original order, and
+ *   messages still enter only at C1.
  *
- * Durability: durable writes, appends, and reads of durable fields all happen in C1, since what leaves observes no state. A
- * forward is a message of its activation like any other: it leaves C1 only when all of these are on stable storage, and
- * what C2 sends is sent later than that. So no message of a leaves, from either component, before what a wrote or read is
- * stable. C2 has nothing to recover; a forward that an earlier incarnation of the node sent is refused, which is an omission.
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
+ *
+ * Quiescence: a forward is consumed unconditionally and cannot throw, so none remains pending. A lost forward is a send
+ * omission of the node.
+ *
+ * Durability: all durable writes, appends and reads of durable fields happen in C1. Like any other message of its
+ * activation, a forward leaves C1 only when these are stable, and C2 sends later still. C2 has nothing to recover. It
+ * rejects a forward from an earlier incarnation of the node, which is an omission.
  */
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
@@ -69,11 +74,11 @@ function decidePart(step: Decoupling, part: MovedPart): Decided {
   };
 }
 
-/** What is not understood is not cut; and it may change, under its neighbours, what they take for configuration. */
+/** Refuses to slice a handler that is opaque, or that uses fields which another, opaque handler could reassign. */
 function refuseOpaqueEffect(step: Decoupling, part: MovedPart, handler: Handler): readonly Diagnostic[] {
   const usesFields = inferFootprint(step.role, handler).uses.length > 0;
   const [opaque] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((one) =>
-    inferFootprint(step.role, one).everything.map((why) => ({ culprit: one.name, why })),
+    inferFootprint(step.role, one).opaque.map((why) => ({ culprit: one.name, why })),
   );
   if (opaque === undefined) return [];
   const { culprit, why } = opaque;

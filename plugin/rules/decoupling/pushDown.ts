@@ -1,12 +1,14 @@
 /**
- * Forwards that do nothing at the receiver: all of a fragment stands under `x > this.max`, which it then sets to `x` on no
- * other condition, and nothing else in the role lowers that. Once `x` has been applied, the maximum is `x` or more whatever
- * else was so at the time, and the test fails for everything that is not above it.
+ * Suppresses forwards that would have no effect. This applies when a whole fragment is guarded by `x > this.max`, sets
+ * `max` to `x` under no other condition, and no write in the role lowers `max`. Once `x` has been applied, the maximum
+ * is at least `x`, so the test fails for every value that is not above `x`.
  *
- * A suppressed forward takes effect when the acknowledged one that covers it has, or when its own activation ran if that is later.
- * There it would have read the cell, failed the test and done nothing, so it has no outgoing conflict or causal edge that the
- * asymmetric rule does not order already; external and channel order are as in that rule. This needs three facts:
- * - The cell only rises: every write compares with the cell's current value, not with one that the activation has since replaced.
+ * A suppressed forward takes effect when the acknowledged forward that covers it did, or when its own activation ran if
+ * that is later. At that instant it would have read the cell, failed the test and done nothing, so it has no outgoing
+ * conflict or causal edge that the asymmetric rule does not already order. External and channel order are as in that
+ * rule. This needs three facts:
+ * - The cell is monotone: every write compares with the cell's current value, not with one that the activation has
+ *   since replaced.
  * - Its values are totally ordered, so that "not above" is transitive. Numbers and strings together are not.
  * - An acknowledged forward has been applied: the fragment cannot throw, which would roll the write back.
  */
@@ -16,7 +18,7 @@ import { isOutdated } from "../../analysis/monotonicity/isOutdated.ts";
 import { meaningOf, shapeAt } from "../../analysis/monotonicity/terms/locations.ts";
 import { isNeverNaN } from "../../analysis/monotonicity/terms/notANumber.ts";
 import { isWrite, viewHandler, type WriteView } from "../../analysis/monotonicity/views.ts";
-import { placesOf } from "../../analysis/footprints/regionReads.ts";
+import { spansOf } from "../../analysis/footprints/regionReads.ts";
 import { initialValuesAt } from "../../analysis/footprints/startingEntries.ts";
 import type { Forward } from "../../model/component.ts";
 import type { Condition, Region, WriteEffect } from "../../model/effect.ts";
@@ -25,7 +27,7 @@ import { contains } from "../../model/span.ts";
 import { sameTerm, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import type { Split, SplitSlice } from "../split.ts";
 
-/** What has to exceed all that was applied before, as it travels; undefined when every forward may matter. */
+/** Locates the forwarded value that must exceed all earlier ones, or returns undefined if every forward may matter. */
 export function boundOf(role: Role, { receiver }: Split, { name, slice }: SplitSlice): Forward["above"] {
   const body = findHandler(receiver.role, name)?.body;
   if (body === undefined || body.throws.length > 0) return undefined;
@@ -43,9 +45,9 @@ export function boundOf(role: Role, { receiver }: Split, { name, slice }: SplitS
   return test === undefined ? undefined : travelling(slice.live, test.value);
 }
 
-/** Whether nothing inside the fragment but the test decides on the write. What stays outside held when it was forwarded. */
+/** Tests whether `test` is the write's only guard inside the fragment. Guards outside it held when it was forwarded. */
 function isUnconditional({ guard }: WriteEffect, test: MaxTest, region: Region): boolean {
-  const places = placesOf(region);
+  const places = spansOf(region);
   const isInside = ({ span }: Condition): boolean => places.some((place) => contains(place, span));
   return guard.every((condition) => !isInside(condition) || isSameTest(maxTestOf(condition), test));
 }
@@ -61,7 +63,7 @@ function maxTestOf({ term, negated }: Condition): MaxTest | undefined {
   const name = negated ? NEGATED[term.name] : term.name;
   const [value, read] = name === ">" ? [left, right] : name === "<" ? [right, left] : [];
   if (value === undefined || read?.kind !== "read") return undefined;
-  // `if (x <= this.max) return; this.max = x;` takes NaN, and after that anything: then the maximum has not only grown.
+  // `if (x <= this.max) return; this.max = x;` accepts NaN, and any value after that, so the maximum could fall.
   if (negated && !isNeverNaN(value)) return undefined;
   const { cell } = read;
   return cell.keys.length === 0 && cell.aspect === "value" ? { value, cell } : undefined;

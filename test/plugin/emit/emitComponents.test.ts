@@ -1,6 +1,6 @@
 /**
- * What comes out for whole protocols, against committed files. `npx jest test/plugin/emit -u` writes them anew.
- * Every golden file type-checks under this repository's options and without anything unused.
+ * Compares the output for whole protocols with golden files, which `npx jest test/plugin/emit -u` rewrites. Every
+ * golden file must type-check under this repository's options, with no unused names.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -161,7 +161,7 @@ const stateless: Plans = {
 
 const questions = { field: "votes", key: [byId] } as const;
 const stateful: Plans = {
-  // State on both sides: one half tells the other what it keeps, in both directions, and a whole handler is relayed.
+  // Both components have state and forward to each other, and one handler is forwarded whole.
   tally: {
     Tally: [
       {
@@ -210,8 +210,8 @@ const column = (...path: readonly string[]): KeySegment => ({ kind: "column", pa
 const constant = (value: string | number): KeySegment => ({ kind: "literal", value });
 const applied = (name: string, ...args: readonly KeySegment[]): KeySegment => ({ kind: "applied", name, args });
 const hash = (part: KeySegment): KeySegment => applied("protocol.ts#hash", part);
-const spread: Plans = {
-  // Keys are functions; and what every partition has a copy of is put in order by a coordinator.
+const partitioned: Plans = {
+  // Keys are computed by functions, and a coordinator orders the changes to replicated state.
   ledger: {
     Proposer: [
       { name: "main", handlers: ["promised", "accepted"] },
@@ -284,13 +284,13 @@ const spread: Plans = {
   },
 };
 
-const plans: Plans = { ...stateless, ...stateful, ...spread };
+const plans: Plans = { ...stateless, ...stateful, ...partitioned };
 
 describe.each(Object.keys(plans))("%s", (fixture) => {
   const sources = readSources(join(fixtures, fixture));
   const files = emit(fixture, sources);
 
-  it("comes out as committed", () => {
+  it("matches the golden files", () => {
     const expected = join(fixtures, fixture, folder);
     if (isUpdating()) writeGolden(expected, files);
     const committed = readdirSync(expected).sort();
@@ -298,7 +298,7 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
     for (const { path, text } of files) expect(text).toBe(readFileSync(join(fixtures, fixture, path), "utf8"));
   });
 
-  it("type-checks, with nothing unused", () => {
+  it("type-checks without unused names", () => {
     const project = new Project({
       tsConfigFilePath: join(root, "tsconfig.json"),
       skipAddingFilesFromTsConfig: true,
@@ -309,18 +309,18 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
     expect(checkEmitted({ root: folder, folder, project, sources: [], plan: undefined }, files)).toEqual([]);
   });
 
-  it("does not depend on the line ends of the source", () => {
+  it("does not depend on the line endings of the source", () => {
     const windows = Object.fromEntries(
       Object.entries(sources).map(([path, text]) => [path, text.replaceAll("\n", "\r\n")]),
     );
     expect(withoutMaps(emit(fixture, windows))).toEqual(withoutMaps(files));
   });
 
-  it("is the same each time", () => {
+  it("is deterministic", () => {
     expect(emit(fixture, sources)).toEqual(files);
   });
 
-  it("leads every line that an author wrote back to that line", () => {
+  it("maps every copied line to its source line", () => {
     for (const { path, text } of files.filter((file) => file.path.endsWith(".ts"))) {
       const map = files.find((file) => file.path === `${path}.map`);
       if (map === undefined) continue;
@@ -337,7 +337,7 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
   });
 });
 
-describe("a forward of an intersection type-checks, and carries", () => {
+describe("a forward of an intersection type compiles and captures", () => {
   it.each([
     ["the columns that are used", "Named & Sized", "", "m.id", "m: { id: m.id }"],
     ["those of types without names", "{ id: string } & { size: number }", "", "m.size", "m: { size: m.size }"],
@@ -408,7 +408,7 @@ function readSources(from: string): { readonly [path: string]: string } {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(from, name), "utf8")]));
 }
 
-/** Whether jest was called with -u. */
+/** Tests whether jest was called with -u. */
 function isUpdating(): boolean {
   const { snapshotState } = expect.getState() as { readonly snapshotState?: { readonly _updateSnapshot?: unknown } };
   return snapshotState?._updateSnapshot === "all";

@@ -21,7 +21,7 @@ export function refuseOpaque(
     ...staying.map((opaque) => ({ dark: opaque, user: moved.find(usesFields) })),
   ];
   const troubles = pairs.flatMap(({ dark, user }) => {
-    const [why] = dark.everything;
+    const [why] = dark.opaque;
     return why === undefined || user === undefined ? [] : [{ dark, user, why }];
   });
   const distinct = troubles.filter(({ why }, i) => troubles.findIndex((one) => contains(one.why.span, why.span)) === i);
@@ -74,6 +74,6 @@ export function refuseOpaqueComponents(step: Decoupling, split: Split): readonly
 }
 
 /** Configuration counts: what is not understood may assign it. */
-function usesFields({ uses, everything }: Footprint): boolean {
+function usesFields({ uses, opaque: everything }: Footprint): boolean {
   return uses.length > 0 || everything.length > 0;
 }

@@ -123,7 +123,7 @@ export function orderedSends(protocol: Protocol, role: Role, name: string): read
   const known = sends.flatMap((send) =>
     fifoTargets(protocol, send).map((target) => ({ handler: name, span: send.span, message: send.message, target })),
   );
-  const [why] = inferFootprint(role, handler).everything;
+  const [why] = inferFootprint(role, handler).opaque;
   if (why === undefined) return known;
   const all = protocol.roles.flatMap(({ handlers }) => handlers.filter(isFifo));
   return [...known, ...all.map((target) => ({ handler: name, span: why.span, message: target.name, target }))];

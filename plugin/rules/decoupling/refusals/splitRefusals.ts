@@ -1,7 +1,7 @@
 /** What no rule can split, whatever the state is like. */
 import { fieldsForgottenAfter } from "../../../analysis/footprints/forgetting.ts";
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
-import { neverBoth } from "../../../analysis/footprints/mutualExclusion.ts";
+import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusion.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Condition, HandlerBody, Region } from "../../../model/effect.ts";
@@ -95,7 +95,7 @@ function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): bool
   if (one.handler !== other.handler) return false;
   const guardsOf = ({ slice: { effects } }: SplitSlice): readonly (readonly Condition[])[] =>
     body.effects.filter(({ id }) => effects.includes(id)).map(({ guard }) => guard);
-  return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => neverBoth(guard, opposite)));
+  return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
 }
 
 function refuseForgotten(step: Decoupling, split: Split, slice: SplitSlice, use: StateAccess): Diagnostic {

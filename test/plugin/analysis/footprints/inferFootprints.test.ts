@@ -33,8 +33,8 @@ const { protocol } = readSource(`
 const node = roleOf(protocol, "Node");
 
 describe("inferFootprints", () => {
-  it("says what is read and written, through helpers", () => {
-    const { accesses, uses, everything } = inferFootprint(node, handlerOf(node, "put"));
+  it("lists reads and writes, including those in helpers", () => {
+    const { accesses, uses, opaque: everything } = inferFootprint(node, handlerOf(node, "put"));
     expect(accesses.map(({ cell, write: operation }) => `${operation ?? "read"} ${printCell(cell)}`)).toEqual([
       "read has store[m.id]",
       "set store[m.id]",
@@ -43,18 +43,18 @@ describe("inferFootprints", () => {
     expect(everything).toEqual([]);
   });
 
-  it("does not count configuration as state, but as used", () => {
+  it("counts configuration as used, but not as state", () => {
     const limited = roleOf(protocol, "Limited");
     const footprint = inferFootprint(limited, handlerOf(limited, "get"));
     expect(stateFields(footprint)).toEqual([]);
     expect(footprint.uses).toEqual(["limit"]);
   });
 
-  it("is everything, with the reason, for what is not understood", () => {
-    expect(inferFootprint(node, handlerOf(node, "odd")).everything).toHaveLength(1);
+  it("records opaque code with its reason", () => {
+    expect(inferFootprint(node, handlerOf(node, "odd")).opaque).toHaveLength(1);
   });
 
-  it("covers every handler inside the system", () => {
+  it("covers every handler of every internal role", () => {
     expect(inferFootprints(protocol).map(({ role: owner, handler: name }) => `${owner}.${name}`)).toEqual([
       "Node.put",
       "Node.odd",
@@ -63,15 +63,15 @@ describe("inferFootprints", () => {
     ]);
   });
 
-  it("is everything for a role that is not understood, and for a handler without a body", () => {
+  it("treats an opaque role and a handler without a body as opaque", () => {
     const h = handler("h", {});
-    const opaque = { ...role([], [h]), notUnderstood: [{ why: "a base class", span: somewhere() }] };
-    expect(inferFootprint(opaque, h).everything).toMatchObject([{ why: "a base class" }]);
+    const opaque = { ...role([], [h]), opaque: [{ why: "a base class", span: somewhere() }] };
+    expect(inferFootprint(opaque, h).opaque).toMatchObject([{ why: "a base class" }]);
     const unseen = inferFootprint(role([mapField("f", 1)], []), { ...h, body: undefined });
     expect(unseen).toMatchObject({ uses: ["f"], everything: [{}] });
   });
 
-  it("counts what the terms of an effect read, also where no access is named for it", () => {
+  it("counts reads in an effect's terms that have no recorded access", () => {
     const h = handler("h", { writes: [write("f", { kind: "read", cell: { field: "g", keys: [], aspect: "value" } })] });
     const [effect] = h.body?.effects ?? [];
     if (effect === undefined) throw new Error("no effect");
@@ -87,11 +87,11 @@ describe("inferFootprints", () => {
   it.each<[what: string, effect: Effect]>([
     ["what is recorded", { ...append, guard: [], value: read }],
     ["whether something is recorded", { ...append, guard: [condition], value: undefined }],
-  ])("counts what the journal depends on: %s", (_, effect) => {
+  ])("counts the reads of a journal append: %s", (_, effect) => {
     expect(inferEffectFootprint(effect).reads.map((access) => access.cell.field)).toEqual(["g"]);
   });
 
-  it("names an observation once", () => {
+  it("lists each read once", () => {
     const access = { cell: cell("f", [column("id")]), span: somewhere() };
     const h = handler("h", { reads: [access, { ...access }, { ...access, span: somewhere() }] });
     expect(inferFootprint(role([mapField("f", 1)], [h]), h).accesses).toHaveLength(2);
@@ -101,13 +101,13 @@ describe("inferFootprints", () => {
     ["each", "delete timers.each[the timer's key]"],
     ["some", "delete timers.some"],
     ["never", "delete timers.never"],
-  ])("lets a timer that fires be no longer pending, under its key if it always has one: %s", (name, expected) => {
-    const clock = { ...roleOf(protocol, "Clock") }; // footprints are kept for each role, also while its code is being changed
+  ])("models a firing as a deletion of the pending timer, keyed if the timer always has a key: %s", (name, expected) => {
+    const clock = { ...roleOf(protocol, "Clock") }; // a copy bypasses the footprint cache
     const { accesses } = inferFootprint(clock, handlerOf(clock, name));
     expect(accesses.map((access) => `${access.write ?? "read"} ${printCell(access.cell)}`)).toEqual([expected]);
   });
 
-  it("takes a field that it does not know for state", () => {
+  it("treats an unknown field as state", () => {
     const h = handler("h", { writes: [write("ghost", column("id"))] });
     expect(stateFields(inferFootprint(role([], [h]), h))).toEqual(["ghost"]);
   });

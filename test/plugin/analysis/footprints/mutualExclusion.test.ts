@@ -1,5 +1,5 @@
-/** Conditions that say that one of two effects does not happen, and others that look like them. */
-import { neverBoth } from "../../../../plugin/analysis/footprints/mutualExclusion.ts";
+/** Mutually exclusive conditions, and similar conditions that are not exclusive. */
+import { areMutuallyExclusive } from "../../../../plugin/analysis/footprints/mutualExclusion.ts";
 import type { Condition } from "../../../../plugin/model/effect.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 
@@ -16,7 +16,7 @@ interface Place {
   readonly negated?: boolean;
 }
 
-/** Each at a place of its own, unless it is said where. */
+/** Gives each condition a distinct span by default. */
 let places = 0;
 function when(term: Term, place: Place = {}): Condition {
   const start = place.start ?? (places += 10);
@@ -32,9 +32,9 @@ it.each<[string, Condition, Condition]>([
   ["one value that is two texts", when(is("a")), when(is("b"))],
   ["one value that is two numbers", when(is(1)), when(is(2))],
   ["a clause and the default", when(is("a")), when(pure("!", pure("||", is("a"), is("b"))))],
-])("tells apart %s", (_what, one, other) => {
-  expect(neverBoth([BOTH, one], [BOTH, other])).toBe(true);
-  expect(neverBoth([other, BOTH], [one, BOTH])).toBe(true);
+])("proves exclusive: %s", (_what, one, other) => {
+  expect(areMutuallyExclusive([BOTH, one], [BOTH, other])).toBe(true);
+  expect(areMutuallyExclusive([other, BOTH], [one, BOTH])).toBe(true);
 });
 
 it.each<[string, Condition, Condition]>([
@@ -55,9 +55,9 @@ it.each<[string, Condition, Condition]>([
   ["another clause than the default knows", when(is("c")), when(pure("!", pure("||", is("a"), is("b"))))],
   ["some of several clauses", when(is("a")), when(pure("?", pure("||", is("a"), is("b"))))],
   ["not all of several conditions", when(is("a")), when(pure("!", pure("&&", is("a"), SEEN)))],
-])("does not tell apart %s", (_what, one, other) => {
-  expect(neverBoth([BOTH, one], [BOTH, other])).toBe(false);
-  expect(neverBoth([other, BOTH], [one, BOTH])).toBe(false);
+])("does not prove exclusive: %s", (_what, one, other) => {
+  expect(areMutuallyExclusive([BOTH, one], [BOTH, other])).toBe(false);
+  expect(areMutuallyExclusive([other, BOTH], [one, BOTH])).toBe(false);
 });
 
 const SOME: Term = { kind: "choice", of: [KIND, SEEN] };
@@ -67,6 +67,6 @@ it.each<[string, Term, Term, boolean]>([
   ["two looks at the state", SEEN, { ...SEEN, cell: { ...SEEN.cell } }, false],
   ["two operators", pure("&&", KIND, SEEN), pure("||", KIND, SEEN), false],
   ["more operands", pure("||", KIND), pure("||", KIND, SEEN), false],
-])("the branches of a helper that is called with %s", (_what, one, other, isOne) => {
-  expect(neverBoth([when(one, { start: 3 })], [when(other, { start: 3, negated: true })])).toBe(isOne);
+])("compares the branches of a helper that is called with %s", (_what, one, other, isOne) => {
+  expect(areMutuallyExclusive([when(one, { start: 3 })], [when(other, { start: 3, negated: true })])).toBe(isOne);
 });

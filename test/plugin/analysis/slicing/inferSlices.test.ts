@@ -1,4 +1,4 @@
-/** Which statements leave a handler together with the state that goes with them, and why others do not. */
+/** Which statements move out of a handler together with their state, and why others cannot. */
 import { inferSlices, smallestStatements, type SliceBlocker } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import type { Effect } from "../../../../plugin/model/effect.ts";
@@ -8,10 +8,10 @@ import { CASES } from "./sliceCases.ts";
 
 const OWNED = ["votes", "done", "log", "timers.expire"];
 
-interface Leaving {
+interface PrintedSlice {
   readonly text: string;
   readonly live: readonly string[];
-  readonly ahead: readonly string[];
+  readonly hoisted: readonly string[];
   readonly whole: boolean;
 }
 
@@ -21,7 +21,7 @@ interface Read {
   readonly handler: Handler;
 }
 
-/** A role with the handler `go`. */
+/** Reads a role that has the handler `go`. */
 function readGo(body: string, members = ""): Read {
   const { protocol } = readSource(`@Role({ external: true }) export abstract class Client {
   abstract decided(m: { id: string; n?: number }): void;
@@ -45,25 +45,25 @@ function readGo(body: string, members = ""): Read {
   ${members}
 }`);
   const role = roleOf(protocol, "Leader");
-  // Places are in one of several files.
+  // A second module checks that spans are resolved in the right file.
   const modules = protocol.modules.flatMap((module) => [{ ...module, file: "other.ts", text: "no code" }, module]);
   return { protocol: { ...protocol, modules }, role, handler: handlerOf(role, "go") };
 }
 
-/** Cuts the effects on `votes`, `done`, `log` and the timer, and all sends of `decided` and `tell`, out of `go`. */
-function cutOut(body: string, members = "", owned = OWNED): { slices: readonly Leaving[]; refused: readonly string[] } {
+/** Slices `go` by its effects on `owned` and its sends of `decided` and `tell`. */
+function sliceHandler(body: string, members = "", owned = OWNED): { slices: readonly PrintedSlice[]; refused: readonly string[] } {
   const { protocol, role, handler } = readGo(body, members);
-  const leaves = (effect: Effect): boolean =>
+  const moves = (effect: Effect): boolean =>
     effect.kind === "send"
       ? ["decided", "tell"].includes(effect.message)
       : owned.includes(inferEffectFootprint(effect).writes?.field ?? "");
-  const effects = (handler.body?.effects ?? []).filter(leaves).map(({ id }) => id);
+  const effects = (handler.body?.effects ?? []).filter(moves).map(({ id }) => id);
   const { slices, refused } = inferSlices(protocol, role, handler, effects, owned);
   return {
     slices: slices.map(({ region, live, hoisted, whole }) => ({
       text: textAt(protocol, region.span).replace(/\s+/g, " "),
       live: live.map(({ name, columns }) => [name, ...(columns ?? [])].join(" ")),
-      ahead: hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`),
+      hoisted: hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`),
       whole,
     })),
     refused: refused.map(({ blocker }) => nameBlocker(protocol, blocker)),
@@ -71,7 +71,7 @@ function cutOut(body: string, members = "", owned = OWNED): { slices: readonly L
 }
 
 function nameBlocker(protocol: Protocol, blocker: SliceBlocker): string {
-  return blocker.kind === "torn"
+  return blocker.kind === "mixed"
     ? `torn between ${blocker.owned} and ${blocker.other}: ${textAt(protocol, blocker.operand.span)}`
     : blocker.kind;
 }
@@ -79,77 +79,77 @@ function nameBlocker(protocol: Protocol, blocker: SliceBlocker): string {
 const COUNT = `const voters = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, voters.add(from.id));`;
 const GO = "@On() go(m: { id: string; n: number; value: string }, from: Ref<Client>): void";
 
-describe("cuts of statements with state", () => {
-  it("lets all of a handler leave, which may throw then", () => {
+describe("slices with state", () => {
+  it("moves a whole handler even if it may throw", () => {
     const body = `${COUNT} if (voters.size < BigInt(m.id)) return; this.clients.at(m.id).decided({ id: m.id });`;
-    expect(cutOut(`${GO} { ${body} }`)).toMatchObject({ slices: [{ text: `{ ${body} }`.slice(2, -2), whole: true }] });
+    expect(sliceHandler(`${GO} { ${body} }`)).toMatchObject({ slices: [{ text: `{ ${body} }`.slice(2, -2), whole: true }] });
   });
 
-  it("takes the rest of a handler along, with its early ends, and forwards once", () => {
+  it("moves the tail of a handler, including early returns, as one slice", () => {
     const rest = `${COUNT} if (this.done.has(m.id)) return; if (voters.size >= this.members.size) { this.done.add(m.id); this.clients.at(m.id).decided({ id: m.id }); }`;
-    expect(cutOut(`${GO} { this.epoch += 1; ${rest} }`)).toEqual({
-      slices: [{ text: rest, live: ["m id"], ahead: [], whole: false }],
+    expect(sliceHandler(`${GO} { this.epoch += 1; ${rest} }`)).toEqual({
+      slices: [{ text: rest, live: ["m id"], hoisted: [], whole: false }],
       refused: [],
     });
   });
 
-  it("leaves guards on other state behind, and computes other state before", () => {
-    const { slices } = cutOut(
+  it("leaves guards on upstream state in place, and hoists reads of upstream state", () => {
+    const { slices } = sliceHandler(
       `${GO} { if (this.open.has(m.id)) { this.done.add(m.id); from.decided({ id: m.id, n: this.epoch }); } }`,
     );
     expect(slices).toEqual([
       {
         text: "this.done.add(m.id); from.decided({ id: m.id, n: this.epoch });",
         live: ["m id"],
-        ahead: ["epoch = this.epoch"],
+        hoisted: ["epoch = this.epoch"],
         whole: false,
       },
     ]);
   });
 
-  it("takes an expression apart that reads state of both sides", () => {
-    const { slices } = cutOut(`${GO} { from.decided({ id: m.id, n: this.done.size + this.epoch }); this.epoch += 1; }`);
-    expect(slices).toMatchObject([{ ahead: ["epoch = this.epoch"], live: ["m id"] }]);
+  it("splits an expression that reads state of both components", () => {
+    const { slices } = sliceHandler(`${GO} { from.decided({ id: m.id, n: this.done.size + this.epoch }); this.epoch += 1; }`);
+    expect(slices).toMatchObject([{ hoisted: ["epoch = this.epoch"], live: ["m id"] }]);
   });
 
-  it("takes loops over configuration, and over its own state, along", () => {
+  it("moves loops over configuration and over downstream state", () => {
     const loops = `this.done.add(m.id); for (const p of this.members) p.tell({ id: m.id, n: 1 }); for (const id of this.done) this.clients.at(id).decided({ id });`;
-    expect(cutOut(`${GO} { this.epoch += 1; ${loops} }`).slices).toMatchObject([{ text: loops }]);
+    expect(sliceHandler(`${GO} { this.epoch += 1; ${loops} }`).slices).toMatchObject([{ text: loops }]);
   });
 
-  it("goes into a helper with one caller, and takes a helper with several along", () => {
+  it("slices inside a helper with one caller, and moves calls to a helper with several", () => {
     const helper = `private note(id: string): void { if (this.done.has(id)) return; this.done.add(id); }`;
-    expect(cutOut(`${GO} { this.note(m.id); this.epoch += 1; }`, helper).slices).toMatchObject([
+    expect(sliceHandler(`${GO} { this.note(m.id); this.epoch += 1; }`, helper).slices).toMatchObject([
       { text: "this.note(m.id);" },
     ]);
     const again = `${helper} @On() other(m: { id: string }): void { this.note(m.id); }`;
-    expect(cutOut(`${GO} { this.epoch += 1; this.note(m.id); }`, again).slices).toMatchObject([
+    expect(sliceHandler(`${GO} { this.epoch += 1; this.note(m.id); }`, again).slices).toMatchObject([
       { text: "this.note(m.id);" },
     ]);
     const mixed = `private note(id: string): void { this.epoch += 1; if (this.done.has(id)) return; this.done.add(id); }`;
-    expect(cutOut(`${GO} { this.note(m.id); this.next += 1; }`, mixed).slices).toMatchObject([
+    expect(sliceHandler(`${GO} { this.note(m.id); this.next += 1; }`, mixed).slices).toMatchObject([
       { text: "if (this.done.has(id)) return; this.done.add(id);", live: ["id"] },
     ]);
   });
 
-  it("lets timers leave when they are owned", () => {
+  it("moves timers that the downstream component owns", () => {
     const set = `this.votes.set(m.id, new Set()); this.timers.expire.set(10, m.id);`;
-    expect(cutOut(`${GO} { this.epoch += 1; ${set} }`).slices).toMatchObject([{ text: set }]);
+    expect(sliceHandler(`${GO} { this.epoch += 1; ${set} }`).slices).toMatchObject([{ text: set }]);
   });
 
-  it("computes an argument before that changes what stays", () => {
-    const { slices, refused } = cutOut(`${GO} { this.members.at(m.id).tell({ id: m.id, n: this.next++ }); }`, "", []);
+  it("hoists an argument that changes upstream state", () => {
+    const { slices, refused } = sliceHandler(`${GO} { this.members.at(m.id).tell({ id: m.id, n: this.next++ }); }`, "", []);
     expect(refused).toEqual([]);
-    expect(slices).toMatchObject([{ ahead: ["next = this.next++"], whole: false }]);
+    expect(slices).toMatchObject([{ hoisted: ["next = this.next++"], whole: false }]);
   });
 
-  it("makes several forwards where something that stays is between", () => {
-    const { slices } = cutOut(`${GO} { this.done.add(m.id); this.epoch += 1; this.votes.delete(m.id); }`);
+  it("creates separate slices around an upstream effect", () => {
+    const { slices } = sliceHandler(`${GO} { this.done.add(m.id); this.epoch += 1; this.votes.delete(m.id); }`);
     expect(slices.map(({ text }) => text)).toEqual(["this.done.add(m.id);", "this.votes.delete(m.id);"]);
   });
 
-  it("takes a loop's turn, but not the end of the turn", () => {
-    const { slices } = cutOut(
+  it("moves statements of a loop body, but not its `continue`", () => {
+    const { slices } = sliceHandler(
       `${GO} { for (const p of this.members) { if (p.id === m.id) continue; this.epoch += 1; this.done.add(p.id); } }`,
     );
     expect(slices).toMatchObject([{ text: "this.done.add(p.id);" }]);
@@ -163,29 +163,29 @@ describe("cuts of statements with state", () => {
       "kept-copy",
       `{ const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; this.log.set(m.n, entry); }`,
     ],
-    ["stays", `{ this.members.ids.forEach((id) => this.done.add(id + String(this.next++))); }`],
+    ["unmovable", `{ this.members.ids.forEach((id) => this.done.add(id + String(this.next++))); }`],
   ])("refuses: %s", (kind, body) => {
-    const { refused } = cutOut(`${GO} ${body}`);
+    const { refused } = sliceHandler(`${GO} ${body}`);
     expect(refused).toContain(kind);
   });
 });
 
 test.each(CASES.map(([body, found, members = ""]) => [body, found, members] as const))("%s", (body, found, members) => {
-  const { slices, refused } = cutOut(`${GO} { ${body} }`, members);
-  expect([...slices.map(({ text, ahead }) => [text, ...ahead].join(" after ")), ...refused]).toEqual(found);
+  const { slices, refused } = sliceHandler(`${GO} { ${body} }`, members);
+  expect([...slices.map(({ text, hoisted }) => [text, ...hoisted].join(" after ")), ...refused]).toEqual(found);
 });
 
-describe("what is asked for", () => {
-  it("is taken with nothing else when no state goes along", () => {
-    const { slices } = cutOut(`${GO} { const n = m.n; from.decided({ id: m.id }); }`, "", []);
+describe("a selected effect", () => {
+  it("moves alone when no state moves", () => {
+    const { slices } = sliceHandler(`${GO} { const n = m.n; from.decided({ id: m.id }); }`, "", []);
     expect(slices).toMatchObject([{ text: "from.decided({ id: m.id });", whole: false }]);
   });
 
-  it("stays when its state does", () => {
+  it("is refused when its state remains upstream", () => {
     const { protocol, role, handler } = readGo(`${GO} { this.done.add(m.id); this.timers.expire.set(10, m.id); }`);
     expect(inferSlices(protocol, role, handler, [0, 1]).refused.map(({ blocker }) => blocker.kind)).toEqual([
-      "stays",
-      "stays",
+      "unmovable",
+      "unmovable",
     ]);
   });
 });

@@ -1,5 +1,4 @@
-/** Statements that follow each other, looked at as one. */
-import { isWrittenLoop } from "../../../../plugin/analysis/slicing/sliceOperands.ts";
+import { isLoopStatement } from "../../../../plugin/analysis/slicing/sliceOperands.ts";
 import { joinRegions } from "../../../../plugin/analysis/slicing/sliceStatements.ts";
 import type { LocalUse, Region } from "../../../../plugin/model/effect.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
@@ -28,12 +27,12 @@ const use = (name: string, more: Partial<LocalUse> = {}): LocalUse => ({
 });
 
 describe("joinRegions", () => {
-  it("leaves a statement alone as it is", () => {
+  it("returns a single statement unchanged", () => {
     const one = regionAt(1, { kind: "branch" });
     expect(joinRegions([one])).toBe(one);
   });
 
-  it("hides what it declares itself, but for the variables of loops", () => {
+  it("hides the names that the statements declare, except loop variables", () => {
     const joined = joinRegions([
       regionAt(1, { declares: ["a"], uses: [use("m")] }),
       regionAt(10, { kind: "loop", declares: ["p"], uses: [use("a")], assigns: ["a", "n"], changes: ["list", "a"] }),
@@ -57,7 +56,7 @@ describe("joinRegions", () => {
       { columns: undefined, columnTypes: undefined },
     ],
     ["all of it already", { columns: undefined }, { columns: ["id"] }, { columns: undefined }],
-  ])("needs of a name %s", (_what, first, second, expected) => {
+  ])("merges the uses of a name: %s", (_what, first, second, expected) => {
     const joined = joinRegions([regionAt(1, { uses: [use("m", first)] }), regionAt(10, { uses: [use("m", second)] })]);
     expect(joined.uses).toEqual([use("m", expected)]);
   });
@@ -68,7 +67,7 @@ describe("joinRegions", () => {
     [[true, true], true, true],
     [[true, false], true, false],
     [[false, false], true, false],
-  ])("ends a function when all that leaves it does: %j", (ends, exits, endsFunction) => {
+  ])("ends the function only if every exit does: %j", (ends, exits, endsFunction) => {
     const [first, ...others] = ends.map((one, i) =>
       regionAt(i * 10, one === undefined ? {} : { exits: true, ...(one ? { endsFunction: true } : {}) }),
     );
@@ -87,5 +86,5 @@ it.each<[text: string, kind: Region["kind"], expected: boolean]>([
   ["forEach(list, (x) => { go(x); })", "loop", false],
   ["do(x) { go(x); }", "call", false],
 ])("isWrittenLoop: %s", (text, kind, expected) => {
-  expect(isWrittenLoop(regionAt(1, { kind }), () => text)).toBe(expected);
+  expect(isLoopStatement(regionAt(1, { kind }), () => text)).toBe(expected);
 });

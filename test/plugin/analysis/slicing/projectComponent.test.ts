@@ -1,4 +1,3 @@
-/** What is left of a handler, and what runs elsewhere, as plain handlers. */
 import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { projectComponent } from "../../../../plugin/analysis/slicing/projectComponent.ts";
@@ -10,18 +9,18 @@ import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocol
 
 const OWNED = ["done", "votes", "timers.expire"];
 
-interface Seen {
+interface PrintedHandler {
   readonly effects: readonly string[];
   readonly reads: readonly string[];
   readonly throws: readonly string[];
-  /** The statements: their effects, and what is evaluated there. */
+  /** The region tree, with the effects and operands of each region. */
   readonly root: string;
-  /** Whether it relies on a function that gives distinct results for distinct arguments. */
+  /** True when an effect relies on an injective function. */
   readonly isInjective: boolean;
 }
 
-/** Takes all sends, records, and what is done to `done` and the timer out of `go`. */
-function decoupleComponent(go: string): { readonly stays: Seen; readonly leaves: readonly Seen[] } {
+/** Moves all sends, all journal appends and the effects on `OWNED` out of `go`. */
+function decoupleComponent(go: string): { readonly upstream: PrintedHandler; readonly downstream: readonly PrintedHandler[] } {
   const { protocol } =
     readSource(`@Role({ external: true }) export abstract class Client { abstract told(m: { id: string; n?: number }): void; }
 @Role() export class Member { @On() tell(m: { id: string; n: number }): void { void m; } }
@@ -49,13 +48,13 @@ function decoupleComponent(go: string): { readonly stays: Seen; readonly leaves:
   expect(refused).toEqual([]);
   const left = slices.map((slice) => ({ handler: "go", slice }));
   const forwarded = left.map((one, i) => ({ ...one, name: `part${String(i)}` }));
-  const [stays, ...others] = see(protocol, projectComponent(role, { handlers: ["go"], left, forwarded: [] }));
-  const leaves = see(protocol, projectComponent(role, { handlers: [], left: [], forwarded }));
-  if (stays === undefined || others.length > 0) throw new Error("One handler stays.");
-  return { stays, leaves };
+  const [upstream, ...others] = printHandlers(protocol, projectComponent(role, { handlers: ["go"], left, forwarded: [] }));
+  const downstream = printHandlers(protocol, projectComponent(role, { handlers: [], left: [], forwarded }));
+  if (upstream === undefined || others.length > 0) throw new Error("One handler stays.");
+  return { upstream, downstream };
 }
 
-function see(protocol: Protocol, { handlers }: Role): readonly Seen[] {
+function printHandlers(protocol: Protocol, { handlers }: Role): readonly PrintedHandler[] {
   const tree = ({ kind, effects, operands, children }: Region): string => {
     const inside = children.map(tree).join(" ");
     const own = [...effects.map(String), ...operands.map(({ span }) => textAt(protocol, span))].join(", ");
@@ -93,24 +92,24 @@ function printEffect(effect: Effect): string {
   }
 }
 
-/** How a value is printed that travels. */
+/** Prints the term of a forwarded value. */
 const forwarded = (what: string, number: number): string =>
   `the ${what} that was forwarded(m, from.id, ${String(number)})`;
 
 describe("projectComponent", () => {
-  it("leaves conditions behind, and computes there what travels", () => {
+  it("leaves guards and hoisted operands upstream", () => {
     expect(
       decoupleComponent(
         "this.epoch += 1; if (this.open.has(m.id)) { this.done.add(m.id); from.told({ id: m.id, n: this.epoch }); }",
       ),
     ).toMatchObject({
-      stays: {
+      upstream: {
         effects: ["increment epoch 1"],
         reads: ["has open[m.id]", "epoch"],
         throws: [],
         root: "block(0){ statement(0) branch(this.open.has(m.id)){ statement(this.epoch) } }",
       },
-      leaves: [
+      downstream: [
         {
           effects: ["add done[m.id]", `send reply: { id: m.id, n: ${forwarded("epoch", 1)} }`],
           reads: [],
@@ -121,12 +120,12 @@ describe("projectComponent", () => {
     });
   });
 
-  it("takes conditions along that stand inside, and what they read", () => {
+  it("moves the guards inside a slice, with their reads", () => {
     expect(
       decoupleComponent("this.epoch += 1; if (!this.done.has(m.id)) { this.done.add(m.id); from.told({ id: m.id }); }"),
     ).toMatchObject({
-      stays: { effects: ["increment epoch 1"], reads: [], throws: [], root: "block(0){ statement(0) statement() }" },
-      leaves: [
+      upstream: { effects: ["increment epoch 1"], reads: [], throws: [], root: "block(0){ statement(0) statement() }" },
+      downstream: [
         {
           effects: ["add done[m.id] if !(has done[m.id])", "send reply: { id: m.id } if !(has done[m.id])"],
           reads: ["has done[m.id]"],
@@ -137,17 +136,17 @@ describe("projectComponent", () => {
     });
   });
 
-  it("has what may throw where it is evaluated", () => {
-    const { stays, leaves } = decoupleComponent(
+  it("attributes a possible exception to the component that evaluates the expression", () => {
+    const { upstream, downstream } = decoupleComponent(
       "if (BigInt(m.id) > 3n) return; this.timers.expire.set(this.epoch, m.id); this.journal.append({ id: m.id + String(BigInt(m.n)) }); this.epoch += 1;",
     );
-    expect(stays).toMatchObject({
+    expect(upstream).toMatchObject({
       effects: ["increment epoch 1 unless >(BigInt(m.id), 3n)"],
       reads: ["epoch"],
       throws: ["BigInt(m.id)", "BigInt(m.n)"],
       root: "block(2){ branch(BigInt(m.id) > 3n){ statement() } statement(this.epoch, m.id + String(BigInt(m.n))) statement(2) }",
     });
-    expect(leaves).toMatchObject([
+    expect(downstream).toMatchObject([
       {
         effects: [`timer m.id ${forwarded("epoch", 0)}`, "append { id: +(m.id, String(BigInt(m.n))) }"],
         reads: [],
@@ -157,18 +156,18 @@ describe("projectComponent", () => {
     ]);
   });
 
-  it("has nothing of a handler that leaves as a whole, and what may throw there neither", () => {
-    const { stays, leaves } = decoupleComponent("this.done.add(String(BigInt(m.id)));");
-    expect([stays, ...leaves].map(({ throws }) => throws)).toEqual([[], ["BigInt(m.id)"]]);
+  it("moves possible exceptions with a handler that moves as a whole", () => {
+    const { upstream, downstream } = decoupleComponent("this.done.add(String(BigInt(m.id)));");
+    expect([upstream, ...downstream].map(({ throws }) => throws)).toEqual([[], ["BigInt(m.id)"]]);
   });
 
-  it("addresses the node of a loop that stays", () => {
-    const { stays, leaves } = decoupleComponent(
+  it("sends to the captured node when the loop remains upstream", () => {
+    const { upstream, downstream } = decoupleComponent(
       "for (const p of this.members) { this.open.set(p.id, 1); this.done.add(m.id); p.tell({ id: p.id, n: m.n }); }",
     );
-    expect(stays.effects).toEqual(["set open[each this.members.ids] 1"]);
+    expect(upstream.effects).toEqual(["set open[each this.members.ids] 1"]);
     const node = forwarded("element", 4);
-    expect(leaves.map(({ effects }) => effects)).toEqual([
+    expect(downstream.map(({ effects }) => effects)).toEqual([
       ["add done[m.id]", `send one ${node}: { id: ${node}, n: m.n }`],
     ]);
   });
@@ -192,20 +191,20 @@ describe("projectComponent", () => {
       [`add votes[m.id][String(${forwarded("epoch", 0)})] if votes[m.id]`],
       ["votes[m.id]"],
     ],
-  ])("knows what travels wherever it is used, and promises nothing about it: %s", (body, effects, reads = []) => {
-    expect(decoupleComponent(body).leaves).toMatchObject([{ effects, reads, isInjective: false }]);
+  ])("substitutes a forwarded value everywhere, and does not assume that it is injective: %s", (body, effects, reads = []) => {
+    expect(decoupleComponent(body).downstream).toMatchObject([{ effects, reads, isInjective: false }]);
   });
 
-  it("takes a loop along as it is", () => {
-    const { leaves } = decoupleComponent(
+  it("preserves a loop that moves", () => {
+    const { downstream } = decoupleComponent(
       "this.epoch += 1; for (const p of this.members) p.tell({ id: p.id, n: this.epoch });",
     );
-    expect(leaves.map(({ effects }) => effects)).toEqual([
+    expect(downstream.map(({ effects }) => effects)).toEqual([
       [`send all: { id: each this.members.ids, n: ${forwarded("epoch", 0)} }`],
     ]);
   });
 
-  it("keeps a handler of which nothing leaves", () => {
+  it("preserves a handler without slices", () => {
     const { protocol } = readSource(
       "@Role() export class Node { private n = 0; @On() go(): void { this.n += 1; } @On() other(): void { this.n += 2; } }",
     );
@@ -219,7 +218,7 @@ describe("isForwarded", () => {
   const value: Term = { kind: "pure", name: "the epoch that was forwarded", args: [], injective: false };
   const sum: Term = { kind: "pure", name: "+", args: [{ kind: "sender" }, value], injective: false };
 
-  it("is true of what travels and what is computed from it", () => {
+  it("holds for a forwarded value and for terms computed from it", () => {
     expect([value, sum, { kind: "sender" } as const].map(isForwarded)).toEqual([true, true, false]);
     expect([value, sum, { kind: "sender" } as const].map(isForwardedValue)).toEqual([true, false, false]);
   });

@@ -1,20 +1,20 @@
 import { sequencesOf } from "../../../../plugin/analysis/slicing/sequences.ts";
 import type { Region } from "../../../../plugin/model/effect.ts";
 
-/** A region that is this part of a text. */
-function regionOf(kind: Region["kind"], code: string, part: string): Region {
-  const start = code.indexOf(part);
-  const span = { file: "a.ts", start, end: start + part.length, line: 1, column: 1, endLine: 1, endColumn: 1 };
+/** Creates a region that spans a substring of `code`. */
+function regionOf(kind: Region["kind"], code: string, text: string): Region {
+  const start = code.indexOf(text);
+  const span = { file: "a.ts", start, end: start + text.length, line: 1, column: 1, endLine: 1, endColumn: 1 };
   const nothing = { children: [], declares: [], uses: [], operands: [], assigns: [], changes: [], comparisons: [] };
   return { kind, span, helper: undefined, effects: [], exits: false, ...nothing };
 }
 
-/** Each block in one text, with a `$` behind it if the function ends with it. */
+/** Prints each block, followed by `$` if the function ends with it. */
 function blocksOf(kind: Region["kind"], code: string, isTail: boolean): readonly string[] {
-  const statements = ["c();", "b();", "a();"].filter((part) => code.includes(part));
+  const statements = ["c();", "b();", "a();"].filter((text) => code.includes(text));
   const blocks = sequencesOf(
     regionOf(kind, code, code),
-    statements.map((part) => regionOf("statement", code, part)),
+    statements.map((text) => regionOf("statement", code, text)),
     isTail,
     ({ start, end }) => code.slice(start, end),
   );
@@ -37,7 +37,7 @@ it.each<[Region["kind"], string, readonly string[]]>([
   ["loop", "all.forEach((x) => { a(); })", ["a(); $"]],
   ["call", "{ a(); }", ["a(); $"]],
   ["statement", "x = () => { a(); };", ["a();"]],
-])("at the end of a function, the blocks of the %s `%s`", (kind, code, expected) => {
+])("finds the blocks of a %s in tail position: `%s`", (kind, code, expected) => {
   expect(blocksOf(kind, code, true)).toEqual(expected);
 });
 
@@ -46,6 +46,6 @@ it.each<[Region["kind"], string, readonly string[]]>([
   ["branch", "if (x) { a(); }", ["a();"]],
   ["loop", "all.forEach((x) => { a(); })", ["a(); $"]],
   ["call", "{ a(); return 1; }", ["a();"]],
-])("before the end, those of the %s `%s`", (kind, code, expected) => {
+])("finds the blocks of a %s that is not in tail position: `%s`", (kind, code, expected) => {
   expect(blocksOf(kind, code, false)).toEqual(expected);
 });

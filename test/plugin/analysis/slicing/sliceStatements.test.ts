@@ -1,6 +1,6 @@
 /**
- * Handlers between which a detail decides about what leaves, and what travels: without each of them, some condition could be dropped and
- * no test would notice. All of them are roles of one file: to read a file costs more than to cut what is in it.
+ * Each handler exercises a slicing condition that no other test covers. All handlers share one file, because reading a
+ * file costs more than slicing it.
  */
 import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
@@ -8,7 +8,7 @@ import type { Effect } from "../../../../plugin/model/effect.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 import { HANDLERS } from "./sliceHandlers.ts";
 
-/** Where the statements go to that touch these; what is sent goes there, too. */
+/** The state of the downstream component, which also receives the sends. */
 const OWNED = ["votes", "done", "log", "box", "timers.expire"];
 
 const leader = (body: string, i: number): string => `@Role() export class Leader${String(i)} {
@@ -44,17 +44,17 @@ const { protocol } = readSource(`
 @Role() export class Member { @On() tell(m: { id: string; n: number }): void {} }
 ${HANDLERS.map(([body], i) => leader(body, i)).join("\n")}`);
 
-function leaves(effect: Effect): boolean {
+function moves(effect: Effect): boolean {
   return effect.kind === "send"
     ? effect.message !== "heard"
     : OWNED.includes(inferEffectFootprint(effect).writes?.field ?? "");
 }
 
-/** Each cut as `text <- names that travel <- what is computed before`, and the reasons why others are none. */
-function cutOut(i: number): readonly string[] {
+/** Prints each slice as `text <- captured names <- hoisted operands`, followed by the blockers. */
+function sliceHandler(i: number): readonly string[] {
   const role = roleOf(protocol, `Leader${String(i)}`);
   const handler = handlerOf(role, "go");
-  const effects = (handler.body?.effects ?? []).filter(leaves).map(({ id }) => id);
+  const effects = (handler.body?.effects ?? []).filter(moves).map(({ id }) => id);
   const { slices, refused } = inferSlices(protocol, role, handler, effects, OWNED);
   return [
     ...slices.map(({ region, live, references, hoisted, whole }) => {
@@ -62,14 +62,14 @@ function cutOut(i: number): readonly string[] {
         ...live.map(({ name, columns = [] }) => [name, ...columns].join(".")),
         ...references.map(({ name }) => `&${name}`),
       ];
-      const ahead = hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`);
+      const hoisted = hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`);
       const text = textAt(protocol, region.span).replace(/\s+/g, " ");
-      return [whole ? `all: ${text}` : text, ...names, ...ahead].join(" <- ");
+      return [whole ? `all: ${text}` : text, ...names, ...hoisted].join(" <- ");
     }),
     ...refused.map(({ blocker }) => blocker.kind),
   ];
 }
 
 test.each(HANDLERS.map(([body, found], i) => [body, found, i] as const))("%s", (_, found, i) => {
-  expect(cutOut(i)).toEqual(found);
+  expect(sliceHandler(i)).toEqual(found);
 });

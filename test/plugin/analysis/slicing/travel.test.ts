@@ -1,4 +1,4 @@
-import { mayTravel, travelOf, type Travel } from "../../../../plugin/analysis/slicing/travel.ts";
+import { isSerializableType, captureOf, type Capture } from "../../../../plugin/analysis/slicing/travel.ts";
 import type { LocalUse } from "../../../../plugin/model/effect.ts";
 import type { Field, Role } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
@@ -45,11 +45,11 @@ const variable = (type: string, more: Partial<LocalUse> = {}): LocalUse => ({
   ...more,
 });
 
-const VALUE: Travel = { kind: "value" };
-const NONE: Travel = { kind: "none" };
+const VALUE: Capture = { kind: "value" };
+const NONE: Capture = { kind: "none" };
 
 describe("travelOf", () => {
-  it.each<[string, LocalUse, Travel]>([
+  it.each<[string, LocalUse, Capture]>([
     ["the message, whatever its type is called", variable("Unknown<Date>", { binding: "payload" }), VALUE],
     ["a node of which only the id is used", variable("Ref<Client | Worker>", { columns: ["id"] }), VALUE],
     ["a node that is used whole", variable("Ref<Worker>"), { kind: "reference", field: "workers" }],
@@ -66,7 +66,7 @@ describe("travelOf", () => {
     ["a node in a type with blanks", variable("Ref< Worker >"), { kind: "reference", field: "workers" }],
     ["a function", variable("string", { whyNotSerializable: "a function" }), NONE],
   ])("%s", (_, use, travel) => {
-    expect(travelOf(ROLE, use)).toEqual(travel);
+    expect(captureOf(ROLE, use)).toEqual(travel);
   });
 
   it.each([
@@ -79,15 +79,15 @@ describe("travelOf", () => {
     "ReadonlyArray<Uint8Array> | null",
     "Array<[string, number]>",
   ])("a value of type %s", (type) => {
-    expect(travelOf(ROLE, variable(type))).toEqual(VALUE);
-    expect(mayTravel(type)).toBe(true);
+    expect(captureOf(ROLE, variable(type))).toEqual(VALUE);
+    expect(isSerializableType(type)).toBe(true);
   });
 
   it.each(["Date", "() => void", "MapIterator<string>", "symbol | string", "any", "Promise<string>"])(
     "no value of type %s, even if it was computed from data",
     (type) => {
-      expect(travelOf(ROLE, variable(type, { term: { kind: "sender" } }))).toEqual(NONE);
-      expect(mayTravel(type)).toBe(false);
+      expect(captureOf(ROLE, variable(type, { term: { kind: "sender" } }))).toEqual(NONE);
+      expect(isSerializableType(type)).toBe(false);
     },
   );
 
@@ -97,7 +97,7 @@ describe("travelOf", () => {
   const worker: Term = { kind: "element", loop: 0, of: configured("workers") };
   const unknown: Term = { kind: "unknown", why: "", span: SPAN };
 
-  it.each<[string, Travel, Term | undefined]>([
+  it.each<[string, Capture, Term | undefined]>([
     ["nobody knows where from", NONE, undefined],
     ["not understood", NONE, unknown],
     ["of a message", VALUE, column],
@@ -117,6 +117,6 @@ describe("travelOf", () => {
     ["mixed from orders", VALUE, { kind: "mixed", inputs: [column], why: "", span: SPAN }],
     ["mixed with a worker", NONE, { kind: "mixed", inputs: [column, worker], why: "", span: SPAN }],
   ])("a value whose type has a name: %s", (_, travel, term) => {
-    expect(travelOf(ROLE, variable("Order", { term }))).toEqual(travel);
+    expect(captureOf(ROLE, variable("Order", { term }))).toEqual(travel);
   });
 });

@@ -1,4 +1,4 @@
-import { isReceivedWhole, isScalarType, severalObjects } from "../../../../plugin/analysis/slicing/copies.ts";
+import { isFromPayload, isScalarType, mayLoseAliasing } from "../../../../plugin/analysis/slicing/aliasing.ts";
 import type { LocalUse, Operand } from "../../../../plugin/model/effect.ts";
 import type { Column, Handler } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
@@ -36,7 +36,7 @@ const HANDLER: Handler = {
   body: undefined,
 };
 
-/** A name for a part of the message, or for something that the handler made. */
+/** Creates a variable that is bound to a payload path or, without a path, to a value that the handler created. */
 const use = (type: string, path: readonly string[] | undefined, columns?: readonly string[]): LocalUse => ({
   name: "x",
   binding: "variable",
@@ -54,7 +54,7 @@ const value = (type: string): Operand => ({
   conditional: false,
 });
 
-it.each<[what: string, uses: readonly LocalUse[], ahead: readonly Operand[], several: boolean, received: boolean]>([
+it.each<[what: string, uses: readonly LocalUse[], hoisted: readonly Operand[], several: boolean, received: boolean]>([
   [
     "texts and numbers",
     [use("string", undefined), use("number", ["n"])],
@@ -71,9 +71,9 @@ it.each<[what: string, uses: readonly LocalUse[], ahead: readonly Operand[], sev
   ["an object that the handler made", [use("Line", undefined)], [], true, false],
   ["a property of such an object", [use("Line", undefined, ["article"])], [], true, false],
   ["an object of the state, which may have one part twice", [], [value("Line[]")], true, true],
-])("%s", (_what, uses, ahead, several, received) => {
-  expect(severalObjects(HANDLER, uses, ahead)).toBe(several);
-  expect(uses.every((one) => isReceivedWhole(HANDLER, one))).toBe(received);
+])("%s", (_what, uses, hoisted, several, received) => {
+  expect(mayLoseAliasing(HANDLER, uses, hoisted)).toBe(several);
+  expect(uses.every((one) => isFromPayload(HANDLER, one))).toBe(received);
 });
 
 it.each<[type: string, expected: boolean]>([

@@ -1,15 +1,17 @@
-/** A statement that leaves works on copies of what it uses: what was one object, or a part of another, may be two there. */
+/**
+ * A moved statement works on serialized copies of its values, so two references to one object may become two objects.
+ */
 import { findColumn, type Handler } from "../../model/protocol.ts";
 import type { LocalUse, Operand } from "../../model/effect.ts";
 
-/** Whether objects which were one, or shared a part, may arrive as several. */
-export function severalObjects(handler: Handler, uses: readonly LocalUse[], operands: readonly Operand[]): boolean {
+/** Tests whether serialization may duplicate an object that these values share. */
+export function mayLoseAliasing(handler: Handler, uses: readonly LocalUse[], operands: readonly Operand[]): boolean {
   const objects = [
     ...uses.flatMap((use) => objectsOf(handler, use)),
     ...operands.filter(({ type }) => !isScalarType(type)).map(() => ({ isReceived: false })),
   ];
-  // Within one object that was received nothing is shared: it was decoded from bytes before. One that the handler has made, or
-  // read from the state, may have a part twice.
+  // A single received object contains no aliases, because it was decoded from bytes. An object that the handler created
+  // or read from state may refer to the same nested object twice.
   return objects.length > 1 || objects.some(({ isReceived }) => !isReceived);
 }
 
@@ -21,8 +23,8 @@ function objectsOf(handler: Handler, use: LocalUse): readonly { readonly isRecei
   return use.columns.filter(isObject).map(() => ({ isReceived: path !== undefined }));
 }
 
-/** Whether a value holds no object but such as arrived in the handler's message, and was frozen before already. */
-export function isReceivedWhole(handler: Handler, use: LocalUse): boolean {
+/** Tests whether every object in a value came from the handler's payload, and is therefore already frozen. */
+export function isFromPayload(handler: Handler, use: LocalUse): boolean {
   return objectsOf(handler, use).every(({ isReceived }) => isReceived);
 }
 

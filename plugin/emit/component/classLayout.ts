@@ -1,4 +1,4 @@
-/** The pieces of a role's class as text: its head, its members in order, its end. */
+/** Splits the text of a role's class into its head, its members and its closing brace. */
 import type { Member, ModuleSource, Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import { startWithComments, trimRange } from "../text/layout.ts";
@@ -9,21 +9,20 @@ export interface ClassMember extends Range {
   readonly member: Member;
 }
 
-export interface ClassParts {
-  /** From its comments, or else its first word, up to and with the opening brace. */
+export interface ClassLayout {
+  /** From the leading comments through the opening brace. */
   readonly head: Range;
-  /** What says which class this one extends, up to the next word: components have what they need of it themselves. */
+  /** The `extends` clause. Components drop it, because they contain the inherited members that they need. */
   readonly heritage: readonly Range[];
-  /** Riven's decorators on the class. */
+  /** Riven's class decorators. */
   readonly decorators: readonly Range[];
-  /** In the order of the source, without white space at their ends, and disjoint. */
+  /** Disjoint, trimmed ranges in source order. */
   readonly members: readonly ClassMember[];
-  /** The closing brace. */
   readonly close: Range;
 }
 
-/** @throws EmissionError when the class is not where the role says. */
-export function readClassParts(role: Role, module: ModuleSource, source: SourceText): ClassParts {
+/** @throws EmissionError when the role's span does not contain a complete class. */
+export function readClassLayout(role: Role, module: ModuleSource, source: SourceText): ClassLayout {
   const code = source.tokens.filter((token) => token.kind !== "comment");
   const first = code.find(({ start }) => start >= role.span.start);
   const close = code.findLast(({ text, end }) => text === "}" && end <= role.span.end);
@@ -61,7 +60,7 @@ function findHeritage(code: readonly Token[], start: number, open: Token): reado
 }
 
 function orderMembers(role: Role, text: string, end: number): readonly ClassMember[] {
-  // Fields that are parameters of the constructor are part of its text.
+  // Parameter properties belong to the text of the constructor.
   const constructors = role.members.filter(({ kind }) => kind === "constructor");
   const own = role.members.filter(
     (member) =>

@@ -33,11 +33,19 @@ export {
   readImportedFiles,
   readInputFiles,
 } from "./frontend/project/inputFiles.ts";
-export { compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
+export { type OpenProject, compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
 export { readProtocol } from "./frontend/read/readProtocol.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";
 export { relativePath } from "./frontend/syntax/source/relativePath.ts";
-export { type CompileResult, OUTPUT_FOLDER, PASSES, type Pass, compile, outputIndex } from "./pipeline.ts";
+export {
+  type CompileResult,
+  OUTPUT_FOLDER,
+  PASSES,
+  type Pass,
+  compile,
+  compileProject,
+  outputIndex,
+} from "./pipeline.ts";
 export type { RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";

@@ -66,6 +66,8 @@ export interface CompileOptions {
   readonly beforePass?: (pass: Pass) => void;
   /** Emit the components and have TypeScript check them. Left out: true. */
   readonly emit?: boolean;
+  /** Has TypeScript check the emitted components. @defaultValue true */
+  readonly typeCheckOutput?: boolean;
   /** Find out what could be rewritten, plan or no plan. Left out: only when the passes are traced. */
   readonly explore?: boolean;
   /**
@@ -171,13 +173,7 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   if (refused) return result;
   const schema = deriveSchema(open, protocol);
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
-  const emitted = emit(
-    open,
-    protocol,
-    plans.length === 0 ? { ...rewrite, roles: [] } : rewrite,
-    schema,
-    timer(options),
-  );
+  const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
 }
 
@@ -216,8 +212,9 @@ function emit(
   protocol: Protocol,
   rewrite: Rewrite,
   schema: ProtocolSchema,
-  timed: Timed,
+  options: CompileOptions,
 ): { readonly files: readonly EmittedFile[]; readonly diagnostics: readonly Diagnostic[] } {
+  const timed = timer(options);
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
   const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
   const viaPackage = packageImports(open, folder);
@@ -225,19 +222,21 @@ function emit(
     const files = timed("emitComponents", () =>
       emitComponents(protocol, rewrite, { folder, ending, viaPackage, schema, messages: digestMessageTypes(schema) }),
     );
-    const errors = rewrite.roles.length === 0 ? [] : timed("checkEmitted", () => checkEmitted(open, files));
+    const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
+    const errors = skipsCheck ? [] : timed("checkEmitted", () => checkEmitted(open, files));
     if (errors.length === 0) return { files, diagnostics: [] };
     const diagnostics = errors.map((error) =>
       createDiagnostic(
         "RVN430",
-        `The component in ${error.emitted.file} would not type-check: ${error.message} (TS${String(error.code)})`,
+        `the generated file \`${posix.basename(error.emitted.file)}\` would not type-check`,
         error.original ?? error.emitted,
+        { label: `${error.message} (TS${String(error.code)})` },
       ),
     );
     return { files: [], diagnostics };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
-    return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span)] };
+    return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };
   }
 }
 

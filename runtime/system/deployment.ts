@@ -131,6 +131,7 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
   const { clients = 1, schema = system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema } = options;
+  checkBuiltSchema(schema, options.rewritten?.schema);
   for (const members of membership(system, clients)) {
     checkMembers(members, schema);
     const role = deployRole(members, table, options.rewritten, schema, numbering);
@@ -152,6 +153,18 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
 /** Lists the external instances that issue operations. */
 export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
   return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
+}
+
+/** Refuses components that were built for other types. They would misread input and durable state that have the current ones. */
+function checkBuiltSchema(current: ProtocolSchema | undefined, built: ProtocolSchema | undefined): void {
+  if (current === undefined || built === undefined || current === built) return;
+  for (const section of ["roles", "definitions"] as const) {
+    for (const [name, type] of Object.entries<unknown>(current[section])) {
+      if (!Object.hasOwn(built[section], name) || JSON.stringify(type) === JSON.stringify(built[section][name]))
+        continue;
+      fail(`The types of ${name} have changed since the rewritten system was built. Build it again: riven build.`);
+    }
+  }
 }
 
 interface Numbering {

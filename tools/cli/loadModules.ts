@@ -1,16 +1,23 @@
 /** Loads the user's modules that commands run: `run.ts` or the roles themselves, and `rewritten/index.ts`. */
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import {
+  compareEmitted,
+  compileProject,
   deriveSchema,
   deriveWorkload,
   findModule,
+  isGenerated,
   openProject,
+  type OpenProject,
+  OUTPUT_FOLDER,
   outputIndex,
+  PLAN_FILE,
   readProtocol,
+  relativePath,
   roleModules,
 } from "../../plugin/internal.ts";
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
@@ -33,14 +40,28 @@ export function rewrittenFile(folder: string): string {
   return outputIndex(folder);
 }
 
-/** Loads the system of `run.ts`. Without that file, it generates one with default nodes and generated clients. */
-export function loadSystem(folder: string, io: Io): Promise<SystemDefinition> {
-  return loadSystemFrom(systemFile(folder), io);
+/** A system and its rewrite. `rewritten` is undefined when the system is to run as written. */
+export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
+  readonly system: SystemDefinition;
+  readonly rewritten: Rewritten;
 }
 
-/** Loads the system of `bench.ts`, or else the one of {@link loadSystem}. */
-export function loadBenchSystem(folder: string, io: Io): Promise<SystemDefinition> {
-  return loadSystemFrom(benchFile(folder), io);
+/**
+ * Loads the system of `run.ts`, or generates one without that file. A protocol without a plan runs as written.
+ *
+ * @param asWritten Skips the rewrite.
+ * @throws UsageError when the rewrite is missing or out of date.
+ */
+export async function loadSystem(folder: string, io: Io, asWritten = false): Promise<LoadedSystem> {
+  const { system, project } = await loadSystemFrom(systemFile(folder), io);
+  const isUnplanned = project !== undefined && findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
+  return { system, rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, project, io) };
+}
+
+/** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
+export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSystem<RewrittenSystem>> {
+  const { system, project } = await loadSystemFrom(benchFile(folder), io);
+  return { system, rewritten: await loadCurrentRewrite(folder, project, io) };
 }
 
 /** What the source of a protocol says about running it. */
@@ -53,6 +74,7 @@ export interface ProtocolSource {
 /** The workloads of a protocol: that of `run.ts`, if there is one, and the generated ones. */
 export interface LoadedWorkloads {
   readonly workloads: readonly [Workload, ...Workload[]];
+  readonly rewritten: RewrittenSystem;
   /** Undefined when `run.ts` describes roles that are declared outside its folder. */
   readonly source: ProtocolSource | undefined;
 }
@@ -61,7 +83,7 @@ export interface LoadedWorkloads {
 export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadName): Promise<LoadedWorkloads> {
   const file = systemFile(folder);
   const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
-  const source = declared === undefined ? requireSource(file, io) : readSource(folder);
+  const { source, project } = (declared === undefined ? requireSource(file, io) : readSource(folder)) ?? {};
   const modules = source === undefined ? [] : await importAll(source.modules, io);
   const all: readonly Workload[] =
     source === undefined
@@ -71,22 +93,64 @@ export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadNam
           system: withModules(system, source),
         }));
   const [first, ...others] = all.filter(({ name }) => wanted === undefined || name === wanted);
-  if (first !== undefined) return { workloads: [first, ...others], source };
+  if (first !== undefined) {
+    // Simulating an edited or outdated output harms nothing, and is a way to test it.
+    const staleness = findStaleness(folder, project, io);
+    if (staleness !== undefined) io.err(`warning: ${staleness.message} ${staleness.help}\n`);
+    return { workloads: [first, ...others], source, rewritten: await loadRewritten(folder, io) };
+  }
   throw new UsageError(
     `There is no ${String(wanted)} workload in ${shown(folder, io.cwd)}.`,
     `The workloads there are: ${all.map(({ name }) => name).join(", ")}. The declared one needs a run.ts.`,
   );
 }
 
-async function loadSystemFrom(file: string, io: Io): Promise<SystemDefinition> {
+async function loadSystemFrom(
+  file: string,
+  io: Io,
+): Promise<{ readonly system: SystemDefinition; readonly project: OpenProject | undefined }> {
   if (existsSync(file)) {
     const declared = await loadDeclared(file, io);
-    const source = readSource(dirname(file));
-    return source === undefined ? declared : { ...declared, schema: source.spec.schema };
+    const { source, project } = readSource(dirname(file)) ?? {};
+    return { system: source === undefined ? declared : { ...declared, schema: source.spec.schema }, project };
   }
-  const source = requireSource(file, io);
+  const { source, project } = requireSource(file, io);
   const modules = await importAll(source.modules, io);
-  return withModules(await theUsersErrors(() => generateSystem(source.spec, modules, "load")), source);
+  const generated = await theUsersErrors(() => generateSystem(source.spec, modules, "load"));
+  return { system: withModules(generated, source), project };
+}
+
+interface OpenedSource {
+  readonly source: ProtocolSource;
+  readonly project: OpenProject;
+}
+
+async function loadCurrentRewrite(folder: string, project: OpenProject | undefined, io: Io): Promise<RewrittenSystem> {
+  const staleness = findStaleness(folder, project, io);
+  if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
+  return loadRewritten(folder, io);
+}
+
+/** Compares `rewritten/` with the output that a build would write now. Returns undefined if they match or cannot be compared. */
+function findStaleness(
+  folder: string,
+  project: OpenProject | undefined,
+  io: Io,
+): { readonly message: string; readonly help: string } | undefined {
+  if (project === undefined || !existsSync(rewrittenFile(folder)) || isHandWritten(folder)) return undefined;
+  const output = join(folder, OUTPUT_FOLDER);
+  const outdated = `${shown(output, io.cwd)} is out of date`;
+  const { root, files } = compileProject(project, { typeCheckOutput: false });
+  const help = `Run riven build ${shown(folder, io.cwd)}.`;
+  if (files.length === 0) return { message: `${outdated}: the protocol or its plan now has errors.`, help };
+  const changed = compareEmitted(root, relativePath(root, output), files).find(({ path }) => !path.endsWith(".map"));
+  if (changed === undefined) return undefined;
+  return { message: `${outdated}: ${basename(changed.path)} does not match the protocol and its plan.`, help };
+}
+
+function isHandWritten(folder: string): boolean {
+  const index = rewrittenFile(folder);
+  return existsSync(index) && !isGenerated(readFileSync(index, "utf8"));
 }
 
 /** Records where a generated system's roles are, for child processes and saved tests. */
@@ -104,15 +168,15 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
 }
 
 /** Reads the source, not the last build, so that the schema describes the classes that are about to run. */
-function readSource(folder: string): ProtocolSource | undefined {
+function readSource(folder: string): OpenedSource | undefined {
   const opened = openProject(folder);
   if (opened.diagnostics !== undefined) return undefined;
   const protocol = readProtocol(opened.project);
   const spec = deriveWorkload(folder, protocol, deriveSchema(opened.project, protocol));
-  return { spec, modules: roleModules(opened.project.root, protocol) };
+  return { source: { spec, modules: roleModules(opened.project.root, protocol) }, project: opened.project };
 }
 
-function requireSource(file: string, io: Io): ProtocolSource {
+function requireSource(file: string, io: Io): OpenedSource {
   const source = readSource(dirname(file));
   if (source !== undefined) return source;
   throw new UsageError(
@@ -133,7 +197,7 @@ async function importAll(files: readonly string[], io: Io): Promise<readonly obj
 }
 
 /** The default export of `rewritten/index.ts`: the classes of the components, and the routing table. */
-export async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
+async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
   const build = `Run riven build ${shown(folder, io.cwd)} first.`;
   const exported = await loadDefault(rewrittenFile(folder), io, build);
   if (!isRewrittenSystem(exported)) {

@@ -67,7 +67,7 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     const schema = JSON.parse(
       JSON.stringify(names.schema).replaceAll('"senders":["Names"]}', '"senders":["Directory"]}'),
     ) as never;
-    const result = runScript({ ...names, schema }, form === "rewritten" ? rewritten : undefined, [
+    const result = runScript({ ...names, schema }, form === "rewritten" ? { ...rewritten, schema } : undefined, [
       ["a", "Names.claim", { name: "1" }],
     ]);
     expect(result.rejections).toEqual([
@@ -89,6 +89,12 @@ test("both verifiers report rejected messages", () => {
   expect(reach.rejected).toEqual({ messages: 3, example });
   expect(hasGaps({ ...reach, unreachedHandlers: [], unreachedPartitions: [] })).toBe(true);
   expect(verifyExactly({ ...options, salts: 1 }).rejected).toMatchObject({ example });
+});
+
+test("deploy() refuses a rewrite that was built for other types", () => {
+  const schema = JSON.parse(JSON.stringify(names.schema).replaceAll('"string"', '"number"')) as never;
+  expect(() => deploy({ ...names, schema }, { rewritten })).toThrow(/have changed since .* riven build/);
+  expect(() => deploy(names, { rewritten, schema })).toThrow(/riven build/);
 });
 
 test("constructor arguments are validated at start", () => {

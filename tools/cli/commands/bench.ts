@@ -8,7 +8,7 @@ import type { Comparison } from "../../bench/result.ts";
 import { baseAndRewritten } from "../../bench/contenders.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { benchFile, loadBenchSystem, loadRewritten, rewrittenFile } from "../loadModules.ts";
+import { benchFile, loadBenchSystem, rewrittenFile } from "../loadModules.ts";
 import { UsageError, theUsersErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -72,8 +72,7 @@ export function declareBench(program: Command, run: Run): void {
 async function measure(folder: string, options: BenchOptions, context: Context): Promise<Outcome> {
   const { io, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const system = await loadBenchSystem(path, io);
-  const rewritten = await loadRewritten(path, io);
+  const { system, rewritten } = await loadBenchSystem(path, io);
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data = options.data === undefined ? undefined : existingFolder(options.data, io.cwd);
   const { pairs, warmUp, clients, clientProcesses, cpu } = options;

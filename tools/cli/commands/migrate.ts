@@ -6,7 +6,7 @@ import { migrate, type MigrateResult, type Migration, type RoleMigration } from 
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
 import type { Io } from "../io.ts";
-import { loadDefault, loadRewritten, loadSystem } from "../loadModules.ts";
+import { loadDefault, loadSystem } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
 import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -50,8 +50,7 @@ export function declareMigrate(program: Command, run: Run): void {
 async function migrateData(folder: string, options: MigrateCommandOptions, context: Context): Promise<Outcome> {
   const { io } = context;
   const path = existingFolder(folder, io.cwd);
-  const system = await loadSystem(path, io);
-  const rewritten = options.base === true ? undefined : await loadRewritten(path, io);
+  const { system, rewritten } = await loadSystem(path, io, options.base);
   const migration = options.with === undefined ? undefined : await loadMigration(resolve(io.cwd, options.with), io);
   const [data, dryRun] = [resolve(io.cwd, options.data), options.dryRun === true];
   return maintainData(

@@ -4,7 +4,7 @@ import { RunningSystem } from "../../cluster/supervisor/runningSystem.ts";
 import { nearestConfig } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { loadRewritten, loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
+import { loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
 import { theUsersErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -49,8 +49,7 @@ export function declareRelay(program: Command, run: Run): void {
 
 async function relay(folder: string, options: RelayCommandOptions, { io }: Context): Promise<Outcome> {
   const path = existingFolder(folder, io.cwd);
-  const system = await loadSystem(path, io);
-  const rewritten = options.base === true ? undefined : await loadRewritten(path, io);
+  const { system, rewritten } = await loadSystem(path, io, options.base);
   const { port, clients, partitions, basePort } = options;
   const result = await theUsersErrors(async () => {
     const running = await RunningSystem.start(system, {

@@ -4,7 +4,7 @@ import { deploy } from "../../../runtime/index.ts";
 import { repartition } from "../../repartition/repartition.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { loadRewritten, loadSystem } from "../loadModules.ts";
+import { loadSystem } from "../loadModules.ts";
 import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { maintainData } from "../repartition/maintainData.ts";
@@ -48,8 +48,7 @@ export function declareRepartition(program: Command, run: Run): void {
 async function repartitionData(folder: string, options: RepartitionCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const system = await loadSystem(path, io);
-  const rewritten = await loadRewritten(path, io);
+  const { system, rewritten } = await loadSystem(path, io);
   const { partitions, component, dryRun } = options;
   const data = resolve(io.cwd, options.data);
   return maintainData(

@@ -6,7 +6,7 @@ import { launch } from "../../cluster/supervisor/launch.ts";
 import { nearestConfig } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { loadRewritten, loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
+import { loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import { theUsersErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -71,8 +71,7 @@ export function declareRun(program: Command, run: Run): void {
 async function runSystem(folder: string, options: RunCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const system = await loadSystem(path, io);
-  const rewritten = options.base === true ? undefined : await loadRewritten(path, io);
+  const { system, rewritten } = await loadSystem(path, io, options.base);
   const { clients, inflight, partitions } = options;
   const log = (line: string): void => io.err(`${line}\n`);
   const common = {

@@ -18,7 +18,7 @@ import {
 } from "../../verify/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { loadRewritten, loadWorkloads, type ProtocolSource } from "../loadModules.ts";
+import { loadWorkloads, type ProtocolSource } from "../loadModules.ts";
 import { UsageError, theUsersErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -45,7 +45,7 @@ interface VerifyCommandOptions extends OutputOptions {
 }
 
 /** What a kept run has already. */
-const NOT_WITH_REPLAY = [
+const CONFLICTS_WITH_REPLAY = [
   "workload",
   "seeds",
   "seed",
@@ -61,23 +61,23 @@ const NOT_WITH_REPLAY = [
 ];
 
 /** What is of single runs. */
-const NOT_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
+const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
 
 export function declareVerify(program: Command, run: Run): void {
   withSharedOptions(program.command("verify"))
     .summary("check the rewritten protocol against the original, by running both")
     .description(
       "Runs the rewritten protocol in a simulator that delivers messages in any order, and replays the original against " +
-        "each run. It takes nothing from the analysis: it is a second, independent judge. What it finds it makes as small " +
-        "as it can, and shows beside what the original does.",
+        "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample " +
+        "and shows it beside the original's run.",
     )
     .argument(
       "[folder]",
-      "the folder of the protocol; unless said, the working directory, or what the --replay file says",
+      "the protocol's folder (default: the working directory, or the folder that the --replay file names)",
     )
     .option(
       "--seeds <n>",
-      "how many runs of the first workload; each other one gets a quarter as many",
+      "number of runs of the first workload; each other workload gets a quarter as many",
       wholeNumber(1),
       1000,
     )
@@ -88,39 +88,34 @@ export function declareVerify(program: Command, run: Run): void {
       ).choices(WORKLOADS),
     )
     .addOption(
-      new Option("--seed <n>", "only the run of this seed, such as that of a violation")
+      new Option("--seed <n>", "run only this seed, for example to reproduce a violation")
         .argParser(wholeNumber(0))
         .conflicts("seeds"),
     )
-    .option("--clients <n>", "how many clients; what run.ts says unless said", wholeNumber(1, MAX_CLIENTS))
+    .option("--clients <n>", "number of clients (default: from run.ts)", wholeNumber(1, MAX_CLIENTS))
+    .option("--operations <n>", "operations per client (default: from run.ts)", wholeNumber(1, MAX_OPERATIONS))
     .option(
-      "--operations <n>",
-      "operations of each client; what run.ts says unless said",
-      wholeNumber(1, MAX_OPERATIONS),
+      "--partitions <n>",
+      "partitions per partitioned component (default: from the plan)",
+      wholeNumber(1, MAX_PARTITIONS),
     )
-    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MAX_PARTITIONS))
-    .option(
-      "--faults",
-      "lose messages, and crash nodes, or parts of them, which then come back; what run.ts says unless said",
-    )
-    .option("--no-faults", "nothing of the kind")
+    .option("--faults", "inject message loss, crashes and restarts (default: from run.ts)")
+    .option("--no-faults", "inject no faults")
     .addOption(
-      new Option("--scheduler <name>", "who decides in every run; unless said, each of them in turn").choices(
-        SCHEDULERS,
-      ),
+      new Option("--scheduler <name>", "use this scheduler for every run (default: a portfolio)").choices(SCHEDULERS),
     )
     .addOption(
-      new Option("--exact", "all schedules of small configurations, instead of many of large ones").conflicts(
-        NOT_WITH_EXACT,
+      new Option("--exact", "model check small configurations instead of sampling schedules").conflicts(
+        CONFLICTS_WITH_EXACT,
       ),
     )
-    .option("--crashes <n>", "with --exact: how often nodes may crash and come back", wholeNumber(0, MOST_CRASHES))
-    .option("--seconds <n>", "with --exact: how long it may take", wholeNumber(1), 60)
-    .option("--shrink <n>", "how many runs may be spent on making a counterexample small", wholeNumber(0), 1000)
+    .option("--crashes <n>", "with --exact: maximum number of node crashes and restarts", wholeNumber(0, MOST_CRASHES))
+    .option("--seconds <n>", "with --exact: time limit in seconds", wholeNumber(1), 60)
+    .option("--shrink <n>", "maximum number of runs for shrinking a counterexample", wholeNumber(0), 1000)
     .option("--save <file>", "write the counterexample to a file that --replay reads")
-    .option("--save-test <file>", "write a Jest test that fails as long as the counterexample does")
-    .option("--svg <file>", "write a picture of both runs")
-    .addOption(new Option("--replay <file>", "show a counterexample that was saved").conflicts(NOT_WITH_REPLAY))
+    .option("--save-test <file>", "write a Jest test that fails while the counterexample reproduces")
+    .option("--svg <file>", "write a diagram of both runs")
+    .addOption(new Option("--replay <file>", "replay a saved counterexample").conflicts(CONFLICTS_WITH_REPLAY))
     .addHelpText("after", EXAMPLES)
     .action((folder: string | undefined, options: VerifyCommandOptions, command: Command) =>
       run(command, (context) => {
@@ -136,7 +131,7 @@ export function declareVerify(program: Command, run: Run): void {
 
 function checkOnlyWithExact(command: Command): void {
   for (const option of ["crashes", "seconds"])
-    if (command.getOptionValueSource(option) === "cli") throw new UsageError(`--${option} is for --exact.`);
+    if (command.getOptionValueSource(option) === "cli") throw new UsageError(`--${option} requires --exact.`);
 }
 
 const EXAMPLES = `
@@ -149,14 +144,13 @@ Examples:
   riven verify samples/voting --save lost-vote.json --svg lost-vote.svg
   riven verify --replay lost-vote.json --save-test lost-vote.test.ts
 
-A counterexample is written only when asked for, and only when there is one.`;
+--save, --save-test and --svg write a file only if there is a counterexample.`;
 
 async function verify(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   checkOutputs(options, io.cwd);
   const path = existingFolder(folder, io.cwd);
-  const { workloads, source } = await loadWorkloads(path, io, options.workload);
-  const rewritten = await loadRewritten(path, io);
+  const { workloads, source, rewritten } = await loadWorkloads(path, io, options.workload);
   const [first, ...others] = workloads;
   const { seed, clients, operations, partitions, faults, scheduler } = options;
   const settings = { rewritten, clients, operations, partitions, faults, scheduler };
@@ -190,7 +184,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const [violation] = violations;
   const report =
     violation && explain(violation, { ...settings, system }, { ...options, folder: path, workload }, context);
-  const explained = violation && report ? [{ ...violation, ...inShort(report.problem) }] : violations;
+  const explained = violation && report ? [{ ...violation, ...withoutCycleTrace(report.problem) }] : violations;
   const unstable =
     refuted === undefined && seed === undefined ? checkRouting(path, source, rewritten, context) : undefined;
   const reach = verified.map((one) => one.reach).reduce(mergeReach);
@@ -245,7 +239,7 @@ function explain(
       budget: options.shrink,
       onShrink: ({ tried, budget, steps }) =>
         context.progress(
-          `making the counterexample smaller: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
+          `shrinking the counterexample: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
         ),
     },
     violation,
@@ -269,7 +263,7 @@ function checkRouting(
 }
 
 /** Why a cycle is one stands beside the diagram, by the numbers in it. */
-function inShort(problem: Problem): Problem {
+function withoutCycleTrace(problem: Problem): Problem {
   return problem.kind === "cycle" ? { ...problem, trace: [] } : problem;
 }
 

@@ -5,7 +5,7 @@ import { parseCounterexampleFile, type CounterexampleFile } from "../../verify/c
 import { replay } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, shown } from "../folder.ts";
-import { loadRewritten, loadWorkloads } from "../loadModules.ts";
+import { loadWorkloads } from "../loadModules.ts";
 import { UsageError, theUsersErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, readTextFile, type OutputOptions } from "./outputs.ts";
@@ -21,13 +21,13 @@ export async function replayFile(
 ): Promise<Outcome> {
   const { io, colours, progress } = context;
   checkOutputs(options, io.cwd);
-  const kept = readCounterexample(file, io.cwd);
-  const path = existingFolder(folder ?? resolve(io.cwd, dirname(file), kept.protocol), io.cwd);
-  const { workload } = kept;
-  const [{ system }] = (await loadWorkloads(path, io, workload)).workloads;
-  const rewritten = await loadRewritten(path, io);
-  progress(`repeating the run of ${file} ...`);
-  const { setup, choices, problem } = kept;
+  const saved = readCounterexample(file, io.cwd);
+  const path = existingFolder(folder ?? resolve(io.cwd, dirname(file), saved.protocol), io.cwd);
+  const { workload } = saved;
+  const { workloads, rewritten } = await loadWorkloads(path, io, workload);
+  const [{ system }] = workloads;
+  progress(`replaying ${file} ...`);
+  const { setup, choices, problem } = saved;
   const counterexample = { setup, choices, problem };
   const report = await theUsersErrors(() =>
     reportCounterexample(
@@ -39,25 +39,25 @@ export async function replayFile(
     const { verdict } = replay({ system, rewritten, choices, ...setup });
     if (verdict !== "refines") {
       const text = [
-        `${colours.red("not judged")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
-        wrap("This run of the rewritten system does not come to rest now, so nobody knows whether it is right."),
+        `${colours.red("not verified")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
+        wrap("The run no longer reaches quiescence, so it cannot be compared with the original."),
       ].join("\n\n");
       return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null }, failed: true };
     }
     const text = [
-      `${colours.green("not shown any more")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
+      `${colours.green("not reproduced")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
       wrap(
-        "This run of the rewritten system could now have been one of the original: the protocol, its rewrite or Riven has changed. It was:",
+        "The run now refines the original, so the protocol, its rewrite or Riven has changed. The saved violation was:",
       ),
       wrap(problem.summary, "  "),
-      `riven verify ${shown(path, io.cwd)} looks for other runs.`,
+      `riven verify ${shown(path, io.cwd)} searches for other violations.`,
     ].join("\n\n");
     return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null } };
   }
   return {
     diagnostics: [],
     root: io.cwd,
-    text: [renderProblem(report.problem, `as kept in ${file}`, colours), report.text].join("\n\n"),
+    text: [renderProblem(report.problem, `saved in ${file}`, colours), report.text].join("\n\n"),
     result: { verdict: "counterexample", counterexample: report.result },
     failed: true,
   };

@@ -1,7 +1,7 @@
 import { verifyExactly, type WorkloadName } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { loadRewritten, loadWorkloads } from "../loadModules.ts";
+import { loadWorkloads } from "../loadModules.ts";
 import { theUsersErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderExact } from "./renderExact.ts";
@@ -16,11 +16,15 @@ export interface ExactCommandOptions {
 }
 
 /** `riven verify --exact`: all schedules of small configurations, instead of many of large ones. */
-export async function runExactVerification(folder: string, options: ExactCommandOptions, context: Context): Promise<Outcome> {
+export async function runExactVerification(
+  folder: string,
+  options: ExactCommandOptions,
+  context: Context,
+): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const [{ system }] = (await loadWorkloads(path, io, options.workload)).workloads;
-  const rewritten = await loadRewritten(path, io);
+  const { workloads, rewritten } = await loadWorkloads(path, io, options.workload);
+  const [{ system }] = workloads;
   const { clients, operations, partitions, crashes, seconds } = options;
   const verification = await theUsersErrors(() =>
     verifyExactly({
@@ -34,7 +38,7 @@ export async function runExactVerification(folder: string, options: ExactCommand
       onProgress: ({ configuration, coverage, waiting }) =>
         progress(
           `${String(configuration.clients)} x ${String(configuration.operations)} operations: ${String(coverage.pairs)} pairs, ` +
-            `${String(waiting)} of them to be looked at, all runs up to ${String(coverage.depth)} steps ...`,
+            `${String(waiting)} pending, all runs checked up to ${String(coverage.depth)} steps ...`,
         ),
     }),
   );

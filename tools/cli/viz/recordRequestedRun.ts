@@ -3,7 +3,7 @@ import { dirname, resolve } from "node:path";
 import { RunReplayer } from "../../verify/counterexample/recordedRun.ts";
 import { existingFolder } from "../folder.ts";
 import type { Io } from "../io.ts";
-import { loadRewritten, loadWorkloads } from "../loadModules.ts";
+import { loadWorkloads } from "../loadModules.ts";
 import { theUsersErrors } from "../../usageError.ts";
 import { readCounterexample } from "../verify/replayFile.ts";
 import type { Recording } from "../../viz/run/recording.ts";
@@ -31,8 +31,8 @@ export async function recordAsked(folder: string, options: RunOptions, io: Io): 
   const { run, replay, seed, clients, operations, partitions, faults = false } = options;
   if (run !== true && replay === undefined) return null;
   const kept = replay === undefined ? undefined : readCounterexample(replay, io.cwd);
-  const [{ system }] = (await loadWorkloads(folder, io, kept?.workload)).workloads;
-  const rewritten = await loadRewritten(folder, io);
+  const { workloads, rewritten } = await loadWorkloads(folder, io, kept?.workload);
+  const [{ system }] = workloads;
   return theUsersErrors(() => {
     if (kept !== undefined) return recordRun({ system, rewritten, ...kept });
     const asked = { system, rewritten, clients, operations, partitions, faults };

@@ -1,0 +1,52 @@
+/** Commands that execute a protocol, with output that is current, outdated or absent. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { repository, riven, type Ended } from "./riven.ts";
+
+mkdirSync(join(repository, "test/.tmp"), { recursive: true });
+const folder = mkdtempSync(join(repository, "test/.tmp/stale-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const inFolder = (...argv: readonly string[]): Promise<Ended> => riven(argv, { cwd: folder });
+const run = (): Promise<Ended> => inFolder("run", "--json", "--seconds", "0.05", "--warm-up", "0.01");
+
+function writeProtocol(step: number): void {
+  const text = `import { Durable, On, Role, type Ref } from "riven";
+@Role({ external: true })
+export abstract class Client {
+  abstract value(m: { key: string; n: number }): void;
+}
+@Role()
+export class Store {
+  @Durable() private readonly counts = new Map<string, number>();
+  @On() add(m: { key: string }, from: Ref<Client>): void {
+    const n = (this.counts.get(m.key) ?? 0) + ${String(step)};
+    this.counts.set(m.key, n);
+    from.value({ key: m.key, n });
+  }
+}
+`;
+  writeFileSync(join(folder, "protocol.ts"), text);
+}
+
+test("runs a protocol without a plan as written, without a build", async () => {
+  writeProtocol(1);
+  expect(JSON.parse((await run()).out)).toMatchObject({ ok: true, result: { rewritten: false } });
+});
+
+test("refuses outdated output, and warns when verifying it", async () => {
+  const plan = `import { plan } from "riven";
+import { Store } from "./protocol.ts";
+export default plan(Store, { main: { by: "key", into: 2 } });
+`;
+  writeFileSync(join(folder, "riven.plan.ts"), plan);
+  expect((await inFolder("build", "--no-verify")).exitCode).toBe(0);
+  expect(JSON.parse((await run()).out)).toMatchObject({ ok: true, result: { rewritten: true } });
+
+  writeProtocol(2);
+  for (const argv of [["run"], ["relay"], ["bench"], ["migrate", "--data", "d"], ["repartition", "--data", "d"]]) {
+    const { exitCode, err } = await inFolder(...argv);
+    expect([exitCode, err]).toEqual([2, expect.stringMatching(/rewritten is out of date.*\n.*riven build/)]);
+  }
+  expect((await inFolder("verify", "--seeds", "1")).err).toMatch(/^warning: rewritten is out of date/);
+});

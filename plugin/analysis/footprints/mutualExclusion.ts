@@ -13,14 +13,14 @@ export function areMutuallyExclusive(one: readonly Condition[], other: readonly 
 
 /** Tests for the two branches of one `if`, whose condition is evaluated once. */
 function areBranches(a: Condition, b: Condition): boolean {
-  return a.negated !== b.negated && isSameQuestion(a, b);
+  return a.negated !== b.negated && isSameCondition(a, b);
 }
 
 /**
  * Tests whether two conditions are the same test, ignoring negation. Equal spans are not enough, because a helper may
  * be called twice.
  */
-export function isSameQuestion(a: Condition, b: Condition): boolean {
+export function isSameCondition(a: Condition, b: Condition): boolean {
   return contains(a.span, b.span) && contains(b.span, a.span) && isSameValue(a.term, b.term);
 }
 

@@ -3,7 +3,7 @@ import type { Condition, Effect, WriteEffect } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
-import { isSameQuestion } from "../footprints/mutualExclusion.ts";
+import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { nameCell, readsState } from "./terms/normaliseTerms.ts";
 import type { Parking } from "./orderBlocker.ts";
@@ -106,7 +106,7 @@ interface Stored {
 }
 
 function isAmong(condition: Condition, others: readonly Condition[]): boolean {
-  return others.some((one) => one.negated === condition.negated && isSameQuestion(one, condition));
+  return others.some((one) => one.negated === condition.negated && isSameCondition(one, condition));
 }
 
 /** What is kept whenever a condition is asked. What is only kept if it holds is compared with what was there before. */

@@ -1,4 +1,4 @@
-/** Turns the verifier's report into diagnostics, which every integration knows how to show. */
+/** Converts the verifier's report to diagnostics, which every integration can display. */
 import { createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import type { Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
@@ -75,7 +75,7 @@ function diagnoseCounterexample(
   { problem, handlers, history, workload, seed, faults }: FoundCounterexample,
   compiled: Compiled,
 ): Diagnostic {
-  const isProtocolsFault = problem.kind === "invariant" || problem.kind === "promise";
+  const isProtocolsFault = problem.kind === "invariant" || problem.kind === "assumption";
   const headline = isProtocolsFault
     ? "The protocol violates one of its own declarations in a simulated run."
     : problem.kind === "crash"

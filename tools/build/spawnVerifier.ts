@@ -1,5 +1,5 @@
 /**
- * Runs the verifier in a process of its own. The author's code then cannot print into the build's output, end its process or
+ * Runs the verifier in a child process. The author's code then cannot write to the build's output, end its process or
  * exhaust its memory, and Jest's synchronous transformer can wait for the result.
  */
 import { spawnSync } from "node:child_process";
@@ -13,15 +13,17 @@ import type { VerificationJob, VerificationReport } from "../verify/worker/job.t
 const here = import.meta.url;
 const MAIN = fileURLToPath(new URL(`../verify/worker/verifierMain${extname(here)}`, here));
 
-/** The watchdog covers handlers and constructors. This limit is for what it cannot see, such as a module that never loads. */
+/**
+ * The watchdog covers only handlers and constructors. This limit catches the rest, such as a module that never loads.
+ */
 const TIMEOUT_MINUTES = 5;
 const TIMED_OUT = `The verifier did not end within ${String(TIMEOUT_MINUTES)} minutes.`;
 /** A runaway allocation fills a small heap sooner. */
 const HEAP_MEGABYTES = 1536;
 /** One fatal message ends two processes, one for the rewritten protocol and one for the original, in each of five passes. */
-const MOST_RESTARTS = 10;
+const MAX_RESTARTS = 10;
 
-/** Returns the report, or a sentence that says why the process gave none. */
+/** Returns the report, or an error message if the process produced none. */
 export function spawnVerifier(job: VerificationJob): VerificationReport | string {
   const directory = mkdtempSync(join(tmpdir(), "riven-verifier-"));
   const activationFile = join(directory, "activation");
@@ -31,7 +33,7 @@ export function spawnVerifier(job: VerificationJob): VerificationReport | string
       writeFileSync(activationFile, "");
       const result = spawnOnce({ ...job, fatal }, activationFile);
       const running = readFileSync(activationFile, "utf8").trim();
-      if (typeof result !== "string" || running === "" || result === TIMED_OUT || fatal.push(running) > MOST_RESTARTS)
+      if (typeof result !== "string" || running === "" || result === TIMED_OUT || fatal.push(running) > MAX_RESTARTS)
         return result;
     }
   } finally {

@@ -1,4 +1,4 @@
-/** Remembers passed verifications, so that an unchanged build does not repeat them. */
+/** Caches passed verifications, so that an unchanged build does not repeat them. */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -20,17 +20,18 @@ interface Entry {
 
 const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 
-/** The cache's entry for one job, as the sources were when it was opened. */
+/** The cache entry for one job, keyed by the sources at the time when it was opened. */
 export interface CacheEntry {
   /** The report of an earlier pass, if neither the job nor any file that it loaded has changed since. */
   readonly pass: VerificationReport | undefined;
   store(report: VerificationReport): void;
 }
 
-/** @param folder The protocol's folder. */
+/** Opens the cache entry of a job for the protocol in `folder`. */
 export function openCacheEntry(folder: string, job: VerificationJob): CacheEntry {
   const opened = Date.now();
-  // Imports are resolved anew, because a changed configuration or a new file can redirect one while every old input stays.
+  // Imports are resolved again, because a changed configuration or a new file can redirect an import without changing
+  // any recorded input.
   const sources = [readInputFiles(folder), ...(job.runModule === undefined ? [] : [readImportedFiles(job.runModule)])];
   const outside = sources.map(
     (files) => new Map([...files].filter(([path]) => dirname(path) !== dirname(job.rewrittenModule))),

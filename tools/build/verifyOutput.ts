@@ -17,13 +17,13 @@ import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
 import { spawnVerifier } from "./spawnVerifier.ts";
 import { openCacheEntry } from "./verificationCache.ts";
 
-/** The budget grows with the number of handlers, because a larger protocol has longer runs and more paths. */
-const BUDGET = { perHandler: 1500, least: 7500, most: 36_000 };
+/** The budget scales with the number of handlers, because a larger protocol has longer runs and more paths. */
+const BUDGET = { perHandler: 1500, min: 7500, max: 36_000 };
 const ROUTING_BUDGET = 1500;
 const SHRINK_RUNS = 300;
 
 export interface VerifiedOutput {
-  /** The output must not be written if one of them is an error. */
+  /** The output must not be written if any of these is an error. */
   readonly diagnostics: readonly Diagnostic[];
   /** Absent when nothing is rewritten, or the verifier's process failed. */
   readonly report?: VerificationReport;
@@ -33,7 +33,7 @@ export interface VerifiedOutput {
 /**
  * Verifies the files of a successful compilation, without writing them.
  *
- * @param onStart Is called before a verification that the cache cannot answer.
+ * @param onStart Called before the verifier starts, on a cache miss.
  */
 export function verifyOutput(compiled: CompileResult, onStart?: () => void): VerifiedOutput {
   const { root, folder, protocol, files, schema, plans } = compiled;
@@ -52,16 +52,16 @@ export function verifyOutput(compiled: CompileResult, onStart?: () => void): Ver
   const report = known ?? spawnVerifier(job);
   if (typeof report === "string") return { diagnostics: [diagnoseFailure(report, compiled)], cached: false };
   const diagnostics = diagnoseReport(report, compiled);
-  // What could not be loaded is missing from the inputs, so its repair would go unnoticed.
+  // A module that failed to load is missing from the inputs, so a cached result would outlive its repair.
   const isPass = report.skipped.length === 0 && diagnostics.every(({ severity }) => severity !== "error");
   if (known === undefined && isPass) entry.store(report);
   return { diagnostics, report, cached: known !== undefined };
 }
 
-/** Returns the number of steps that a build simulates. `npm run bench:build` measures what they cost. */
+/** Returns the number of steps that a build simulates. `npm run bench -- build` measures what they cost. */
 export function buildBudget({ roles }: Protocol): number {
   const handlers = roles.flatMap((role) => (role.external ? [] : role.handlers)).length;
-  return Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perHandler * handlers));
+  return Math.min(BUDGET.max, Math.max(BUDGET.min, BUDGET.perHandler * handlers));
 }
 
 /**

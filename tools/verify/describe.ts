@@ -1,11 +1,10 @@
-/** The parts of a run in the names of the protocol. */
-import { decodePayload, type DeployedInstance } from "../../runtime/index.ts";
+/** Describes instances, messages and activations, using the protocol's names. */
+import { decodePayload, type DeployedInstance, printPayload } from "../../runtime/index.ts";
 import { nameOfTimer, type Activation, type LogicalMessage, type SimulatedRun } from "../simulator/index.ts";
-import { printPayload } from "./printPayload.ts";
 
 const LONGEST_PAYLOAD = 90;
 
-/** `leader collector.1`; only as much as tells the instances of a node apart. */
+/** Returns for example `leader collector.1`, or only the node id if the node has a single instance. */
 export function describeInstance(
   { deployment }: SimulatedRun,
   { role, id, component, partition }: DeployedInstance,
@@ -16,13 +15,16 @@ export function describeInstance(
   return components.length > 1 || suffix !== "" ? `${id} ${component}${suffix}` : id;
 }
 
-/** `voted({ id: "b1" })` */
+/** Returns for example `voted({ id: "b1" })`. */
 export function describeMessage({ handler, payload }: LogicalMessage, longest = LONGEST_PAYLOAD): string {
   const text = printPayload(decodePayload(payload));
   return `${handler}(${text.length > longest ? `${text.slice(0, longest)}…` : text})`;
 }
 
-/** `leader collector.1 handled voted({ id: "b1" })`, at the instance given or where the activation began. */
+/**
+ * Returns for example `leader collector.1 handled voted({ id: "b1" }) from voter-1`. `at` defaults to the instance of
+ * the first fragment.
+ */
 export function describeActivation(
   run: SimulatedRun,
   activation: Activation,
@@ -37,8 +39,8 @@ export function describeActivation(
     case "timer":
       return `${where} fired ${activation.cause.timer === undefined ? activation.handler : nameOfTimer(activation.cause.timer)}`;
     case "start":
-      return `${where} ran ${activation.handler} as it started`;
+      return `${where} ran ${activation.handler} at startup`;
     case "recover":
-      return `${where} ran ${activation.handler} as it came back`;
+      return `${where} ran ${activation.handler} during recovery`;
   }
 }

@@ -1,4 +1,8 @@
-/** Refinement, checked by running: the rewritten system against the original. */
+/**
+ * `riven/verify`: checks that a rewritten system refines the original, by simulation or by model checking.
+ *
+ * @module
+ */
 export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
 export { verifySystem, type VerifyOptions } from "./campaign/verifySystem.ts";
 export { mergeReach, type Reach, type Rejected } from "./reach.ts";

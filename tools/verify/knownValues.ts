@@ -1,15 +1,15 @@
-/** What the cells of a node hold, as far as its activations have shown it. */
+/** Tracks the values of a node's cells, as far as accesses have revealed them. */
 import { isContainer, type Access } from "../simulator/index.ts";
 
 export class KnownValues {
-  /** With the number of the access that has shown it. */
+  /** `at` is the number of the access that revealed the value. */
   readonly #values = new Map<string, { readonly value: string; readonly at: number }>();
   readonly #written = new Map<string, number>();
   #count = 0;
 
   /**
-   * Takes what an activation accessed, in order. Gives the names of the cells that may hold something else afterwards: who puts in what
-   * is there already changes nothing, and nobody follows from that.
+   * Records an activation's accesses, in order, and returns the names of the cells whose values may have changed. A
+   * write of the current value changes nothing, so it creates no dependency.
    */
   changed(accesses: readonly Access[]): ReadonlySet<string> {
     const changed = new Set<string>();
@@ -26,7 +26,7 @@ export class KnownValues {
     return changed;
   }
 
-  /** Whether a container has changed since. */
+  /** Tests whether an enclosing container was written after access number `since`. */
   #wasReplaced(container: Access["cell"]["parent"], since: number): boolean {
     for (let place = container; place !== undefined; place = place.parent) {
       if ((this.#written.get(place.name) ?? 0) > since) return true;

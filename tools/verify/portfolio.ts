@@ -1,4 +1,4 @@
-/** Who decides in the run of a seed. No strategy finds everything, so each gets a share of the seeds. */
+/** Assigns a scheduler to each seed. No single strategy finds every bug, so each gets a share of the seeds. */
 import {
   bytesScheduler,
   drawBytes,
@@ -15,8 +15,8 @@ export const SCHEDULERS = ["random", "swarm", "pct", "pos", "lagging", "bytes"] 
 export type SchedulerName = (typeof SCHEDULERS)[number];
 
 /**
- * One seed after another. The length has no factor in common with the number of ways in which keys are spread (see
- * plannedRun.ts), so that each strategy meets all of them.
+ * Indexed by seed. The length is coprime to the number of routing salts (plannedRun.ts), so each scheduler meets every
+ * salt.
  */
 const PORTFOLIO: readonly SchedulerName[] = ["random", "swarm", "random", "pos", "pct"];
 /** Generated clients seldom send the right pair of messages, so the schedule has to make the most of each pair. */
@@ -30,10 +30,10 @@ const FOR_GENERATED_CLIENTS: readonly SchedulerName[] = [
   "pos",
 ];
 
-/** How many events have to come in a certain order for what is looked for to show, and about how many a run has. */
+/** The parameters of PCT: the bug depth, and the expected number of events in a run. */
 const DEPTHS = [1, 2, 3, 4, 6] as const;
 const EVENTS = [25, 50, 100, 200, 500] as const;
-/** Of a string that nobody has made on purpose. */
+/** The length of the random input for the `bytes` scheduler. */
 const BYTES = 2048;
 
 export function schedulerOf(seed: number, isGenerated: boolean): SchedulerName {
@@ -41,7 +41,7 @@ export function schedulerOf(seed: number, isGenerated: boolean): SchedulerName {
   return portfolio[seed % portfolio.length] ?? "random";
 }
 
-/** A scheduler that decides one run, and the same for the same seed. */
+/** Creates a deterministic scheduler for one run. */
 export function createScheduler(name: SchedulerName, seed: number): Scheduler {
   switch (name) {
     case "random":

@@ -19,7 +19,7 @@ export interface Rejected {
   readonly example: string;
 }
 
-/** Summarizes the rejections of simulated runs; undefined when there were none. */
+/** Summarizes the rejected messages of simulated runs. Returns undefined if there were none. */
 export function rejectedIn(runs: readonly SimulatedRun[]): Rejected | undefined {
   const all = runs.flatMap(({ rejections }) => rejections);
   return all[0] === undefined ? undefined : { messages: all.length, example: all[0] };
@@ -32,9 +32,9 @@ function mergeRejected(a: Rejected | undefined, b: Rejected | undefined): Reject
 export interface HandlerCount {
   readonly handler: string;
   readonly activations: number;
-  /** The activations that threw, in the original as well. */
+  /** The number of activations that threw, in both systems. */
   readonly failures: number;
-  /** The first of those, with its payload and its error. */
+  /** A description of the first failure, with its payload and error. */
   readonly example?: string;
 }
 
@@ -96,7 +96,14 @@ export class ReachCounter {
   }
 }
 
-/** Combines what two sets of runs reached on the same nodes. */
+/**
+ * Combines the reach of two verifications of the same nodes.
+ *
+ * @example
+ * ```ts
+ * const reach = workloads.map(({ system }) => verifySystem({ system, rewritten }).reach).reduce(mergeReach);
+ * ```
+ */
 export function mergeReach(a: Reach, b: Reach): Reach {
   const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected">): readonly string[] =>
     a[key].filter((name) => b[key].includes(name));

@@ -1,4 +1,4 @@
-/** What the routing table says of components in which some of the state has a copy in every partition. */
+/** Queries the routing table about partially partitioned components, which replicate some state on every partition. */
 import type {
   ComponentRoute,
   DeployedInstance,
@@ -9,7 +9,7 @@ import type {
 } from "../../runtime/index.ts";
 import type { Access, Activation, Fragment } from "../simulator/index.ts";
 
-/** There when every partition of a component handles what started the activation. */
+/** Returns the route of a replicated activation, which runs on every partition, or undefined for any other. */
 export function replicationOf(
   { table }: Deployment,
   { node, handler }: Pick<Activation, "node" | "handler">,
@@ -18,7 +18,7 @@ export function replicationOf(
   return (routes?.handlers[handler] ?? routes?.timers[handler])?.replicated;
 }
 
-/** The columns of a message that an activation sends in fragments, one from each partition. */
+/** Returns the columns of a message that the runtime merges from the outputs of all partitions. */
 export function sealedColumns(
   deployment: Deployment,
   activation: Pick<Activation, "node" | "handler">,
@@ -29,28 +29,28 @@ export function sealedColumns(
   return typeof send === "object" ? send.sealed : [];
 }
 
-/** Whether an access is to state of which the partitions of a component have a part each, apart from what has copies. */
+/** Tests whether an access is to state of a coordinated component that is partitioned rather than replicated. */
 export function isPartitionedState(deployment: Deployment, { cell, instance }: Access): boolean {
   const route = routeOf(deployment, instance);
   return route?.coordinator !== undefined && route.replicates?.includes(cell.field) !== true;
 }
 
-/** Whether every partition of the component has a copy of the field. */
+/** Tests whether every partition of the component holds a replica of the field. */
 export function isReplicatedField(deployment: Deployment, instance: DeployedInstance, field: string): boolean {
   return routeOf(deployment, instance)?.replicates?.includes(field) === true;
 }
 
-/** Whether an instance is one of several that share the state of a component. */
+/** Tests whether an instance is one of several partitions of its component. */
 export function isPartition(deployment: Deployment, instance: DeployedInstance): boolean {
   return (routeOf(deployment, instance)?.partitions ?? 1) > 1;
 }
 
-/** Whether an instance puts in order what partitions do, and does nothing that the original does. */
+/** Tests whether an instance is a coordinator, which only orders the partitions' rounds and runs no original code. */
 export function isCoordinator(deployment: Deployment, instance: DeployedInstance): boolean {
   return routeOf(deployment, instance)?.coordinates !== undefined;
 }
 
-/** What of an activation the original does. */
+/** Returns the fragments that run original code, which excludes those of coordinators. */
 export function ownFragments(deployment: Deployment, fragments: readonly Fragment[]): readonly Fragment[] {
   return fragments.filter(({ instance }) => !isCoordinator(deployment, instance));
 }

@@ -1,7 +1,7 @@
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
 
-/** The fields of a node that hold plain data, by name; what the topology gives to it is left out. Lattices as their content. */
+/** Lists the data fields of a node, without topology references. A lattice appears as its content. */
 export function stateOf(view: object): readonly (readonly [name: string, value: unknown])[] {
   return Object.entries(view).flatMap(([name, value]: [string, unknown]) => {
     if (typeof value !== "object" || value === null) return [[name, value]];

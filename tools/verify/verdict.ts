@@ -1,33 +1,32 @@
-/** What verification says, as plain data. */
+/** The result of a verification, as plain data. */
 
 import type { ChannelCounts, CoordinationCounts } from "../simulator/index.ts";
 import type { SchedulerName } from "./portfolio.ts";
 import type { Reach } from "./reach.ts";
 
 /**
- * - `cycle`: the run implies that some activation comes before itself, so no run of the original is like it
- * - `replay mismatch`: the original, run in the same order, sends or reads something else
- * - `lost wake-up`: the original sends a message that the rewritten system, at rest, has never sent
- * - `invariant`: what the clients saw breaks an invariant of the system
- * - `durability`: something was seen that depends on what was not on stable storage, or what was is not there any more
- * - `promise`: two messages break what `@Determines` promises about them, so that what relies on it proves nothing
- * - `crash`: a handler threw where the original's does not (or the reverse), or a message found no handler
+ * - `cycle`: the activation order has a cycle, so no run of the original has this order.
+ * - `replay mismatch`: the original, replayed in the same order, sends or reads something different.
+ * - `lost wake-up`: the original sends a message that the rewritten system has not sent at quiescence.
+ * - `invariant`: an invariant of the system does not hold.
+ * - `durability`: a message depended on state that was not on stable storage, or durable state was lost.
+ * - `assumption`: two messages contradict a `@Determines` declaration.
+ * - `crash`: a handler threw in only one of the two systems, or a message had no handler.
  */
 export type ViolationKind =
-  "cycle" | "replay mismatch" | "lost wake-up" | "invariant" | "durability" | "promise" | "crash";
+  "cycle" | "replay mismatch" | "lost wake-up" | "invariant" | "durability" | "assumption" | "crash";
 
 export interface Violation {
   readonly kind: ViolationKind;
-  /** Verifying this seed alone shows the violation again. */
+  /** Verifying this seed alone reproduces the violation. */
   readonly seed: number;
-  /** Who decided in this run, and how many runs it took to come upon it, this one included. */
   readonly scheduler: SchedulerName;
   readonly runs: number;
   /** The `Role.handler` that the violation is about, if it is about a single one. */
   readonly handler?: string;
   /** One sentence. */
   readonly summary: string;
-  /** Why, in the names of the protocol, a sentence a line. */
+  /** The events that explain the violation, one sentence each. */
   readonly trace: readonly string[];
 }
 
@@ -46,81 +45,81 @@ export interface Caveat {
   readonly summary: string;
 }
 
-/** What is wrong with a run. */
+/** A violation, without the details of the run in which it was found. */
 export type Problem = Omit<Violation, "seed" | "scheduler" | "runs">;
 
 /**
- * - `refines`: this run could have been one of the original
- * - `violated`: it could not
- * - `idle`: it completed no operation, or took no rewritten path, and so says nothing
- * - `unfinished`: it was cut off before it came to rest, and was not judged
+ * - `refines`: the original can produce the run's history.
+ * - `violated`: the run has a violation.
+ * - `idle`: the run completed no operation or took no rewritten path.
+ * - `unfinished`: the run reached the step limit before quiescence, and was not checked.
  */
 export type SeedVerdict = "refines" | "violated" | "idle" | "unfinished";
 
 /**
- * - `refines`: all runs that showed anything could have been runs of the original
- * - `counterexample`: one could not
- * - `bound reached`: none was found that could not, but some did not come to rest. A system that may go on for ever is not
- *   said to be right, however many runs of it were: what it does not send any more is what nobody has looked for.
- * - `nothing exercised`: no run showed anything
+ * - `refines`: no run had a violation, and at least one exercised the rewrite.
+ * - `counterexample`: a run had a violation.
+ * - `bound reached`: no run had a violation, but some did not reach quiescence. This is not a pass, because missing
+ *   messages can be detected only at quiescence.
+ * - `nothing exercised`: every run was idle.
  */
 export type Verdict = "refines" | "counterexample" | "bound reached" | "nothing exercised";
 
-/** How much of the rewritten system the runs have exercised. */
+/** Counts of what the runs exercised, summed over all runs. */
 export interface Coverage {
   readonly runs: number;
-  /** How many of them each scheduler decided. */
   readonly runsByScheduler: Readonly<Partial<Record<SchedulerName, number>>>;
-  /** What happened in all of them: messages that arrived, timers that fired, operations that were issued, and so on. */
+  /** Simulator steps, such as deliveries, timer firings and client operations. */
   readonly steps: number;
-  /** Runs that were cut off before they came to rest. They were not judged, and count for nothing else. */
+  /** Runs that reached the step limit before quiescence. They were not checked, and contribute only their steps. */
   readonly unfinishedRuns: number;
   /** Runs that completed no operation or took no rewritten path. They are not counted as passed. */
   readonly idleRuns: number;
   readonly activations: number;
-  /** Activations that touched a cell which another one changed, or the reverse. */
+  /** Activations that have a conflict edge. Without conflicts, no order can be wrong. */
   readonly conflictingActivations: number;
   readonly issuedOperations: number;
   readonly completedOperations: number;
   /** Messages between components of one node. */
   readonly forwards: number;
-  /** The same by what the channel promises, and what channels did with them. */
+  /** Forwards by kind of channel, and how often channels stalled, redelivered, held or parked a message. */
   readonly channels: ChannelCounts;
-  /** What coordinators and stopped partitions did. */
+  /** The coordination rounds of partially partitioned components. */
   readonly coordination: CoordinationCounts;
-  /** Runs that were accepted because some other run of the original has the same history. */
+  /** Runs in which the strict replay failed, but a different order gave a witness. */
   readonly witnessRuns: number;
-  /** Processes that died, and messages and forwards that were lost. */
+  /** Process crashes. */
   readonly crashes: number;
   readonly losses: number;
-  /** Nodes that came back with their durable state, and single processes that were replaced while their node went on. */
+  /** Restarts of a whole node. `replacements` counts processes that restarted alone. */
   readonly restarts: number;
   readonly replacements: number;
-  /** Crashes that tore what was being written, and syncs that a slow disk held up. */
+  /** Crashes that left a partly written log record. */
   readonly tornWrites: number;
   readonly slowSyncs: number;
-  /** How often nodes or parts of them were cut off, and how often one failed to send or to receive for a while. */
   readonly networkPartitions: number;
   readonly omissions: number;
-  /** Runs that differ from all others. */
+  /** The number of distinct trace hashes. */
   readonly distinctTraces: number;
-  /** States that all nodes of the original, together, have been in; undefined when they were not counted. */
+  /** Distinct global states of the replayed original. Undefined unless `countStates` is set. */
   readonly distinctStates: number | undefined;
-  /** Instances of rewritten roles that handled something in some run, and how many there are. */
+  /** The number of instances of rewritten roles that ran a fragment, out of `instances`. */
   readonly instancesTouched: number;
   readonly instances: number;
-  /** Ways in which rewritten nodes ran activations: a handler, and the components that ran its fragments, in order. */
+  /**
+   * Distinct paths through rewritten nodes. A path is a handler and the sequence of components that ran its fragments.
+   */
   readonly pathsTaken: number;
 }
 
 export interface Verification {
   readonly verdict: Verdict;
   readonly violations: readonly Violation[];
-  /** The first one of each kind for each handler. */
+  /** The first caveat of each kind for each handler. */
   readonly caveats: readonly Caveat[];
   readonly coverage: Coverage;
   readonly reach: Reach;
-  /** Whether the time limit or runaway activations ended the runs before the seeds and the budget did. */
+  /** True if the time limit or runaway activations ended verification before the seeds or the budget ran out. */
   readonly endedEarly: boolean;
   /** The verdict of each seed, in order. */
   readonly seeds: readonly { readonly seed: number; readonly verdict: SeedVerdict }[];

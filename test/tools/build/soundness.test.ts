@@ -1,6 +1,6 @@
 /**
- * Rewrites that the static checker once accepted although they were wrong, one for each kind of fault. None has a `run.ts`.
- * A build must refuse each of them, statically or by a counterexample, unless the compiler now rewrites it correctly.
+ * Unsafe rewrites that the static checker once accepted, one per class of bug. None has a `run.ts`. A build must refuse
+ * each of them, statically or by a counterexample, unless the compiler now rewrites it correctly.
  */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
 const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
 
-/** The compiler's output for these is right, so a build must pass. */
+/** The compiler's output for these is correct, so a build must pass. */
 const CORRECT = new Set([
   "maximum-lowered-in-the-same-forward",
   "maximum-of-two-kinds",
@@ -44,9 +44,9 @@ async function errorsOf(name: string): Promise<readonly string[]> {
     rmSync(root, { recursive: true });
     return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
   }
-  const judged = checkFixture({ files });
-  if (judged.errors.length > 0) return judged.errors.map(({ code }) => code);
-  const { counterexample, runs } = await verifyGenerated({ name, files }, judged, buildBudget(judged.protocol));
+  const checked = checkFixture({ files });
+  if (checked.errors.length > 0) return checked.errors.map(({ code }) => code);
+  const { counterexample, runs } = await verifyGenerated({ name, files }, checked, buildBudget(checked.protocol));
   if (counterexample === undefined) expect(runs).toBeGreaterThan(0);
   return counterexample === undefined ? [] : ["RVN432"];
 }

@@ -7,7 +7,7 @@ import { BuiltProtocols } from "../../../tools/bundler/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { riven, type Ended } from "../cli/riven.ts";
 
-/** The rewrite is wrong when `key.ts` does not keep its word, which the static checker takes on trust. */
+/** The rewrite is unsafe if the function in `key.ts` is not injective, which the static checker assumes. */
 const PROTOCOL = `
 import { injective, On, Role, type Ref } from "riven";
 import { encode } from "./key.ts";
@@ -48,7 +48,7 @@ function project(key: string): { readonly root: string; readonly run: (...argv: 
   return { root, run: (...argv) => riven(argv, { cwd: root }) };
 }
 
-it("writes nothing for a counterexample, and says how to inspect it", async () => {
+it("writes nothing for a counterexample, and prints the command to inspect it", async () => {
   const { root, run } = project(WRONG);
   const refused = await run("build");
   expect(refused.exitCode).toBe(1);
@@ -78,7 +78,7 @@ it("caches a pass for builds and bundlers, until a file that the protocol loads 
   expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: false, diagnostics: [{ code: "RVN432" }] });
 });
 
-it("does not reuse a pass for a file that was saved meanwhile, or for an import that now resolves elsewhere", () => {
+it("does not reuse a pass for a file that was saved during verification, or for an import that now resolves elsewhere", () => {
   const { root } = project(RIGHT);
   const [input, base] = [join(root, "key.ts"), join(root, "base.json")];
   const aliasTo = (file: string): void =>
@@ -149,7 +149,7 @@ describe("a role that is not rewritten", () => {
     return JSON.parse(out) as object;
   }
 
-  it("may keep an argument as state, refuse other arguments, and talk to a role with a message called request", async () => {
+  it("may store an argument as state, reject other arguments, and send a message named request", async () => {
     const built = await buildBeside(`
       @Role({ external: true }) export abstract class Worker { abstract request(m: { job: number }): void; }
       @Role() export class Pool {
@@ -173,7 +173,7 @@ describe("a role that is not rewritten", () => {
       "const down = (n: number): number => (n > 0 ? down(n - 1) + 1 : 0); from.counted({ n: down(m.size) });",
     ],
     ["exhausts the memory", "if (m.size === 1e9) from.counted({ n: new Array<number>(m.size).fill(0).length });"],
-  ])("is a warning with the payload when it %s", async (_, body) => {
+  ])("causes a warning with the payload when it %s", async (_, body) => {
     const built = await buildBeside(
       `@Role() export class Files { @On() create(m: { size: number }, from: Ref<Visitor>): void { ${body} } }`,
     );
@@ -181,7 +181,7 @@ describe("a role that is not rewritten", () => {
     expect(built.out).toContain("handled create({ size: ");
   });
 
-  it("is a warning that names the handler when a package reads the clock for it", async () => {
+  it("causes a warning that names the handler when a package reads the clock", async () => {
     const built = await buildBeside(
       `import { log } from "logger";
        @Role() export class Audit { @On() record(m: { id: string }, _from: Ref<Visitor>): void { if (m.id === "b") log(); } }`,

@@ -1,5 +1,6 @@
 import { verifySystem, type Coverage, type Verification, type ViolationKind } from "../../../tools/verify/index.ts";
-import type { Flaws } from "../../../tools/simulator/index.ts";
+import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
+import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import * as assemblies from "../../fixtures/verify/assembly.ts";
 import * as quorums from "../../fixtures/verify/ballots.ts";
@@ -21,87 +22,87 @@ function print({ verdict, violations, coverage }: Verification): string {
   return [verdict, ...found, JSON.stringify(coverage)].join("\n");
 }
 
-/** Fails with the violation in full. */
+/** Fails with the full text of the violation. */
 function expectRefinement(result: Verification): void {
   if (result.verdict !== "refines") throw new Error(print(result));
 }
 
-describe("right rewrites with state on both sides are accepted", () => {
-  interface Right {
-    readonly what: string;
+describe("accepts a correct decoupling with state in both components", () => {
+  interface CorrectRewrite {
+    readonly title: string;
     readonly system: SystemDefinition;
     readonly rewritten: RewrittenSystem;
-    /** What the runs have to exercise. */
+    /** The channel counters that must be positive. */
     readonly exercises: readonly (keyof Coverage["channels"])[];
-    /** Whether activations may observe other states than in the original. */
+    /** True if activations may read different values than in the original. */
     readonly needsWitness?: boolean;
   }
-  const right: readonly Right[] = [
+  const right: readonly CorrectRewrite[] = [
     {
-      what: "signatures counted in sets",
+      title: "signatures counted in sets",
       system: petition,
       rewritten: petitions.countedInSets,
       exercises: ["repeatable", "repeated"],
       needsWitness: true,
     },
     {
-      what: "a ledger behind a counter",
+      title: "a ledger behind a counter",
       system: bank,
       rewritten: banks.relayed,
       exercises: ["ordered", "stalled"],
     },
     {
-      what: "a ledger behind a counter, by account",
+      title: "a ledger behind a counter, by account",
       system: bank,
       rewritten: banks.relayedByAccount,
       exercises: ["ordered", "stalled"],
     },
     {
-      what: "a ledger that is asked directly, behind a counter that holds its answers",
+      title: "a ledger with direct queries, behind a counter that holds its replies",
       system: bank,
       rewritten: banks.askedDirectlyAndHeld,
       exercises: ["acknowledged", "held", "stalled"],
     },
     {
-      what: "a ledger that is asked directly, behind a counter that says nothing",
+      title: "a ledger with direct queries, behind a counter that never replies",
       system: quietBank,
       rewritten: banks.quietAskedDirectly,
       exercises: ["ordered", "stalled"],
     },
     {
-      what: "a quorum whose proxies hold their answers",
+      title: "a quorum whose proxies hold their replies",
       system: ballots,
       rewritten: quorums.heldBack,
       exercises: ["once", "acknowledged", "held", "stalled"],
     },
     {
-      what: "a quorum whose proxies hold their answers, and tell only what matters",
+      title: "a quorum whose proxies hold their replies and forward only above a bound",
       system: ballots,
       rewritten: quorums.heldBackAbove,
       exercises: ["once", "acknowledged", "held", "stalled"],
     },
     {
-      what: "parts that wait for their order",
+      title: "deliveries that are parked until their order arrives",
       system: assembly,
       rewritten: assemblies.partsWait,
       exercises: ["repeatable", "repeated", "parked"],
     },
     {
-      what: "entries that are counted where they are kept",
+      title: "entries that are counted where they are stored",
       system: registry,
       rewritten: registries.keptOnShelves,
       exercises: ["repeatable", "repeated"],
       needsWitness: true,
     },
     {
-      what: "entries that are noted when they are kept",
+      title: "entries that are confirmed after they are stored",
       system: archive,
       rewritten: registries.notedWhenKept,
       exercises: ["acknowledged", "held", "stalled"],
     },
   ];
 
-  it.each(right)("$what", ({ system, rewritten, exercises, needsWitness }) => {
+  it.each(right)("$title", ({ system, rewritten, exercises, needsWitness }) => {
     const result = verifySystem({ system, rewritten, seeds: 60, clients: 3 });
     expectRefinement(result);
     const { channels, witnessRuns, completedOperations, issuedOperations } = result.coverage;
@@ -110,18 +111,18 @@ describe("right rewrites with state on both sides are accepted", () => {
     expect(witnessRuns > 0).toBe(needsWitness === true);
   });
 
-  it.each(right)("$what, under all faults", ({ system, rewritten }) => {
+  it.each(right)("$title, under all faults", ({ system, rewritten }) => {
     const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, faults: true });
     expectRefinement(result);
-    const { crashes, losses, restarts: comebacks } = result.coverage;
-    expect(Math.min(crashes, losses, comebacks)).toBeGreaterThan(10);
+    const { crashes, losses, restarts } = result.coverage;
+    expect(Math.min(crashes, losses, restarts)).toBeGreaterThan(10);
   });
 
-  it.each([petition, bank, quietBank, ballots, assembly, registry, archive])("$name as its own rewrite", (system) => {
+  it.each([petition, bank, quietBank, ballots, assembly, registry, archive])("$name against itself", (system) => {
     for (const faults of [false, true]) expectRefinement(verifySystem({ system, seeds: 20, faults }));
   });
 
-  it("tells less where a bound says that it does not matter", () => {
+  it("sends fewer forwards when a bound makes them redundant", () => {
     const [all, some] = [quorums.heldBack, quorums.heldBackAbove].map(
       (rewritten) => verifySystem({ system: ballots, rewritten, seeds: 30, clients: 3 }).coverage.channels.acknowledged,
     );
@@ -129,181 +130,184 @@ describe("right rewrites with state on both sides are accepted", () => {
   });
 });
 
-describe("wrong ones are caught", () => {
-  interface Wrong {
-    readonly what: string;
+describe("catches an unsafe decoupling or a faulty channel", () => {
+  interface UnsafeCase {
+    readonly title: string;
     readonly system: SystemDefinition;
     readonly rewritten: RewrittenSystem;
-    readonly flaws?: Flaws;
+    readonly interceptor?: InterceptorFactory;
     readonly kind: ViolationKind;
-    /** What the explanation has to name. */
+    /** Substrings that the explanation must contain. */
     readonly names: readonly string[];
   }
-  const wrong: readonly Wrong[] = [
+  const wrong: readonly UnsafeCase[] = [
     {
-      what: "repetitions are counted",
+      title: "duplicate forwards are counted",
       system: petition,
       rewritten: petitions.countedRepetitions,
       kind: "cycle",
       names: ["office counter.", "signatures[", "passed({ petition:", "which the original had not sent by then"],
     },
     {
-      what: "a threshold fires again",
+      title: "a threshold fires again",
       system: petition,
       rewritten: petitions.passedAgain,
       kind: "cycle",
       names: ["office counter.", "passed({ petition:", "which the original had not sent by then"],
     },
     {
-      what: "a threshold is not looked at",
+      title: "a threshold is not checked",
       system: petition,
       rewritten: petitions.passedTooLate,
       kind: "lost wake-up",
       names: ["the original then sends Office/office > Citizen/citizen-", "passed({ petition:"],
     },
     {
-      what: "asked directly after an answer",
+      title: "a direct query follows a reply and reads stale state",
       system: bank,
       rewritten: banks.askedDirectly,
       kind: "cycle",
       names: ["bank ledger handled ask(", "read balances[", "sent accepted({", "after it had arrived"],
     },
     {
-      what: "booked in any order",
+      title: "bookings are applied in any order",
       system: bank,
       rewritten: banks.bookedInAnyOrder,
       kind: "cycle",
       names: ["bank ledger handled", "balances["],
     },
     {
-      what: "nothing is held back",
+      title: "replies are not held",
       system: ballots,
       rewritten: quorums.notHeldBack,
       kind: "cycle",
       names: ["proposer main handled propose(", "read ballot (", "sent chosen({", "after it had arrived"],
     },
     {
-      what: "what is told is not what matters",
+      title: "the wrong forwards are suppressed",
       system: ballots,
       rewritten: quorums.heldBackWrongly,
       kind: "replay mismatch",
       names: ["proposer main handled propose(", "the original sends Client/client-"],
     },
     {
-      what: "parts are thrown away",
+      title: "early deliveries are discarded",
       system: assembly,
       rewritten: assemblies.partsThrownAway,
       kind: "lost wake-up",
       names: ["workshop bench.", "deliver({ order:", "the original then sends Workshop/workshop > Buyer/buyer-"],
     },
     {
-      what: "parts wait, and nobody tells them",
+      title: "parked deliveries are never woken",
       system: assembly,
       rewritten: assemblies.partsForgotten,
       kind: "lost wake-up",
-      names: ["only in the original", 'the original changes parts["buyer-', "waits to this day"],
+      names: ["only in the original", 'the original changes parts["buyer-', "still parked at quiescence"],
     },
     {
-      what: "entries are noted before they are kept",
+      title: "entries are confirmed before they are stored",
       system: archive,
       rewritten: registries.notedBeforeKept,
       kind: "cycle",
       names: ["archive store handled list(", "sent noted({", "after it had arrived"],
     },
     {
-      what: "what is counted is told before it is kept",
+      title: "a count is released before it is durable",
       system: registry,
       rewritten: registries.keptOnShelves,
-      flaws: { hasty: true },
+      interceptor: mutants.sendsBeforeSync,
       kind: "durability",
-      names: ["left before what it wrote"],
+      names: ["released a message before"],
     },
     {
-      what: "a channel that keeps order does not",
+      title: "an ordered channel reorders",
       system: bank,
       rewritten: banks.relayed,
-      flaws: { unordered: true },
+      interceptor: mutants.ignoresOrder,
       kind: "cycle",
       names: ["bank ledger handled", "balances["],
     },
     {
-      what: "a channel that keeps order skips what is missing",
+      title: "an ordered channel skips a gap",
       system: bank,
       rewritten: banks.relayed,
-      flaws: { skipsGaps: true },
+      interceptor: mutants.skipsGaps,
       kind: "lost wake-up",
       names: ["the original then sends Customer/customer-"],
     },
     {
-      what: "a counter holds nothing",
+      title: "the counter's runtime holds no replies",
       system: bank,
       rewritten: banks.askedDirectlyAndHeld,
-      flaws: { holdsNothing: true },
+      interceptor: mutants.acknowledgesOnSend,
       kind: "cycle",
       names: ["bank ledger handled ask(", "sent accepted({", "after it had arrived"],
     },
     {
-      what: "proxies hold nothing",
+      title: "the proxies' runtime holds no replies",
       system: ballots,
       rewritten: quorums.heldBack,
-      flaws: { holdsNothing: true },
+      interceptor: mutants.acknowledgesOnSend,
       kind: "cycle",
       names: ["proposer main handled propose(", "sent chosen({", "after it had arrived"],
     },
     {
-      what: "what has not been applied is acknowledged",
+      title: "a forward is acknowledged before it is applied",
       system: bank,
       rewritten: banks.askedDirectlyAndHeld,
-      flaws: { acknowledgesEarly: true },
+      interceptor: mutants.acknowledgesOnArrival,
       kind: "cycle",
       names: ["bank ledger handled ask(", "sent accepted({", "after it had arrived"],
     },
     {
-      what: "what waits is not woken",
+      title: "the runtime wakes no parked message",
       system: assembly,
       rewritten: assemblies.partsWait,
-      flaws: { wakesNobody: true },
+      interceptor: mutants.losesWakeUps,
       kind: "lost wake-up",
-      names: ["only in the original", "waits to this day"],
+      names: ["only in the original", "still parked at quiescence"],
     },
     {
-      what: "a channel that keeps order repeats",
+      title: "an ordered channel delivers duplicates",
       system: bank,
       rewritten: banks.relayed,
-      flaws: { repeatsForwards: true },
+      interceptor: mutants.duplicatesForwards,
       kind: "cycle",
       names: ["bank ledger handled"],
     },
     {
-      what: "a channel that delivers once repeats",
+      title: "an at-most-once channel delivers duplicates",
       system: voting,
       rewritten: rewrittenVoting,
-      flaws: { repeatsForwards: true },
+      interceptor: mutants.duplicatesForwards,
       kind: "replay mismatch",
       names: ["propose(", "the rewritten system sent Participant/participant-"],
     },
   ];
 
   for (const faults of [false, true]) {
-    it.each(wrong)(`$what${faults ? ", under all faults too" : ""}`, ({ system, rewritten, flaws, kind, names }) => {
-      // What is named is of the first violation, so it matters who comes upon it.
-      const options = {
-        system,
-        rewritten,
-        flaws,
-        clients: 3,
-        faults,
-        ...(!faults && { scheduler: "random" as const }),
-      };
-      const result = verifySystem({ ...options, seeds: 300 });
-      const text = print(result);
-      expect(text).toContain("counterexample");
-      const [violation] = result.violations;
-      if (!faults) expect(`${text}\nkind: ${String(violation?.kind)}`).toContain(`kind: ${kind}`);
-      if (!faults) for (const name of names) expect(text).toContain(name);
-      const seed = violation?.seed ?? 0;
-      const again = verifySystem({ ...options, seeds: 1, firstSeed: seed });
-      expect(again.violations).toEqual(result.violations.map((violation) => ({ ...violation, runs: 1 })));
-    });
+    it.each(wrong)(
+      `$title${faults ? ", under all faults too" : ""}`,
+      ({ system, rewritten, interceptor, kind, names }) => {
+        // The expected text describes the first violation, which depends on the scheduler.
+        const options = {
+          system,
+          rewritten,
+          interceptor,
+          clients: 3,
+          faults,
+          ...(!faults && { scheduler: "random" as const }),
+        };
+        const result = verifySystem({ ...options, seeds: 300 });
+        const text = print(result);
+        expect(text).toContain("counterexample");
+        const [violation] = result.violations;
+        if (!faults) expect(`${text}\nkind: ${String(violation?.kind)}`).toContain(`kind: ${kind}`);
+        if (!faults) for (const name of names) expect(text).toContain(name);
+        const seed = violation?.seed ?? 0;
+        const again = verifySystem({ ...options, seeds: 1, firstSeed: seed });
+        expect(again.violations).toEqual(result.violations.map((violation) => ({ ...violation, runs: 1 })));
+      },
+    );
   }
 });

@@ -1,5 +1,6 @@
 import { verifySystem, type Verification, type Violation, type ViolationKind } from "../../../tools/verify/index.ts";
-import type { Flaws } from "../../../tools/simulator/index.ts";
+import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
+import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { batcher } from "../../fixtures/verify/batcher.ts";
 import { broker, publishApartFromSubscribe, topicsByTopic } from "../../fixtures/verify/broker.ts";
@@ -28,12 +29,12 @@ function printViolation({ kind, seed, summary, trace }: Violation): string {
   return [`${kind} (seed ${String(seed)}): ${summary}`, ...trace].join("\n  ");
 }
 
-/** Fails with the violation in full. */
+/** Fails with the full text of the violation. */
 function expectRefinement(result: Verification): void {
   if (result.verdict !== "refines") throw new Error(print(result));
 }
 
-describe("loss and delay alone", () => {
+describe("under loss and delay", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem | undefined])[] = [
     ["voting", voting, rewrittenVoting],
     ["a lock server by lock", lockServer, locksByLock],
@@ -46,7 +47,7 @@ describe("loss and delay alone", () => {
     ["a batcher as its own rewrite", batcher, undefined],
   ];
 
-  it.each(right)("do not make %s wrong", (_name, system, rewritten) => {
+  it.each(right)("accepts %s", (_name, system, rewritten) => {
     const faults = { losses: true, clogs: true };
     const result = verifySystem({ system, rewritten, seeds: 50, clients: 3, faults });
     expectRefinement(result);
@@ -56,14 +57,14 @@ describe("loss and delay alone", () => {
   });
 });
 
-describe("right rewrites are right under all faults", () => {
+describe("accepts a correct rewrite under all faults", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem | undefined])[] = [
     ["voting, which stores nothing", voting, rewrittenVoting],
-    ["a lock server that forgets, by lock", lockServer, locksByLock],
-    ["a component that numbers, and one that keeps what was numbered", house, doorAndFloor],
+    ["a volatile lock server by lock", lockServer, locksByLock],
+    ["one component that assigns numbers and one that stores them", house, doorAndFloor],
     ["a vault as its own rewrite", vault, undefined],
     ["a vault by box", vault, vaults.boxesByBox],
-    ["a vault whose answers leave elsewhere once it has written down", vault, vaults.answersApart],
+    ["a vault that replies from another component after logging", vault, vaults.answersApart],
     ["a voter as its own rewrite", voter, undefined],
     ["a voter by question", voter, voters.votersByQuestion],
     ["a stateless relay in front of a voter", voter, voters.relayed],
@@ -74,11 +75,11 @@ describe("right rewrites are right under all faults", () => {
   it.each(right)("%s", (_name, system, rewritten) => {
     const result = verifySystem({ system, rewritten, seeds: 50, clients: 3, faults: true });
     expectRefinement(result);
-    const { crashes, losses, restarts: comebacks } = result.coverage;
-    expect(Math.min(crashes, losses, comebacks)).toBeGreaterThan(10);
+    const { crashes, losses, restarts } = result.coverage;
+    expect(Math.min(crashes, losses, restarts)).toBeGreaterThan(10);
   });
 
-  it("also where parts are replaced while the rest of their node goes on", () => {
+  it("components that restart alone", () => {
     const result = verifySystem({ system: counters, rewritten: countersByName, seeds: 100, faults: true });
     expectRefinement(result);
     expect(result.coverage.replacements).toBeGreaterThan(30);
@@ -86,110 +87,110 @@ describe("right rewrites are right under all faults", () => {
   });
 });
 
-describe("what breaks when something fails is caught", () => {
-  interface Wrong {
-    readonly what: string;
+describe("catches a bug that needs a fault", () => {
+  interface UnsafeCase {
+    readonly title: string;
     readonly system: SystemDefinition;
     readonly rewritten: RewrittenSystem;
-    readonly flaws?: Flaws;
+    readonly interceptor?: InterceptorFactory;
     readonly kind: ViolationKind;
-    /** What the explanation has to name. */
+    /** Substrings that the explanation must contain. */
     readonly names: readonly string[];
   }
-  const wrong: readonly Wrong[] = [
+  const wrong: readonly UnsafeCase[] = [
     {
-      what: "durability apart from the answer: the vote leaves another component than the one that logs it",
+      title: "a vote that is sent by one component and logged by another",
       system: voter,
       rewritten: voters.voteApartFromLog,
       kind: "durability",
       names: [
         "voter voter handled prepare(",
-        "left before what it wrote to prepared was on stable storage",
+        "released a message before its write to prepared was on stable storage",
         "voter log ran keep",
       ],
     },
     {
-      what: "a journal that was forgotten",
+      title: "a missing journal append",
       system: vault,
       rewritten: vaults.journalForgotten,
       kind: "durability",
       names: ["appended nothing to its journals; the original appends log: { box:"],
     },
     {
-      what: "a journal apart from the answer",
+      title: "a journal append that is decoupled from the reply",
       system: vault,
       rewritten: vaults.journalApart,
       kind: "durability",
-      names: ["left before what it appended to a journal was on stable storage", "vault journalist ran write"],
+      names: ["released a message before its journal entry was on stable storage", "vault journalist ran write"],
     },
     {
-      what: "a field whose durability was forgotten",
+      title: "a field that is no longer durable",
       system: vault,
       rewritten: vaults.nothingDurable,
       kind: "durability",
-      names: ["At rest, vault has stored nothing as boxes[", "in the original"],
+      names: ["At quiescence, vault has stored nothing as boxes[", "in the original"],
     },
     {
-      what: "a recovery handler that does nothing",
+      title: "a recovery handler that does nothing",
       system: vault,
       rewritten: vaults.silentRecovery,
       kind: "lost wake-up",
-      names: ["ran recovered as it came back; the original then sends"],
+      names: ["ran recovered during recovery; the original then sends"],
     },
     {
-      what: "timers that nobody sets again",
+      title: "timers that are not set again after a restart",
       system: leases,
       rewritten: lease.timersForgotten,
       kind: "lost wake-up",
-      names: ['At rest, the timer end["lock-', "is set in the original"],
+      names: ['At quiescence, the timer end["lock-', "is set in the original"],
     },
     {
-      what: "a timer that fires although the original has cleared it",
+      title: "a timer that fires although the original has cleared it",
       system: leases,
       rewritten: lease.timerNotCleared,
       kind: "replay mismatch",
       names: ['fired end["lock-', "the original reads not set"],
     },
     {
-      what: "outputs released before the sync",
+      title: "outputs released before the sync",
       system: vault,
       rewritten: vaults.answersApart,
-      flaws: { hasty: true },
+      interceptor: mutants.sendsBeforeSync,
       kind: "durability",
-      names: ["left before what it wrote to boxes was on stable storage"],
+      names: ["released a message before its write to boxes was on stable storage"],
     },
     {
-      what: "a component with volatile state that restarts alone",
+      title: "a component with volatile state that restarts alone",
       system: house,
       rewritten: doorAndFloor,
-      flaws: { alone: () => true },
+      interceptor: mutants.restartsInstanceAlone,
       kind: "replay mismatch",
       names: ["the rewritten system sent Guest/guest-", "seat: 0"],
     },
     {
-      what: "a forward of an old incarnation that is accepted",
+      title: "a forward of an old incarnation that is accepted",
       system: house,
       rewritten: doorAndFloor,
-      flaws: { staleForwards: true },
+      interceptor: mutants.acceptsStaleForwards,
       kind: "replay mismatch",
       names: ["the rewritten system sent Guest/guest-", "taken: true"],
     },
     {
-      what: "state without a key, under faults too",
+      title: "state without a key, under faults too",
       system: voting,
       rewritten: votingByVoter,
       kind: "cycle",
       names: ["voted("],
     },
     {
-      what: "a stale read, under faults too",
+      title: "a stale read, under faults too",
       system: lockServer,
       rewritten: locksApart,
       kind: "cycle",
       names: ["server releaser handled release("],
     },
     {
-      what: "another stale read, under faults too",
+      title: "another stale read, under faults too",
       system: broker,
       rewritten: publishApartFromSubscribe,
       kind: "cycle",
@@ -197,9 +198,17 @@ describe("what breaks when something fails is caught", () => {
     },
   ];
 
-  it.each(wrong)("$what", ({ system, rewritten, flaws, kind, names }) => {
-    // What is named is of one of the first violations: there is more than one way to notice what is wrong.
-    const result = verifySystem({ system, rewritten, flaws, clients: 3, seeds: 300, faults: true, stopAfter: 10 });
+  it.each(wrong)("$title", ({ system, rewritten, interceptor, kind, names }) => {
+    // A bug can cause several kinds of violation, so any of the first ten may match.
+    const result = verifySystem({
+      system,
+      rewritten,
+      interceptor,
+      clients: 3,
+      seeds: 300,
+      faults: true,
+      stopAfter: 10,
+    });
     const text = print(result);
     expect(text).toContain("counterexample");
     const explained = result.violations.filter(
@@ -207,50 +216,50 @@ describe("what breaks when something fails is caught", () => {
     );
     expect(explained.length > 0 ? "explained" : text).toBe("explained");
     const seed = result.violations[0]?.seed ?? 0;
-    const again = verifySystem({ system, rewritten, flaws, clients: 3, seeds: 1, firstSeed: seed, faults: true });
+    const again = verifySystem({ system, rewritten, interceptor, clients: 3, seeds: 1, firstSeed: seed, faults: true });
     expect(again.violations).toEqual(result.violations.slice(0, 1).map((violation) => ({ ...violation, runs: 1 })));
   });
 
-  it("outputs released before the sync, also by what a crash then loses", () => {
+  it("outputs released before the sync, whose record a crash then loses", () => {
     const { violations } = verifySystem({
       system: vault,
       rewritten: vaults.answersApart,
-      flaws: { hasty: true },
+      interceptor: mutants.sendsBeforeSync,
       clients: 3,
       seeds: 100,
       stopAfter: 100,
       faults: true,
     });
-    expect(violations.some(({ summary }) => summary.includes("a crash lost what it had written down"))).toBe(true);
+    expect(violations.some(({ summary }) => summary.includes("a crash lost a log record"))).toBe(true);
   });
 
-  it("outputs released before the sync, by a part that is replaced while its node goes on", () => {
-    const flaws = { hasty: true };
+  it("outputs released before the sync by a component that restarts alone", () => {
+    const interceptor = mutants.sendsBeforeSync;
     const result = verifySystem({
       system: counters,
       rewritten: countersByName,
-      flaws,
+      interceptor,
       seeds: 300,
       stopAfter: 300,
       faults: true,
     });
-    const lost = result.violations.filter(({ summary }) => summary.includes("a crash lost what it had written down"));
+    const lost = result.violations.filter(({ summary }) => summary.includes("a crash lost a log record"));
     expect(lost.length).toBeGreaterThan(10);
     expect(lost.some(({ trace }) => trace.at(-1)?.includes('"no value is given twice"'))).toBe(true);
   });
 
-  it("a protocol that forgets what it promised, which is not the fault of its rewrite", () => {
+  it("a protocol that loses its own state, which is not blamed on the rewrite", () => {
     const { forgetfulVault: system, forgetfulByBox: rewritten } = vaults;
     const { violations } = verifySystem({ system, rewritten, clients: 3, seeds: 100, faults: true });
-    expect(violations[0]?.summary).toContain("The original does so too");
+    expect(violations[0]?.summary).toContain("The original violates it too");
     expectRefinement(verifySystem({ system, rewritten, clients: 3, seeds: 100 }));
   });
 });
 
-describe("faults are off", () => {
-  it("unless they are asked for, or the system asks for them", () => {
+describe("faults", () => {
+  it("are injected only if the options or the system request them", () => {
     const quiet = verifySystem({ system: vault, seeds: 20 }).coverage;
-    expect(quiet).toMatchObject({ crashes: 0, losses: 0, comebacks: 0, replacements: 0 });
+    expect(quiet).toMatchObject({ crashes: 0, losses: 0, restarts: 0, replacements: 0 });
     const declared = { ...vault, simulation: { faults: true } };
     expect(verifySystem({ system: declared, seeds: 20 }).coverage.losses).toBeGreaterThan(0);
     expect(verifySystem({ system: declared, seeds: 20, faults: false }).coverage.losses).toBe(0);

@@ -1,4 +1,4 @@
-/** Invariants over all nodes: at which moments they are asked, of what, and what is made of the answer. */
+/** Snapshot invariants: when they are checked, on which state, and how a violation is reported. */
 import { inspect } from "node:util";
 import type { Snapshot } from "../../../decorators/index.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
@@ -26,15 +26,15 @@ function verify(
 }
 
 describe.each(BOTH)("the system %s", (_name, rewritten) => {
-  test("what a role declares is asked before the first step, and after each that changed something", () => {
+  test("checks a role's invariant initially and after each step that changed state", () => {
     asked.times = 0;
     const { verdict, coverage } = verify(rewritten, invariantsOf(Bookkeeping));
     expect(verdict).toBe("refines");
-    // Each operation changes the rota, or what its client has seen, and each shift of a run the two audits.
+    // Every operation changes a node or the history, so it causes at least one check.
     expect(asked.times).toBeGreaterThanOrEqual(coverage.runs + coverage.completedOperations);
   });
 
-  test("what does not hold is the fault of the protocol, after steps that are named, with what the nodes hold", () => {
+  test("blames the protocol for a violation, and lists the last steps and the nodes' state", () => {
     const broken = always((nodes) => nodes.all(Audit).every(({ size }) => size < 2));
     const { verdict, violations } = verify(rewritten, [broken]);
     expect(verdict).toBe("counterexample");
@@ -51,19 +51,19 @@ describe.each(BOTH)("the system %s", (_name, rewritten) => {
     expect(found?.trace.some((line) => line.startsWith("then rota holds shifts = Map {"))).toBe(true);
   });
 
-  test("the first moment is one", () => {
+  test("checks the initial state", () => {
     const { violations } = verify(rewritten, [always((nodes) => nodes.all(Rota).some(({ taken }) => taken > 0))]);
-    expect(violations[0]?.summary).toContain("does not hold before anything has happened");
+    expect(violations[0]?.summary).toContain("does not hold in the initial state");
   });
 
-  test("one that throws is broken, and the message stands as a sentence", () => {
+  test("treats a throwing invariant as violated, and ends its message with a period", () => {
     const throwing = always(() => {
       throw new TypeError("no such shift");
     });
     expect(verify(rewritten, [throwing]).violations[0]?.summary).toContain("TypeError: no such shift. The original");
   });
 
-  test("the history of a moment is what was seen by then", () => {
+  test("gives each check the history so far", () => {
     let longest = 0;
     let complete = true;
     const growing = always((nodes) => {
@@ -77,21 +77,21 @@ describe.each(BOTH)("the system %s", (_name, rewritten) => {
     expect(longest).toBe(16); // two clients with four operations each, each sent and answered
   });
 
-  test("a node that crashes is next seen with its durable state, and nothing else", () => {
+  test("sees only durable state after a restart", () => {
     expect(verify(rewritten, []).verdict).toBe("refines");
     const { violations } = verify(rewritten, [], { seeds: 300, faults: true });
-    // What was wished for is forgotten, and what was taken is not.
+    // The crash loses the volatile wishes but not the durable shifts.
     expect(violations[0]?.summary).toContain('"Rota.onlyWishesComeTrue" does not hold');
-    expect(violations[0]?.trace.some((line) => line.endsWith("crashed and came back"))).toBe(true);
+    expect(violations[0]?.trace.some((line) => line.endsWith("crashed and restarted"))).toBe(true);
   });
 
-  test("looking changes nothing: runs with an invariant are the runs without", () => {
+  test("produces the same runs with and without an invariant", () => {
     const reading = always((nodes) => nodes.all(Rota).every((node) => inspect(node, { getters: true }) !== ""));
     expect(verify(rewritten, [reading]).coverage).toEqual(verify(rewritten, []).coverage);
   });
 });
 
-test("an invariant that throws is broken, and says why", () => {
+test("includes the error of a throwing invariant in the summary", () => {
   const { violations } = verify(undefined, [
     always(() => {
       throw new Error("two of them");
@@ -100,7 +100,7 @@ test("an invariant that throws is broken, and says why", () => {
   expect(violations[0]?.summary).toContain("Error: two of them");
 });
 
-test("what a system names under the name of what a role declares is asked once", () => {
+test("checks an invariant once if both a role and the system declare it", () => {
   asked.times = 0;
   verify(undefined, [], { seeds: 1 });
   const { times } = asked;
@@ -109,7 +109,7 @@ test("what a system names under the name of what a role declares is asked once",
   expect(asked.times).toBe(times);
 });
 
-test("a rewrite that does what the original cannot is to blame, not the invariant", () => {
+test("blames the rewrite, not an invariant, for a run that the original cannot produce", () => {
   const { violations } = verifySystem({
     system: { ...lockServer, invariants: [always(() => false)] },
     rewritten: locksApart,
@@ -119,7 +119,7 @@ test("a rewrite that does what the original cannot is to blame, not the invarian
   expect(violations.some(({ kind }) => kind !== "invariant")).toBe(true);
 });
 
-test("where a run is another run of the original than the conflicts suggest, it is that run that is looked at", () => {
+test("checks invariants in the witness when the strict replay fails", () => {
   const signed = always((nodes) => nodes.history.every(({ kind }) => kind === "sent"));
   const options = { rewritten: countedInSets, seeds: 40, clients: 3, stopAfter: 40 };
   const held = verifySystem({ system: petition, ...options });

@@ -1,4 +1,3 @@
-/** Who decides in which run, what of it is reported, and what becomes of runs that never end. */
 import { On, peer, Role, type Ref } from "riven";
 import { SCHEDULERS, verifySystem } from "../../../tools/verify/index.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
@@ -6,7 +5,7 @@ import * as voting from "../../fixtures/verify/voting.ts";
 
 const { voting: asWritten, rewrittenVoting } = voting;
 
-test("each strategy has a share of the seeds, and chance the largest", () => {
+test("gives each scheduler a share of the seeds, and the random scheduler the largest", () => {
   const { verdict, coverage, seeds } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 40 });
   expect(verdict).toBe("refines");
   expect(coverage.runsByScheduler).toEqual({ random: 16, swarm: 8, pos: 8, pct: 8 });
@@ -15,14 +14,14 @@ test("each strategy has a share of the seeds, and chance the largest", () => {
   expect(coverage.pathsTaken).toBeGreaterThan(1);
 });
 
-test.each(SCHEDULERS)("%s may decide all runs", (scheduler) => {
+test.each(SCHEDULERS)("uses the %s scheduler for every run on request", (scheduler) => {
   const { verdict, coverage } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 20, scheduler });
   expect(verdict).toBe("refines");
   expect(coverage.runsByScheduler).toEqual({ [scheduler]: 20 });
   expect(coverage.distinctTraces).toBeGreaterThan(10);
 });
 
-test("a violation says who came upon it, and its seed alone shows it again", () => {
+test("names the scheduler of a violation, and reproduces it from its seed", () => {
   const wrong = { system: asWritten, rewritten: voting.votingWithBrittleBroadcaster };
   const found = verifySystem({ ...wrong, seeds: 200, stopAfter: 6 }).violations;
   expect(found.length).toBeGreaterThan(0);
@@ -72,7 +71,7 @@ class Asker extends Caller {
   }
 }
 
-test("a system that never comes to rest is not said to be right, whoever decides", () => {
+test("does not pass a system that never reaches quiescence, under any scheduler", () => {
   const restless = system({
     name: "restless",
     roles: [instances(Echo, 1), instances(Wall, 1)],

@@ -1,5 +1,6 @@
 import { verifySystem, type Verification, type ViolationKind } from "../../../tools/verify/index.ts";
-import type { Flaws } from "../../../tools/simulator/index.ts";
+import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
+import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import * as gather from "../../fixtures/verify/gather.ts";
 import * as keepers from "../../fixtures/verify/keeper.ts";
@@ -14,17 +15,17 @@ function print({ verdict, violations, coverage }: Verification): string {
   return [verdict, ...found, JSON.stringify(coverage)].join("\n");
 }
 
-/** Fails with the violation in full. */
+/** Fails with the full text of the violation. */
 function expectRefinement(result: Verification): void {
   if (result.verdict !== "refines") throw new Error(print(result));
 }
 
-describe("components with copies of some state are right", () => {
+describe("accepts a correct partial partitioning", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem])[] = [
     ["an epoch in memory, and slots by number", keeper, slotsInMemory],
     ["the same on disk", durableKeeper, slotsOnDisk],
-    ["lists for somebody who does not care for their order", gather.careless, gather.listedForCareless],
-    ["lists that the sender sorts, and the merge as well", gather.sorted, gather.listedSorted],
+    ["lists whose receiver ignores their order", gather.careless, gather.listedForCareless],
+    ["lists that both the sender and the merge sort", gather.sorted, gather.listedSorted],
   ];
 
   it.each(right)("%s", (_name, system, rewritten) => {
@@ -35,7 +36,7 @@ describe("components with copies of some state are right", () => {
     expect(Math.min(overlapping, stopped, merged)).toBeGreaterThan(25);
   });
 
-  it.each(right)("%s, when something fails", (_name, system, rewritten) => {
+  it.each(right)("%s, under faults", (_name, system, rewritten) => {
     const result = verifySystem({ system, rewritten, seeds: 60, faults: true, clients: 3, operations: 4 });
     expectRefinement(result);
     const { coverage } = result;
@@ -45,131 +46,131 @@ describe("components with copies of some state are right", () => {
   });
 });
 
-describe("what is wrong with copies, rounds and fragments is caught", () => {
-  interface Wrong {
-    readonly what: string;
+describe("catches a bug in replication, coordination or merging", () => {
+  interface UnsafeCase {
+    readonly title: string;
     readonly system?: SystemDefinition;
     readonly rewritten?: RewrittenSystem;
-    readonly flaws?: Flaws;
+    readonly interceptor?: InterceptorFactory;
     readonly faults?: boolean;
     readonly kinds: readonly ViolationKind[];
-    /** So many runs are enough. */
+    /** The number of seeds that suffices to catch the bug. */
     readonly within: number;
     readonly names: readonly string[];
   }
   const onDisk = { system: durableKeeper, rewritten: slotsOnDisk, faults: true };
-  const wrong: readonly Wrong[] = [
+  const wrong: readonly UnsafeCase[] = [
     {
-      what: "partitions that answer before all of them stand still",
-      flaws: { freezesNobody: true },
+      title: "partitions that reply before all of them are frozen",
+      interceptor: mutants.ignoresFreeze,
       kinds: ["cycle", "replay mismatch"],
       within: 50,
       names: ["handled accept("],
     },
     {
-      what: "commits that are applied in different orders",
-      flaws: { swapsCommits: true },
-      // When the fragments of one message come from different epochs, they do not fit.
+      title: "commits that are applied in different orders",
+      interceptor: mutants.swapsCommits,
+      // Outputs from different epochs cannot be merged, which is reported as a crash.
       kinds: ["cycle", "replay mismatch", "crash"],
       within: 10,
       names: ["keeper"],
     },
     {
-      what: "a partition that does not apply what the others do",
-      flaws: { skipsCommits: true },
+      title: "a partition that skips commits",
+      interceptor: mutants.skipsCommits,
       kinds: ["cycle", "replay mismatch", "lost wake-up"],
       within: 10,
       names: ["keeper"],
     },
     {
-      what: "a commit that is applied twice",
-      flaws: { repeatsCommits: true },
+      title: "a commit that is applied twice",
+      interceptor: mutants.repeatsCommits,
       kinds: ["replay mismatch"],
       within: 10,
       names: ["handled promise(", "; the original reads"],
     },
     {
-      what: "a coordinator that forgets what it has decided",
+      title: "a coordinator that loses its decisions",
       ...onDisk,
-      flaws: { forgetful: ({ component }) => component === "coordinator" },
+      interceptor: mutants.losesLog(({ component }) => component === "coordinator"),
       kinds: ["crash", "lost wake-up", "durability", "replay mismatch"],
       within: 50,
       names: ["keeper"],
     },
     {
-      what: "a partition that forgets what it has applied",
+      title: "a partition that loses its applied commits",
       ...onDisk,
-      flaws: { forgetful: ({ component, partition }) => component === "slots" && partition === 1 },
+      interceptor: mutants.losesLog(({ component, partition }) => component === "slots" && partition === 1),
       kinds: ["cycle", "durability", "replay mismatch", "lost wake-up"],
       within: 50,
       names: ["keeper"],
     },
     {
-      what: "a coordinator whose commits leave before they are written down",
+      title: "a coordinator whose commits are released before they are logged",
       ...onDisk,
-      flaws: { hasty: true },
+      interceptor: mutants.sendsBeforeSync,
       kinds: ["durability"],
       within: 50,
       names: ["keeper"],
     },
     {
-      what: "fragments that are delivered one by one",
-      flaws: { mergesNothing: true },
+      title: "partition outputs that are not merged",
+      interceptor: mutants.skipsMerging,
       kinds: ["replay mismatch"],
       within: 10,
-      names: ["handled promise(", "sent something else than the original"],
+      names: ["handled promise(", "sent different messages than the original"],
     },
     {
-      what: "partitions that speak under names of their own",
-      flaws: { physicalNames: true },
+      title: "partitions that send under their physical ids",
+      interceptor: mutants.leaksPartitionNames,
       kinds: ["crash"],
       within: 10,
       names: ["Keeper/keeper.1, which is not part of this system"],
     },
     {
-      what: "a client that hashes keys in another way",
-      flaws: { misroutes: ({ id }) => id === "writer-1" },
+      title: "a client that hashes keys differently",
+      interceptor: mutants.misroutes(({ id }) => id === "writer-1"),
       kinds: ["cycle"],
       within: 50,
       names: ["without seeing that keeper slots"],
     },
     {
-      what: "forwards that keep no order",
-      flaws: { unordered: true },
+      title: "unordered forwards",
+      interceptor: mutants.ignoresOrder,
       kinds: ["cycle", "replay mismatch", "lost wake-up", "crash"],
       within: 10,
       names: ["keeper"],
     },
     {
-      what: "the list of one partition as the list of all",
+      title: "a list that contains only the first partition's entries",
       rewritten: keepers.onlyFirstLists,
       kinds: ["replay mismatch"],
       within: 10,
-      names: ["sent something else than the original"],
+      names: ["sent different messages than the original"],
     },
     {
-      what: "what every partition says, and one of them should",
+      title: "a message that every partition sends, instead of one",
       rewritten: keepers.allSayOnce,
       kinds: ["replay mismatch"],
       within: 10,
       names: ["the rewritten system sent Writer/writer-1.noted("],
     },
     {
-      what: "what one partition says, and each of them should",
+      title: "a message that one partition sends, instead of all",
       rewritten: keepers.onlyFirstDrops,
       kinds: ["lost wake-up"],
       within: 50,
       names: ["the original sends Writer/writer-", "dropped("],
     },
     {
-      what: "an epoch that is read by key, and written elsewhere",
+      title: "an epoch that is read by key, and written elsewhere",
       rewritten: keepers.epochByKey,
       kinds: ["cycle"],
       within: 10,
       names: ["without seeing that keeper"],
     },
     {
-      what: "a counter without a key, once in each partition",
+      title: "a keyless counter in each partition",
       system: keepers.countingKeeper,
       rewritten: keepers.countedInEachPartition,
       kinds: ["cycle"],
@@ -177,7 +178,7 @@ describe("what is wrong with copies, rounds and fragments is caught", () => {
       names: ["without seeing that keeper slots", "promises"],
     },
     {
-      what: "somebody who cares for the order of what is put together",
+      title: "a receiver that depends on the order of a merged list",
       system: gather.careful,
       rewritten: gather.listedForCareful,
       kinds: ["replay mismatch"],
@@ -185,7 +186,7 @@ describe("what is wrong with copies, rounds and fragments is caught", () => {
       names: ["gatherer handled listed(", "the rewritten system sent Asker/asker-"],
     },
     {
-      what: "what the sender sorts, and the merge does not",
+      title: "a list that the sender sorts and the merge does not",
       system: gather.sorted,
       rewritten: gather.sortedAndForgotten,
       kinds: ["replay mismatch"],
@@ -194,11 +195,14 @@ describe("what is wrong with copies, rounds and fragments is caught", () => {
     },
   ];
 
-  it.each(wrong)("$what", ({ system = keeper, rewritten = slotsInMemory, flaws, faults, kinds, within, names }) => {
-    const result = verifySystem({ system, rewritten, flaws, faults, seeds: within, ...SIZE });
-    const text = print(result);
-    expect(text).toContain("counterexample");
-    expect(kinds).toContain(result.violations[0]?.kind);
-    for (const name of names) expect(text).toContain(name);
-  });
+  it.each(wrong)(
+    "$title",
+    ({ system = keeper, rewritten = slotsInMemory, interceptor, faults, kinds, within, names }) => {
+      const result = verifySystem({ system, rewritten, interceptor, faults, seeds: within, ...SIZE });
+      const text = print(result);
+      expect(text).toContain("counterexample");
+      expect(kinds).toContain(result.violations[0]?.kind);
+      for (const name of names) expect(text).toContain(name);
+    },
+  );
 });

@@ -77,7 +77,7 @@ describe("the watchdog", () => {
     expect(violations).toEqual([]);
     expect(caveats).toMatchObject([{ kind: "runaway", handler: "Worker.run" }]);
     expect(caveats[0]?.summary).toContain("run({ times: 1e+300 })");
-    // Termination skips `finally` blocks, which must leave neither the traps nor the encoder engaged.
+    // Termination skips `finally` blocks, but must not leave the host traps or the encoder active.
     expect(Date.now()).toBeGreaterThan(0);
     expect(verify(finish, finish).verdict).toBe("refines");
   });

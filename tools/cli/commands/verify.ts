@@ -44,7 +44,7 @@ interface VerifyCommandOptions extends OutputOptions {
   readonly replay?: string;
 }
 
-/** What a kept run has already. */
+/** A saved counterexample already determines these options. */
 const CONFLICTS_WITH_REPLAY = [
   "workload",
   "seeds",
@@ -60,7 +60,7 @@ const CONFLICTS_WITH_REPLAY = [
   "seconds",
 ];
 
-/** What is of single runs. */
+/** These options apply only to sampled runs. */
 const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
 
 export function declareVerify(program: Command, run: Run): void {
@@ -109,7 +109,7 @@ export function declareVerify(program: Command, run: Run): void {
         CONFLICTS_WITH_EXACT,
       ),
     )
-    .option("--crashes <n>", "with --exact: maximum number of node crashes and restarts", wholeNumber(0, MOST_CRASHES))
+    .option("--crashes <n>", "with --exact: maximum number of node crashes and restarts", wholeNumber(0, MAX_CRASHES))
     .option("--seconds <n>", "with --exact: time limit in seconds", wholeNumber(1), 60)
     .option("--shrink <n>", "maximum number of runs for shrinking a counterexample", wholeNumber(0), 1000)
     .option("--save <file>", "write the counterexample to a file that --replay reads")
@@ -174,7 +174,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
 
   const primary = await verifyWith(first);
   const verified = [primary];
-  // A seed names one run of one workload.
+  // A seed identifies one run of one workload.
   for (const workload of seed === undefined ? others : []) {
     if (verified.some(({ violations }) => violations.length > 0)) break;
     verified.push(await verifyWith(workload));
@@ -262,12 +262,12 @@ function checkRouting(
   return findUnstableRoute(folder, source.spec, source.modules);
 }
 
-/** Why a cycle is one stands beside the diagram, by the numbers in it. */
+/** Drops the trace of a cycle, because the diagram already explains each edge. */
 function withoutCycleTrace(problem: Problem): Problem {
   return problem.kind === "cycle" ? { ...problem, trace: [] } : problem;
 }
 
-/** The command that shows a run again, less its seed. */
+/** Returns the command that reproduces a run, without its `--seed`. */
 function commandFor(folder: string, options: VerifyCommandOptions): string {
   const { faults, clients, operations, partitions, scheduler, workload } = options;
   const settings = Object.entries({ workload, clients, operations, partitions, scheduler });
@@ -279,7 +279,7 @@ function commandFor(folder: string, options: VerifyCommandOptions): string {
 }
 
 const PROGRESS_STEP = 50;
-/** Generated clients may provoke endless exchanges. Beside another workload, such runs are cut off early. */
+/** The step limit for workloads after the first. Generated clients may provoke endless exchanges. */
 const FURTHER_STEPS = 6000;
-/** More take longer than anybody waits. */
-const MOST_CRASHES = 10;
+/** With more crashes, the state space is too large to explore. */
+const MAX_CRASHES = 10;

@@ -1,11 +1,14 @@
-/** What `riven build` prints about its verification, besides diagnostics. */
 import type { VerifiedOutput } from "../../build/verifyOutput.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import type { Context } from "../context.ts";
 import { hasGaps, renderReach } from "./renderReach.ts";
 
-/** @param verified Undefined when `--no-verify` skipped the verification. */
+/**
+ * Returns the text and JSON that `riven build` prints about its verification, apart from diagnostics.
+ *
+ * @param verified Undefined when `--no-verify` skipped the verification.
+ */
 export function describeVerification(
   verified: VerifiedOutput | undefined,
   { colours, io }: Context,

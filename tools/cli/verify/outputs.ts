@@ -1,4 +1,4 @@
-/** The files that `riven verify` writes about a counterexample, when it is asked to. */
+/** The files that `riven verify` can write for a counterexample. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import type { SystemDefinition } from "../../../runtime/index.ts";
@@ -12,7 +12,7 @@ import type { Io } from "../io.ts";
 import { rewrittenFile, systemFile } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
 
-/** As on the command line. */
+/** Paths as given on the command line. */
 export interface OutputOptions {
   readonly save?: string;
   readonly saveTest?: string;
@@ -20,22 +20,22 @@ export interface OutputOptions {
 }
 
 export interface WrittenFile {
-  readonly what: "counterexample" | "test" | "picture";
+  readonly kind: "counterexample" | "test" | "diagram";
   /** Relative to the working directory. */
   readonly file: string;
 }
 
-/** Says at once what cannot be written in the end. */
+/** Rejects invalid output paths before the verification starts. */
 export function checkOutputs({ save, saveTest, svg }: OutputOptions, cwd: string): void {
   for (const file of [save, saveTest, svg]) if (file !== undefined) checkTarget(file, cwd);
   if (saveTest !== undefined && !/\.[mc]?ts$/.test(saveTest))
     throw new UsageError(
-      `${saveTest} is no name for a TypeScript file.`,
+      `${saveTest} is not a TypeScript file name.`,
       "Name it like voting.test.ts, so that Jest finds it.",
     );
 }
 
-/** @throws Mistake when a file cannot be written for want of its folder, or is one. */
+/** @throws UsageError if `file` is a folder, or its parent folder does not exist. */
 export function checkTarget(file: string, cwd: string): void {
   const path = resolve(cwd, file);
   if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
@@ -44,7 +44,7 @@ export function checkTarget(file: string, cwd: string): void {
 }
 
 export interface ReportedCounterexample {
-  /** Of the protocol. Absolute. */
+  /** The absolute path of the protocol's folder. */
   readonly folder: string;
   readonly workload: WorkloadName;
   readonly system: SystemDefinition;
@@ -52,17 +52,21 @@ export interface ReportedCounterexample {
   readonly diagram: Diagram | undefined;
 }
 
-/** Writes all that was asked for, or nothing. */
-export function writeOutputs(options: OutputOptions, reported: ReportedCounterexample, { cwd }: Io): readonly WrittenFile[] {
+/** Writes all requested files, or none of them. */
+export function writeOutputs(
+  options: OutputOptions,
+  reported: ReportedCounterexample,
+  { cwd }: Io,
+): readonly WrittenFile[] {
   const { save, saveTest, svg } = options;
   const { folder, workload, counterexample, diagram, system } = reported;
   if (svg !== undefined && diagram === undefined)
-    throw new UsageError("There is no picture of a run that was cut short.", "Leave out --svg.");
-  const files: { readonly what: WrittenFile["what"]; readonly file: string; readonly text: string }[] = [];
+    throw new UsageError("A run that was aborted by a host call has no diagram.", "Omit --svg.");
+  const files: { readonly kind: WrittenFile["kind"]; readonly file: string; readonly text: string }[] = [];
   if (save !== undefined) {
     const protocol = withSlashes(relative(dirname(resolve(cwd, save)), folder)) || ".";
     files.push({
-      what: "counterexample",
+      kind: "counterexample",
       file: save,
       text: printCounterexampleFile({ ...counterexample, protocol, workload }),
     });
@@ -75,15 +79,15 @@ export function writeOutputs(options: OutputOptions, reported: ReportedCounterex
       rewrittenModule: moduleOf(rewrittenFile(folder)),
       roleModules: system.generated?.modules?.map(moduleOf) ?? [],
     };
-    files.push({ what: "test", file: saveTest, text: printJestTest({ counterexample, system, ...modules }) });
+    files.push({ kind: "test", file: saveTest, text: printJestTest({ counterexample, system, ...modules }) });
   }
   if (svg !== undefined && diagram !== undefined)
-    files.push({ what: "picture", file: svg, text: renderDiagramAsSvg(diagram) });
+    files.push({ kind: "diagram", file: svg, text: renderDiagramAsSvg(diagram) });
   writeFiles(files.map(({ file, text }) => ({ path: resolve(cwd, file), text })));
-  return files.map(({ what, file }) => ({ what, file: shown(resolve(cwd, file), cwd) }));
+  return files.map(({ kind, file }) => ({ kind, file: shown(resolve(cwd, file), cwd) }));
 }
 
-/** All of them, by absolute paths, or none. */
+/** Writes all files or none. Paths are absolute. */
 export function writeFiles(files: readonly { readonly path: string; readonly text: string }[]): void {
   try {
     replaceFiles("", files);
@@ -92,7 +96,7 @@ export function writeFiles(files: readonly { readonly path: string; readonly tex
   }
 }
 
-/** What stands at the end of relative imports in this project: as the emitted files have it, which learnt it from the author. */
+/** Returns the extension of relative imports in this project. The emitted files follow the author's convention. */
 function importEnding(folder: string): ImportEnding {
   const text = readFileSync(rewrittenFile(folder), "utf8");
   return endingOf(/from "(\.\/[^"]*)";/.exec(text)?.[1] ?? "");
@@ -102,7 +106,7 @@ function withSlashes(path: string): string {
   return path.split(sep).join("/");
 }
 
-/** The counterexample in a file, and the folder of its protocol. */
+/** @throws UsageError if `file` does not exist or is not a regular file. */
 export function readTextFile(file: string, cwd: string): string {
   const path = resolve(cwd, file);
   const stats = statSync(path, { throwIfNoEntry: false });

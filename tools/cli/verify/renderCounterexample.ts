@@ -1,4 +1,4 @@
-/** A counterexample for people: the diagram of both runs, and the code that it speaks of. */
+/** Renders a counterexample for the terminal: the diagram of both runs, and the handlers involved. */
 import { codeFrameColumns } from "@babel/code-frame";
 import { count, indented, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Diagram, RunSetup, ShrinkEffort } from "../../verify/index.ts";
@@ -7,7 +7,7 @@ import type { InvolvedFragment, InvolvedHandler, SourceLocation } from "./source
 
 export interface CounterexampleView {
   readonly setup: RunSetup;
-  /** Undefined when it was read from a file. */
+  /** Undefined when the counterexample was read from a file. */
   readonly effort: ShrinkEffort | undefined;
   readonly diagram: Diagram | undefined;
   readonly handlers: readonly InvolvedHandler[];
@@ -16,15 +16,15 @@ export interface CounterexampleView {
 export interface CounterexampleStyle {
   readonly colours: Colours;
   readonly width: number;
-  /** How a file is called in front of people, and what is in it. */
+  /** Returns the path to display for a file. */
   readonly name: (file: string) => string;
   readonly text: (file: string) => string | undefined;
 }
 
-/** Longer handlers are shown from where they begin. */
+/** Longer handlers are truncated to their first lines. */
 const LONGEST_FRAME = 16;
-/** Nobody looks up more places than this; the numbers in the diagram name the rest. */
-const MOST_HANDLERS = 6;
+/** Further handlers appear only in the diagram. */
+const MAX_HANDLERS = 6;
 
 export function renderCounterexample(view: CounterexampleView, style: CounterexampleStyle): string {
   const { setup, effort, diagram, handlers } = view;
@@ -32,15 +32,15 @@ export function renderCounterexample(view: CounterexampleView, style: Counterexa
   return [
     colours.dim(wrap(describeSize(setup, effort))),
     ...(diagram === undefined ? [] : [renderDiagramAsText(diagram, { width, colours })]),
-    ...handlers.slice(0, MOST_HANDLERS).map((handler) => renderHandler(handler, style)),
+    ...handlers.slice(0, MAX_HANDLERS).map((handler) => renderHandler(handler, style)),
   ].join("\n\n");
 }
 
 function describeSize({ clients, operations, partitions, faults }: RunSetup, effort: ShrinkEffort | undefined): string {
-  const asked =
-    `${count(clients, "client")}, ${count(operations, "operation")} ${clients === 1 ? "" : "of each"}`.trim();
+  const workload =
+    `${count(clients, "client")}, ${count(operations, "operation")} ${clients === 1 ? "" : "each"}`.trim();
   const setup = [
-    asked,
+    workload,
     ...(partitions === undefined ? [] : [count(partitions, "partition")]),
     faults === false ? "no faults" : "with faults",
   ].join(", ");
@@ -51,9 +51,9 @@ function describeSize({ clients, operations, partitions, faults }: RunSetup, eff
 
 function renderHandler({ numbers, original, fragments }: InvolvedHandler, style: CounterexampleStyle): string {
   const { colours } = style;
-  const who = numbers.map((number) => `(${String(number)})`).join(" ");
+  const label = numbers.map((number) => `(${String(number)})`).join(" ");
   return [
-    `${colours.bold(who)} ${original === undefined ? "a handler that is not in the folder of the protocol" : renderPlace(original, style)}`,
+    `${colours.bold(label)} ${original === undefined ? "a handler declared outside the protocol's folder" : renderPlace(original, style)}`,
     ...fragments.map((fragment) => indented(renderFragment(fragment, style), "  ")),
   ].join("\n\n");
 }
@@ -61,7 +61,7 @@ function renderHandler({ numbers, original, fragments }: InvolvedHandler, style:
 function renderFragment({ place, from }: InvolvedFragment, style: CounterexampleStyle): string {
   const lines =
     from && (from[0] === from[1] ? `line ${String(from[0])}` : `lines ${String(from[0])} to ${String(from[1])}`);
-  const origin = lines === undefined ? "" : style.colours.dim(`, made of ${lines}`);
+  const origin = lines === undefined ? "" : style.colours.dim(`, generated from ${lines}`);
   return renderPlace(place, style, `runs as `, origin);
 }
 
@@ -75,7 +75,7 @@ function renderPlace(
   const source = text(file);
   if (source === undefined) return heading;
   const shown = Math.min(endLine, line + LONGEST_FRAME - 1);
-  const cut = source.split(/\r?\n/).slice(0, shown).join("\n");
+  const excerpt = source.split(/\r?\n/).slice(0, shown).join("\n");
   const options = { linesAbove: 0, linesBelow: shown - line, highlightCode: colours.isColorSupported };
-  return `${heading}\n${codeFrameColumns(cut, { start: { line } }, { ...options, forceColor: colours.isColorSupported })}`;
+  return `${heading}\n${codeFrameColumns(excerpt, { start: { line } }, { ...options, forceColor: colours.isColorSupported })}`;
 }

@@ -1,4 +1,4 @@
-/** What exact verification says, for people. */
+/** Renders the result of `riven verify --exact` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { ContainmentCounterexample, ExactCheck, ExactVerification } from "../../verify/index.ts";
 import { renderRejected } from "./renderReach.ts";
@@ -14,7 +14,7 @@ export function renderExact(
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green(rejected === undefined ? "verified" : "partly verified")} ${colours.bold(system)}: whatever the rewritten system can show, the original can.`,
+        `${colours.green(rejected === undefined ? "verified" : "partly verified")} ${colours.bold(system)}: the rewritten system refines the original under every schedule.`,
         ...checks.map(renderCheck),
         ...renderRejected(rejected),
       ].join("\n");
@@ -22,15 +22,15 @@ export function renderExact(
       return last === undefined || found === undefined ? unverified : renderCounterexample(last, found, colours);
     case "bound reached":
       return [
-        `${unverified}: there is more than could be looked at. So far nothing is wrong.`,
+        `${unverified}: the search reached a bound without a violation.`,
         ...checks.map(renderCheck),
-        "What to do: give it more time, --seconds; or ask for fewer --clients or --operations.",
+        "help: raise --seconds, or use fewer --clients or --operations.",
       ].join("\n");
     case "nothing exercised":
       return [
-        wrap(`${unverified}: no operation completes on a rewritten path, so nothing was shown.`),
+        wrap(`${unverified}: no operation completes on a rewritten path.`),
         wrap(
-          "What to do: see to it that the clients of run.ts issue operations that complete, and that reach several parts of a node: more --operations, or more keys.",
+          "help: make the clients of run.ts issue operations that complete and reach several instances of a node. Try more --operations or more keys.",
         ),
         ...renderRejected(rejected),
       ].join("\n");
@@ -39,16 +39,16 @@ export function renderExact(
 
 function renderCheck({ configuration, containment: { coverage, bound } }: ExactCheck): string {
   const { pairs, rewrittenStates, originalStates, largestSet, depth } = coverage;
-  const much = `${count(rewrittenStates, "state")} against up to ${largestSet} of ${originalStates}, ${count(pairs, "pair")}`;
+  const size = `${count(rewrittenStates, "rewritten state")}, ${count(originalStates, "original state")} (at most ${largestSet} per history), ${count(pairs, "pair")}`;
   const extent =
     bound === undefined
       ? `all runs, up to ${count(depth, "step")}`
-      : `all runs of up to ${count(depth, "step")}, then ${bound}`;
-  return `  ${nameOf(configuration)}: ${extent}; ${much}`;
+      : `all runs of up to ${count(depth, "step")}, stopped at ${bound}`;
+  return `  ${nameOf(configuration)}: ${extent}; ${size}`;
 }
 
-function nameOf({ clients, operations, salt: spread }: ExactCheck["configuration"]): string {
-  return `${count(clients, "client")} with ${count(operations, "operation")}, keys spread in way ${spread + 1}`;
+function nameOf({ clients, operations, salt }: ExactCheck["configuration"]): string {
+  return `${count(clients, "client")} with ${count(operations, "operation")}, routing salt ${salt}`;
 }
 
 function renderCounterexample(
@@ -59,15 +59,18 @@ function renderCounterexample(
   const path = steps.map(({ description, event }, i) =>
     [
       wrap(`${i + 1}. ${description}`, "  ", "     "),
-      ...(event === undefined ? [] : [colours.dim(wrap(`seen: ${event}`, "     ", "       "))]),
+      ...(event === undefined ? [] : [colours.dim(wrap(`event: ${event}`, "     ", "       "))]),
     ].join("\n"),
   );
   return [
     `${colours.red("violated")} ${colours.bold(kind)}, ${nameOf(configuration)}\n${wrap(summary)}`,
     path.join("\n"),
     instead.length === 0
-      ? "The original can show nothing any more."
-      : ["The original can show, instead:", ...instead.map((event) => wrap(`- ${event}`, "  ", "    "))].join("\n"),
-    "With so many clients and operations no run goes wrong in fewer steps.",
+      ? "The original can produce no further event."
+      : [
+          "The original can produce these events instead:",
+          ...instead.map((event) => wrap(`- ${event}`, "  ", "    ")),
+        ].join("\n"),
+    "This configuration has no shorter counterexample.",
   ].join("\n\n");
 }

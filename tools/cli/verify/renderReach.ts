@@ -3,9 +3,9 @@ import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
 
 /** More names than this are counted, not listed; `--json` has all of them. */
-const MOST_NAMES = 8;
+const MAX_NAMES = 8;
 
-/** Whether some handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
+/** Tests whether a handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
 export function hasGaps({
   unreachedHandlers,
   unreachedForwards,
@@ -22,10 +22,10 @@ export function hasGaps({
 /** Returns one indented item for each gap, failing handler and caveat. */
 export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly string[] {
   const unreached = (noun: string, names: readonly string[]): readonly string[] => {
-    const more = names.length > MOST_NAMES ? `, and ${String(names.length - MOST_NAMES)} more` : "";
+    const more = names.length > MAX_NAMES ? `, and ${String(names.length - MAX_NAMES)} more` : "";
     return names.length === 0
       ? []
-      : [`No run reached ${count(names.length, noun)}: ${names.slice(0, MOST_NAMES).join(", ")}${more}.`];
+      : [`No run reached ${count(names.length, noun)}: ${names.slice(0, MAX_NAMES).join(", ")}${more}.`];
   };
   const failing = reach.handlers
     .filter(({ failures }) => failures > 0)
@@ -56,6 +56,6 @@ function renderCaveat({ kind, handler, summary }: Caveat): string {
     case "host call":
       return `warning: Runs were discarded, because ${summary}`;
     case "assumption":
-      return `Runs were discarded in which generated clients led to this: ${summary}`;
+      return `Runs were discarded, because generated clients violated an assumption: ${summary}`;
   }
 }

@@ -1,53 +1,52 @@
-/** What verification says, for people. */
+/** Renders the result of `riven verify` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import type { Coverage, Problem, Verification, Violation, WorkloadName } from "../../verify/index.ts";
 import { hasGaps, renderReach } from "./renderReach.ts";
 
-interface Summary extends Omit<Verification, "seeds" | "isCutShort"> {
+interface Summary extends Omit<Verification, "seeds" | "endedEarly"> {
   /** The workloads after the first. `reach` and `caveats` include them, and `coverage` does not. */
   readonly further: readonly { readonly name: WorkloadName; readonly coverage: Coverage }[];
 }
 
 /**
- * @param command What shows a violation again, given its seed.
- * @param shown The first violation as it happened; empty when there is no more to say than what is wrong.
+ * @param command The command that reproduces a violation, without its `--seed`.
+ * @param details The diagram and code of the first violation, if available.
  */
 export function renderVerification(
   { verdict, violations, coverage, reach, caveats, further }: Summary,
   system: string,
   command: string,
   colours: Colours,
-  shown = "",
+  details = "",
 ): string {
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green(hasGaps(reach) ? "partly verified" : "verified")} ${colours.bold(system)}: ${runs(coverage.runs - coverage.idleRuns)} of the rewritten system, ` +
-          "and each could have been one of the original.",
+        `${colours.green(hasGaps(reach) ? "partly verified" : "verified")} ${colours.bold(system)}: the rewritten system refined the original in ${runs(coverage.runs - coverage.idleRuns)}.`,
         ...renderCoverage(coverage),
         ...further.map(renderFurther),
         ...renderReach(reach, caveats),
       ].join("\n");
     case "counterexample":
       return violations
-        .map((violation, i) => renderViolation(violation, i === 0 ? shown : "", command, colours))
+        .map((violation, i) => renderViolation(violation, i === 0 ? details : "", command, colours))
         .join("\n\n");
     case "bound reached":
       return [
         wrap(
-          `${colours.red("not verified")} ${colours.bold(system)}: ${runs(coverage.unfinishedRuns)} of ${coverage.runs} had not come to rest ` +
-            `when ${coverage.unfinishedRuns === 1 ? "it was" : "they were"} cut off, and so could not be judged. No other run was wrong.`,
+          `${colours.red("not verified")} ${colours.bold(system)}: ${runs(coverage.unfinishedRuns)} of ${coverage.runs} did not reach quiescence ` +
+            "within the step limit and could not be checked. The other runs had no violation.",
         ),
-        "What to do: see to it that nodes do not answer each other for ever; or ask for fewer operations, or allow for more steps.",
+        "help: check that the nodes do not exchange messages forever, or use fewer --operations.",
       ].join("\n\n");
     case "nothing exercised":
       return [
         wrap(
-          `${colours.red("not verified")} ${colours.bold(system)}: no run completed an operation on a rewritten path, so nothing was shown.`,
+          `${colours.red("not verified")} ${colours.bold(system)}: no run completed an operation on a rewritten path.`,
         ),
         wrap(
-          "What to do: see to it that the clients of run.ts issue operations that complete, and that reach several parts of a node: more --operations, or more keys.",
+          "help: make the clients of run.ts issue operations that complete and reach several instances of a node. Try more --operations or more keys.",
         ),
         renderReach(reach, caveats).join("\n"),
       ].join("\n\n");
@@ -63,7 +62,7 @@ function renderFurther({ name, coverage }: Summary["further"][number]): string {
 export function renderUnstableRoute({ handler, summary }: UnstableRoute, colours: Colours): string {
   return [
     `${colours.red("violated")} ${colours.bold("unstable routing")} of ${handler}\n${wrap(summary)}`,
-    "Compute the key from the message and from literals only. riven explain RVN433 tells more.",
+    "help: compute the key from the message and from literals only. See `riven explain RVN433`.",
   ].join("\n\n");
 }
 
@@ -79,14 +78,14 @@ function renderCoverage(coverage: Coverage): readonly string[] {
   } = coverage;
   return [
     `${completedOperations} of ${count(issuedOperations, "operation")} completed`,
-    `${count(activations, "activation")}, ${conflictingActivations} of them in conflict with another`,
-    `${count(forwards, "message")} between components of one node`,
+    `${count(activations, "activation")}, ${conflictingActivations} of them conflicting`,
+    `${count(forwards, "forward")} between components`,
     ...renderChannels(coverage),
     ...renderCoordination(coverage),
-    `${coverage.instancesTouched} of ${count(coverage.instances, "part")} of rewritten nodes took part`,
-    `${count(distinctTraces, "run")} differed from all others${distinctStates === undefined ? "" : `; all nodes together were in ${count(distinctStates, "state")}`}`,
+    `${coverage.instancesTouched} of ${count(coverage.instances, "instance")} of rewritten roles exercised`,
+    `${count(distinctTraces, "distinct trace")}${distinctStates === undefined ? "" : `, ${count(distinctStates, "distinct global state")}`}`,
     ...renderFaults(coverage),
-    ...(coverage.idleRuns === 0 ? [] : [`not counted: ${runs(coverage.idleRuns)} that showed nothing`]),
+    ...(coverage.idleRuns === 0 ? [] : [`${count(coverage.idleRuns, "idle run")} not counted`]),
   ].map((line) => `  ${line}`);
 }
 
@@ -95,14 +94,12 @@ function renderChannels({ channels, witnessRuns }: Coverage): readonly string[] 
   if (kinds.length === 0) return [];
   const { held, parked, stalled, repeated } = channels;
   return [
-    `of these ${kinds.map((kind) => `${channels[kind]} ${kind}`).join(", ")}; ` +
-      `${stalled} waited for earlier ones, ${repeated} came again`,
+    `channels: ${kinds.map((kind) => `${channels[kind]} ${kind}`).join(", ")}; ` +
+      `${stalled} stalled on a sequence gap, ${repeated} redelivered`,
     ...(held + parked === 0
       ? []
-      : [`${count(held, "message")} were held until forwards had been applied, ${parked} waited for their other half`]),
-    ...(witnessRuns === 0
-      ? []
-      : [`${runs(witnessRuns)} were another run of the original than the order of accesses suggests`]),
+      : [`${count(held, "message")} held until a forward was acknowledged, ${parked} parked`]),
+    ...(witnessRuns === 0 ? [] : [`${runs(witnessRuns)} needed a witness that reorders commutative activations`]),
   ];
 }
 
@@ -110,33 +107,33 @@ function renderCoordination({ coordination }: Coverage): readonly string[] {
   const { begun, decided, overlapping, repeated, stopped, merged } = coordination;
   if (begun === 0) return [];
   return [
-    `${count(decided, "message")} of ${begun} that all partitions handle were decided, ${overlapping} of them began before the last one was` +
-      (repeated === 0 ? "" : `, ${repeated} were said again after a crash`),
-    `${count(stopped, "message")} waited for that; ${merged} were put together from what the partitions sent`,
+    `${decided} of ${count(begun, "coordination round")} decided, ${overlapping} overlapping` +
+      (repeated === 0 ? "" : `, ${repeated} retransmitted after a crash`),
+    `${count(stopped, "message")} waited at a frozen partition, ${merged} merged from partition outputs`,
   ];
 }
 
 function renderFaults(coverage: Coverage): readonly string[] {
-  const { crashes, restarts: comebacks, replacements, losses, tornWrites, slowSyncs, networkPartitions: partitions, omissions } = coverage;
-  if (crashes + losses + slowSyncs + partitions === 0) return [];
+  const { crashes, restarts, replacements, losses, tornWrites, slowSyncs, networkPartitions, omissions } = coverage;
+  if (crashes + losses + slowSyncs + networkPartitions === 0) return [];
   return [
-    `${count(crashes, "process", "processes")} died and ${count(losses, "message")} got lost; ` +
-      `${count(comebacks, "node")} came back, ${count(replacements, "process", "processes")} alone`,
-    `${count(tornWrites, "write")} left a part of a record, ${count(slowSyncs, "sync")} took long; ` +
-      `${count(partitions, "partition")} of the network, ${count(omissions, "omission")} of all that somebody sent or was sent`,
+    `${count(crashes, "process crash", "process crashes")}, ${count(losses, "lost message")}, ` +
+      `${count(restarts, "node restart")}, ${count(replacements, "single-process restart")}`,
+    `${count(tornWrites, "torn write")}, ${count(slowSyncs, "slow sync")}, ` +
+      `${count(networkPartitions, "network partition")}, ${count(omissions, "omission fault")}`,
   ];
 }
 
-function renderViolation(violation: Violation, shown: string, command: string, colours: Colours): string {
+function renderViolation(violation: Violation, details: string, command: string, colours: Colours): string {
   const { seed } = violation;
   return [
     renderProblem(violation, `in the run of seed ${seed}`, colours),
-    ...(shown === "" ? [] : [shown]),
-    colours.dim(`${command} --seed ${seed} shows it again.`),
+    ...(details === "" ? [] : [details]),
+    colours.dim(`To reproduce: ${command} --seed ${seed}`),
   ].join("\n\n");
 }
 
-/** @param where In which run. */
+/** @param where Identifies the run, for example "in the run of seed 7". */
 export function renderProblem({ kind, summary, trace }: Problem, where: string, colours: Colours): string {
   return [
     `${colours.red("violated")} ${colours.bold(kind)} ${where}\n${wrap(summary)}`,

@@ -1,4 +1,4 @@
-/** `riven verify --replay FILE`: a counterexample that was kept, shown again. */
+/** `riven verify --replay FILE`: replays a saved counterexample. */
 import { dirname, resolve } from "node:path";
 import { wrap } from "../../../plugin/diagnostics/index.ts";
 import { parseCounterexampleFile, type CounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
@@ -12,7 +12,7 @@ import { checkOutputs, readTextFile, type OutputOptions } from "./outputs.ts";
 import { renderProblem } from "./renderVerification.ts";
 import { reportCounterexample } from "./reportCounterexample.ts";
 
-/** @param folder The folder of the protocol, when it is not the one that the file names. */
+/** @param folder Overrides the protocol folder that the file names. */
 export async function replayFile(
   file: string,
   folder: string | undefined,
@@ -63,7 +63,7 @@ export async function replayFile(
   };
 }
 
-/** @throws Mistake when there is no such file, or it holds something else. */
+/** @throws UsageError if the file does not exist or is not a counterexample. */
 export function readCounterexample(file: string, cwd: string): CounterexampleFile {
   const text = readTextFile(file, cwd);
   try {

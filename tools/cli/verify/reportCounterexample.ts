@@ -1,4 +1,3 @@
-/** What the command line says about one counterexample, and what it writes. */
 import type { Context } from "../context.ts";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
@@ -14,7 +13,7 @@ import { renderCounterexample } from "./renderCounterexample.ts";
 import { involvedHandlers, type SourceLocation } from "./sourceLocations.ts";
 
 export interface ReportOptions extends OutputOptions {
-  /** Of the protocol. Absolute. */
+  /** The absolute path of the protocol's folder. */
   readonly folder: string;
   readonly workload: WorkloadName;
   readonly system: SystemDefinition;
@@ -24,19 +23,22 @@ export interface ReportOptions extends OutputOptions {
 }
 
 export interface Report {
-  /** As it was when it was shown. */
+  /** The problem that the replay found, which may differ from the saved one. */
   readonly problem: Problem;
   readonly text: string;
-  /** For programs. Plain data. */
+  /** The data for `--json`. */
   readonly result: object;
 }
 
-/** Undefined when nothing is wrong with that run any more. Nothing is written then. */
+/**
+ * Replays a counterexample, renders it and writes the requested files. Returns undefined, and writes nothing, if the
+ * run no longer fails.
+ */
 export function reportCounterexample(options: ReportOptions, { io, colours }: Context): Report | undefined {
   const { folder, system, rewritten, counterexample, effort } = options;
-  const again = explainCounterexample({ system, rewritten }, counterexample);
-  if (again === undefined) return undefined;
-  const { problem, diagram, involved, run } = again;
+  const explained = explainCounterexample({ system, rewritten }, counterexample);
+  if (explained === undefined) return undefined;
+  const { problem, diagram, involved, run } = explained;
   const handlers = run === undefined ? [] : involvedHandlers(folder, involved, run);
   const sources = sourceFiles(folder, io.cwd);
   const text = renderCounterexample(
@@ -73,5 +75,5 @@ export function reportCounterexample(options: ReportOptions, { io, colours }: Co
 const DEFAULT_WIDTH = 100;
 
 function printWritten(written: readonly WrittenFile[]): readonly string[] {
-  return written.length === 0 ? [] : [written.map(({ what, file }) => `wrote the ${what} to ${file}`).join("\n")];
+  return written.length === 0 ? [] : [written.map(({ kind, file }) => `wrote the ${kind} to ${file}`).join("\n")];
 }

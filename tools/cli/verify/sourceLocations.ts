@@ -1,4 +1,4 @@
-/** The code that a counterexample speaks of: the author's handlers, and what became of them. */
+/** Locates the handlers of a counterexample in the author's source and in the generated components. */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { eachMapping, TraceMap } from "@jridgewell/trace-mapping";
@@ -7,32 +7,31 @@ import type { Activation, SimulatedRun } from "../../simulator/index.ts";
 import { OUTPUT_FOLDER } from "../../../plugin/internal.ts";
 import { findMethod } from "../../viz/findMethod.ts";
 
-/** A method, and where it is. */
+/** The location of a method. */
 export interface SourceLocation {
-  /** `LeaderCollector.voted` */
+  /** For example `LeaderCollector.voted`. */
   readonly name: string;
-  /** Absolute. */
+  /** An absolute path. */
   readonly file: string;
   readonly line: number;
   readonly endLine: number;
 }
 
-/** A handler that somebody has to look at. */
 export interface InvolvedHandler {
-  /** The activations of it, by their numbers in the diagram. */
+  /** The diagram numbers of the handler's activations. */
   readonly numbers: readonly number[];
-  /** As the author wrote it; undefined when it is nowhere in the folder of the protocol. */
+  /** Undefined when the handler is declared outside the protocol's folder. */
   readonly original: SourceLocation | undefined;
   readonly fragments: readonly InvolvedFragment[];
 }
 
 export interface InvolvedFragment {
   readonly place: SourceLocation;
-  /** The lines of the author that it was made of, in the file of the original handler. */
+  /** The lines of the original handler's file from which the fragment was generated. */
   readonly from: readonly [first: number, last: number] | undefined;
 }
 
-/** @param folder The folder of the protocol. Absolute. */
+/** Groups activations by handler and locates their code. `folder` is the absolute path of the protocol. */
 export function involvedHandlers(
   folder: string,
   involved: ReadonlyMap<number, Activation>,
@@ -74,10 +73,10 @@ function fragmentOf(
   original: SourceLocation | undefined,
 ): readonly InvolvedFragment[] {
   const place = files.find(files.emitted, componentClass, handler);
-  return place === undefined ? [] : [{ place, from: original && files.linesBehind(place, original.file) }];
+  return place === undefined ? [] : [{ place, from: original && files.sourceLinesOf(place, original.file) }];
 }
 
-/** The TypeScript of a protocol, by path: what its author wrote, and what was emitted. */
+/** The TypeScript files of a protocol, both authored and emitted. */
 class SourceFolder {
   readonly authored: readonly string[];
   readonly emitted: readonly string[];
@@ -93,9 +92,9 @@ class SourceFolder {
     this.authored = all.filter((path) => !path.startsWith(`${output}${sep}`));
   }
 
-  /** A method of a class, or of the class that it inherits the method from. */
+  /** Finds a method in its class or in the superclass that declares it. */
   find(files: readonly string[], owner: NodeClass | SourceClass, method: string): SourceLocation | undefined {
-    for (const { name } of classesThatHave(owner, method)) {
+    for (const { name } of declaringClasses(owner, method)) {
       for (const file of files) {
         const place = findMethod(this.text(file), name, method);
         if (place !== undefined) return { name: `${name}.${method}`, file, ...place };
@@ -104,8 +103,8 @@ class SourceFolder {
     return undefined;
   }
 
-  /** The lines of the author's file that an emitted method was made of, as far as its source map knows. */
-  linesBehind({ file, line, endLine }: SourceLocation, original: string): readonly [number, number] | undefined {
+  /** Returns the range of lines in `original` that an emitted method maps to, according to its source map. */
+  sourceLinesOf({ file, line, endLine }: SourceLocation, original: string): readonly [number, number] | undefined {
     const map = this.text(`${file}.map`);
     if (map === "") return undefined;
     const lines: number[] = [];
@@ -119,7 +118,7 @@ class SourceFolder {
   text(file: string): string {
     const known = this.#texts.get(file);
     if (known !== undefined) return known;
-    const text = readOrNothing(file);
+    const text = readOrEmpty(file);
     this.#texts.set(file, text);
     return text;
   }
@@ -127,8 +126,8 @@ class SourceFolder {
 
 type SourceClass = abstract new (...args: never[]) => object;
 
-/** Those that declare the method themselves: a class, then those that it extends. */
-function classesThatHave(owner: SourceClass, method: string): readonly { readonly name: string }[] {
+/** Lists the classes in the prototype chain that declare `method`, most derived first. */
+function declaringClasses(owner: SourceClass, method: string): readonly { readonly name: string }[] {
   const found: { readonly name: string }[] = [];
   let prototype: unknown = owner.prototype;
   while (typeof prototype === "object" && prototype !== null && prototype !== Object.prototype) {
@@ -139,8 +138,8 @@ function classesThatHave(owner: SourceClass, method: string): readonly { readonl
   return found;
 }
 
-/** A file that is not there any more is a place that is not shown. */
-function readOrNothing(file: string): string {
+/** Returns "" for an unreadable file, so that the report only omits its location. */
+function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch {

@@ -15,7 +15,7 @@ export interface ExactCommandOptions {
   readonly seconds: number;
 }
 
-/** `riven verify --exact`: all schedules of small configurations, instead of many of large ones. */
+/** Runs `riven verify --exact`, which model checks small configurations. */
 export async function runExactVerification(
   folder: string,
   options: ExactCommandOptions,

@@ -1,11 +1,10 @@
-/** Adds up what runs have exercised. */
+/** Accumulates the coverage of a series of runs. */
 import { type DeployedInstance, type Deployment, printInstance } from "../../../runtime/index.ts";
 import type { Activation, ChannelCounts, CoordinationCounts, SimulatedRun } from "../../simulator/index.ts";
 import { DistinctStates } from "../refinement/distinctStates.ts";
 import type { SchedulerName } from "../portfolio.ts";
 import type { Coverage } from "../verdict.ts";
 
-/** What judging a run has told about it. */
 interface VerdictCounts {
   readonly conflictingActivations: number;
   readonly neededWitness: boolean;
@@ -53,23 +52,23 @@ export class CoverageCounter {
   #slowSyncs = 0;
   #partitions = 0;
   #omissions = 0;
-  /** Of the runs of the original that were found; undefined when they are not counted. */
+  /** Counts the global states of the replayed original. Undefined when counting is off. */
   readonly states: DistinctStates | undefined;
   readonly #traces = new Set<string>();
   readonly #touched = new Set<string>();
-  /** By their names, for each way of spreading keys has instances of its own. */
-  readonly #parts: ReadonlySet<string>;
+  /** Instances are identified by name, because each routing salt has its own deployment. */
+  readonly #instances: ReadonlySet<string>;
   readonly #names = new Map<DeployedInstance, string | undefined>();
   readonly #paths = new Set<string>();
 
   constructor(deployment: Deployment, countsStates: boolean) {
     this.states = countsStates ? new DistinctStates() : undefined;
-    this.#parts = new Set(
+    this.#instances = new Set(
       deployment.instances.filter((instance) => isRewritten(deployment, instance)).map(printInstance),
     );
   }
 
-  /** Of a run that was cut off nothing counts but that it was. */
+  /** Records a run that reached the step limit. Such a run contributes only its steps. */
   addUnfinished({ steps }: SimulatedRun, scheduler: SchedulerName): void {
     this.#runs++;
     this.#unfinished++;
@@ -110,7 +109,7 @@ export class CoverageCounter {
   #addPath({ handler, fragments }: Activation): void {
     let path = "";
     for (const { instance } of fragments) {
-      const name = this.#partName(instance);
+      const name = this.#instanceName(instance);
       if (name === undefined) continue;
       this.#touched.add(name);
       path += ` ${instance.component}`;
@@ -118,16 +117,15 @@ export class CoverageCounter {
     if (path !== "") this.#paths.add(`${fragments[0]?.instance.role ?? ""}.${handler}${path}`);
   }
 
-  /** The name of an instance, if it is of a rewritten role. */
-  #partName(instance: DeployedInstance): string | undefined {
+  /** Returns the name of an instance, or undefined if its role is not rewritten. */
+  #instanceName(instance: DeployedInstance): string | undefined {
     if (!this.#names.has(instance)) {
       const name = printInstance(instance);
-      this.#names.set(instance, this.#parts.has(name) ? name : undefined);
+      this.#names.set(instance, this.#instances.has(name) ? name : undefined);
     }
     return this.#names.get(instance);
   }
 
-  /** The numbers so far. */
   get coverage(): Coverage {
     return {
       runs: this.#runs,
@@ -154,36 +152,36 @@ export class CoverageCounter {
       distinctTraces: this.#traces.size,
       distinctStates: this.states?.count,
       instancesTouched: this.#touched.size,
-      instances: this.#parts.size,
+      instances: this.#instances.size,
       pathsTaken: this.#paths.size,
     };
   }
 }
 
 /**
- * Whether a run shows anything: operations completed and, in a system that was rewritten, several parts of one node
- * (or a rewritten node that has one part only) handled messages.
+ * Tests whether a run exercised nothing. A run counts only if an operation completed and, in a rewritten system, two
+ * instances of one rewritten node (or its only instance) handled messages.
  */
 export function isIdle(run: SimulatedRun): boolean {
   const { deployment, activations } = run;
-  // Generated clients cannot tell when an operation is complete, and one-way messages never are.
+  // Generated clients cannot tell when an operation is complete, and one-way messages never complete.
   if ((deployment.system.generated === undefined ? run.operations.completed : activations.length) === 0) return true;
   const rewritten = deployment.instances.filter((instance) => isRewritten(deployment, instance));
   if (rewritten.length === 0) return false;
-  const parts = new Map(rewritten.map(({ node }) => [node, new Set<DeployedInstance>()]));
+  const usedByNode = new Map(rewritten.map(({ node }) => [node, new Set<DeployedInstance>()]));
   for (const { fragments } of activations)
-    for (const { instance } of fragments) parts.get(instance.node)?.add(instance);
-  return ![...parts].some(
-    ([node, used]) => used.size >= Math.min(2, rewritten.filter((part) => part.node === node).length),
+    for (const { instance } of fragments) usedByNode.get(instance.node)?.add(instance);
+  return ![...usedByNode].some(
+    ([node, used]) => used.size >= Math.min(2, rewritten.filter((each) => each.node === node).length),
   );
 }
 
-/** Whether the role of an instance runs in another form than it was written. */
+/** Tests whether the role of an instance is deployed in rewritten form. */
 export function isRewritten(deployment: Deployment, { role }: Pick<DeployedInstance, "role">): boolean {
   const deployed = deployment.roles.get(role);
   if (deployed === undefined || deployed.external) return false;
   const { components, roleClass } = deployed;
-  return components.length > 1 || components.some((part) => part.partitions > 1 || part.componentClass !== roleClass);
+  return components.length > 1 || components.some((each) => each.partitions > 1 || each.componentClass !== roleClass);
 }
 
 function addUp<Name extends string>(

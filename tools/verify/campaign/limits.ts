@@ -1,5 +1,5 @@
-/** How large a system may be that is simulated: by mistake one asks for more than memory can hold. */
+/** Upper bounds on a simulated system, so that a mistyped option cannot exhaust memory. */
 export const MAX_CLIENTS = 64;
 export const MAX_OPERATIONS = 1000;
-/** Of one component; more than any machine has processes for. */
+/** Per component. */
 export const MAX_PARTITIONS = 256;

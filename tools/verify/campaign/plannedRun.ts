@@ -1,4 +1,4 @@
-/** The simulated run that a seed stands for: what is deployed, and who decides. */
+/** Maps a seed to a simulated run: its deployment and its scheduler. */
 import { deploy, type Deployment } from "../../../runtime/index.ts";
 import type { SimulationOptions } from "../../simulator/index.ts";
 import { schedulerOf, createScheduler, type SchedulerName } from "../portfolio.ts";
@@ -6,26 +6,26 @@ import { saltRouting } from "./saltRouting.ts";
 import type { VerifyOptions } from "./verifySystem.ts";
 
 export interface PlannedRun {
-  /** The run of the rewritten system. Its scheduler is fresh, and chooses once. */
+  /** The scheduler in these options is stateful, so they serve for one run only. */
   readonly simulation: SimulationOptions;
   readonly scheduler: SchedulerName;
 }
 
 export interface PlannedRuns {
-  /** The system as written, deployed for the same clients. */
+  /** The original system, deployed with the same clients. */
   readonly original: Deployment;
-  /** The rewritten system, deployed as in some run. */
+  /** The rewritten system, deployed with salt 0. */
   readonly deployment: Deployment;
   schedulerOf(seed: number): SchedulerName;
   planRun(seed: number): PlannedRun;
 }
 
-/** Each seed spreads the keys over the partitions in one of these ways. */
+/** Each seed selects one of these salts, which determines how keys map to partitions. */
 const SALTS = [0, 1, 2, 3, 4, 5, 6, 7];
 
-/** @throws Error when the rewritten system does not fit the original. */
+/** @throws Error if the rewritten system does not match the original's roles. */
 export function planRuns(options: VerifyOptions): PlannedRuns {
-  const { system, rewritten, partitions, flaws, maxSteps } = options;
+  const { system, rewritten, partitions, interceptor, maxSteps } = options;
   const clients = options.clients ?? system.simulation?.clients ?? 2;
   const operations = options.operations ?? system.simulation?.operations ?? 4;
   const faults = options.faults ?? system.simulation?.faults ?? false;
@@ -33,10 +33,10 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
     deploy(system, { rewritten: rewritten && saltRouting(rewritten, salt), clients, partitions }),
   );
   const original = deploy(system, { clients, schema: deployments[0]?.schema });
-  const common = { operations, faults, flaws, maxSteps };
-  const asked = options.scheduler ?? "portfolio";
+  const common = { operations, faults, interceptor, maxSteps };
+  const requested = options.scheduler ?? "portfolio";
   const schedulerFor = (seed: number): SchedulerName =>
-    asked === "portfolio" ? schedulerOf(seed, system.generated !== undefined) : asked;
+    requested === "portfolio" ? schedulerOf(seed, system.generated !== undefined) : requested;
   return {
     original,
     schedulerOf: schedulerFor,

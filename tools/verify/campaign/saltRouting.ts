@@ -1,9 +1,9 @@
 import type { HandlerRoute, RewrittenSystem, RoleRoutes } from "../../../runtime/index.ts";
 
 /**
- * The same system with keys spread over the partitions in another way. Which keys share a partition is an accident of
- * the hash and of the ids in use: a rewrite that is right only for some of these accidents is wrong. Equal keys still
- * meet, and salt 0 changes nothing.
+ * Returns the same system with a different mapping of keys to partitions. The hash function and the ids in use decide
+ * which keys share a partition, and a correct rewrite must not depend on that. Equal keys still reach the same
+ * partition. Salt 0 changes nothing.
  */
 export function saltRouting(rewritten: RewrittenSystem, salt: number): RewrittenSystem {
   if (salt === 0) return rewritten;

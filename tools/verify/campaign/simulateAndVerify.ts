@@ -18,13 +18,13 @@ import type { Caveat, Problem } from "../verdict.ts";
 import { verifyRun, type RunVerdict } from "../refinement/verifyRun.ts";
 
 export interface RunOutcome {
-  /** Undefined when code asked the host for the time or a random value. */
+  /** Undefined when a host call, such as reading the clock, aborted the run. */
   readonly run: SimulatedRun | undefined;
   /** Undefined when the run was not compared with the original, or the comparison says nothing about the rewrite. */
   readonly verdict?: RunVerdict;
   readonly problem: Problem | undefined;
   readonly caveat?: Omit<Caveat, "seed">;
-  /** Whether the watchdog ended an activation, which makes the run expensive to repeat. */
+  /** True if the watchdog ended an activation, which makes the run expensive to repeat. */
   readonly ranAway: boolean;
 }
 
@@ -74,7 +74,7 @@ function compare(run: SimulatedRun, { original, observer, states }: SimulateAndV
     const summary = describeActivation(run, unbounded, undefined, Infinity);
     return { run, problem: undefined, caveat: { kind: "runaway", handler, summary }, ranAway: true };
   }
-  if (isGenerated && problem?.kind === "promise") {
+  if (isGenerated && problem?.kind === "assumption") {
     const caveat = { kind: "assumption", handler: problem.handler ?? "", summary: problem.summary } as const;
     return { run, problem: undefined, caveat, ranAway };
   }
@@ -88,7 +88,7 @@ function ranAwayIn({ failure }: { readonly failure: { readonly error: unknown } 
 function forwardTo(observer: VerifierObserver | undefined): VerifierObserver {
   return {
     onCycle: (...args) => observer?.onCycle(...args),
-    onReplay: (acts) => observer?.onReplay(acts),
+    onReplay: (actions) => observer?.onReplay(actions),
     onStep: (activation, step) => observer?.onStep(activation, step),
     onDifference: (difference) => observer?.onDifference(difference),
     onEnd: () => observer?.onEnd(),

@@ -1,8 +1,8 @@
 /**
- * The second judge of a rewrite, independent of the static analysis: runs the rewritten system in the simulator, and
- * finds for each run the run of the original that it is, or the reason why there is none.
+ * The verifier, which is independent of the static analysis. It simulates the rewritten system and, for each run,
+ * either constructs a witness (a run of the original with the same history) or reports a violation.
  */
-import { withHostTraps, type FaultOptions, type Flaws } from "../../simulator/index.ts";
+import { withHostTraps, type FaultOptions, type InterceptorFactory } from "../../simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import { CoverageCounter, isIdle } from "./coverage.ts";
 import { simulateAndVerify } from "./simulateAndVerify.ts";
@@ -13,32 +13,29 @@ import type { Caveat, Coverage, SeedVerdict, Verification, Verdict, Violation } 
 
 export interface VerifyOptions {
   readonly system: SystemDefinition;
-  /** Absent: the system is verified as its own rewrite. */
+  /** If absent, the original is verified against itself. */
   readonly rewritten?: RewrittenSystem | undefined;
-  /** How many seeds, from `firstSeed` on; 1,000 unless said. */
+  /** The number of consecutive seeds to run. @defaultValue 1000 */
   readonly seeds?: number | undefined;
-  /** 1 unless said. With `seeds: 1`, the seed of a violation shows it again. */
+  /** Pass a violation's seed with `seeds: 1` to reproduce it. @defaultValue 1 */
   readonly firstSeed?: number | undefined;
-  /** Unless said, what the system's `simulation` says, and 2 unless it does. */
+  /** @defaultValue `system.simulation.clients`, or 2 */
   readonly clients?: number | undefined;
-  /** Of each client. Unless said, what the system's `simulation` says, and 4 unless it does. */
+  /** Operations per client. @defaultValue `system.simulation.operations`, or 4 */
   readonly operations?: number | undefined;
-  /**
-   * Whether messages are lost, and nodes crash and come back; unless said, what the system's `simulation` says, and not
-   * unless it does.
-   */
+  /** The faults to inject, such as message loss and crashes. @defaultValue `system.simulation.faults`, or false */
   readonly faults?: FaultOptions | undefined;
-  /** Who decides in each run; unless said, a portfolio: the seed says who. */
+  /** With "portfolio", the seed selects the scheduler. @defaultValue "portfolio" */
   readonly scheduler?: SchedulerName | "portfolio" | undefined;
-  /** After so many steps a run is cut off when it has not come to rest; 100,000 unless said. */
+  /** A run that is not quiescent after this many steps is abandoned. @defaultValue 100000 */
   readonly maxSteps?: number | undefined;
-  /** What the machinery does wrong. Tests have it caught. */
-  readonly flaws?: Flaws | undefined;
-  /** Of every partitioned component; what the routing table says unless said. */
+  /** Hooks into the events of each simulated run. Tests use it to inject runtime bugs. */
+  readonly interceptor?: InterceptorFactory | undefined;
+  /** Partitions per partitioned component. @defaultValue the count in the routing table */
   readonly partitions?: number | undefined;
-  /** After so many violations no more seeds are tried; 1 unless said. */
+  /** No further seed is tried after this many violations. @defaultValue 1 */
   readonly stopAfter?: number | undefined;
-  /** Whether to count in how many states the nodes were, which takes up to a quarter longer; not unless said. */
+  /** Counts distinct global states, which takes up to 25% longer. @defaultValue false */
   readonly countStates?: boolean | undefined;
   /** No further seed is tried once the runs have taken this many steps together. @defaultValue Infinity */
   readonly budget?: number | undefined;
@@ -51,21 +48,29 @@ export interface VerifyOptions {
 }
 
 export interface VerifyProgress {
-  /** Seeds that have been tried, and how many there are. */
+  /** The number of seeds tried so far, out of `seeds`. */
   readonly done: number;
   readonly seeds: number;
   readonly violations: number;
 }
 
-/** Each run that the watchdog interrupts takes seconds, so a protocol that keeps running away is given up. */
-const MOST_RUNAWAYS = 3;
+/** Each run that the watchdog interrupts takes seconds, so verification stops after a few. */
+const MAX_RUNAWAYS = 3;
 /** Constructing the nodes of a run costs about as much as this many steps, and counts against the budget. */
 const SETUP_STEPS = 10;
 
 /**
- * Verifies that a rewritten system refines the original, on so many simulated runs.
+ * Checks that a rewritten system refines the original in a series of simulated runs. This is what `riven verify` runs.
  *
- * @throws Error when the rewritten system does not fit the original.
+ * @throws Error if the rewritten system does not match the original's roles.
+ * @example
+ * ```ts
+ * import system from "./run.ts";
+ * import rewritten from "./rewritten/index.ts";
+ *
+ * const { verdict, violations } = verifySystem({ system, rewritten, seeds: 200, faults: true });
+ * if (verdict !== "refines") console.log(verdict, violations[0]?.summary);
+ * ```
  */
 export function verifySystem(options: VerifyOptions): Verification {
   const count = options.seeds ?? 1000;
@@ -102,7 +107,7 @@ export function verifySystem(options: VerifyOptions): Verification {
     return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };
 
-  const { stopAfter = 1, budget = Infinity, milliseconds = Infinity, maxRunaways = MOST_RUNAWAYS } = options;
+  const { stopAfter = 1, budget = Infinity, milliseconds = Infinity, maxRunaways = MAX_RUNAWAYS } = options;
   const deadline = performance.now() + milliseconds;
   const wantsMore = (): boolean => seeds.length < count && violations.length < stopAfter && steps < budget;
   withHostTraps(() => {

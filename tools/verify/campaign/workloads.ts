@@ -14,11 +14,16 @@ export interface Workload {
 }
 
 /**
- * Lists the workloads of a protocol, the author's own first.
+ * Lists the workloads of a protocol, starting with the author's own.
  *
  * @param modules The namespaces of the modules that export the roles.
  * @param declared The system of `run.ts`, if there is one.
- * @throws Error when no system can be generated.
+ * @throws Error if no system can be generated.
+ * @example
+ * ```ts
+ * for (const { name, system } of workloadsOf(spec, [await import("./protocol.ts")], undefined))
+ *   console.log(name, verifySystem({ system, rewritten }).verdict);
+ * ```
  */
 export function workloadsOf(
   spec: WorkloadSpec,
@@ -32,10 +37,12 @@ export function workloadsOf(
 }
 
 /**
- * Creates the system of one generated workload.
+ * Creates the system of one generated workload. Tests written by `riven verify --save-test` call this function.
  *
  * @example
+ * ```ts
  * verifySystem({ system: generateWorkload(spec, [await import("./protocol.ts")], "boundary"), rewritten });
+ * ```
  */
 export function generateWorkload(
   spec: WorkloadSpec,
@@ -45,7 +52,7 @@ export function generateWorkload(
 ): SystemDefinition {
   const system = generateSystem(spec, modules, name, declared);
   if (name !== "boundary" || declared !== undefined || findStartFailure(system, undefined) === undefined) return system;
-  // A constructor has refused the arguments that replace its defaults, so the defaults stay.
+  // A constructor rejected the boundary arguments, so use its defaults.
   return generateSystem(spec, modules, name, generateSystem(spec, modules, "generated"));
 }
 

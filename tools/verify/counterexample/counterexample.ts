@@ -1,4 +1,4 @@
-/** A violation that was found, as the smallest run that shows it. */
+/** A recorded run together with the violation that it exhibits. */
 import type { Activation, SimulatedRun } from "../../simulator/index.ts";
 import type { Problem, Violation } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifySystem.ts";
@@ -18,28 +18,38 @@ export interface ShrunkCounterexample {
 }
 
 export interface ShrinkEffort {
-  /** How many runs were tried. */
+  /** The number of candidate runs. */
   readonly tried: number;
-  /** What external nodes did and saw, and what nodes handled, in the run that was found and in the shrunk one. */
+  /** The number of external events and fragments, before and after shrinking. */
   readonly stepsBefore: number;
   readonly stepsAfter: number;
 }
 
 export interface ShrinkViolationOptions extends VerifyOptions {
-  /** How many runs may be tried. With 0 the run stays as it was found. */
+  /** The maximum number of candidate runs. 0 disables shrinking. */
   readonly budget: number;
   readonly onShrink?: ((progress: ShrinkProgress) => void) | undefined;
 }
 
 /**
- * @param options Those that the violation was found with.
- * @throws Error when the run of the seed is not violated.
+ * Shrinks the run of a violation to a small counterexample. The result is deterministic.
+ *
+ * @param options The options with which `verifySystem` found the violation, and a budget.
+ * @throws Error if the run of the seed has no violation.
+ * @example
+ * ```ts
+ * const [violation] = verifySystem({ system, rewritten }).violations;
+ * const shrunk = violation && shrinkViolation({ system, rewritten, budget: 1000 }, violation);
+ * ```
  */
-export function shrinkViolation(options: ShrinkViolationOptions, { seed }: Pick<Violation, "seed">): ShrunkCounterexample {
-  const reruns = new RunReplayer(options);
-  const failing = reruns.verify(reruns.setupOf(options, seed));
-  if (failing.problem === undefined) throw new Error(`Nothing is wrong with the run of seed ${String(seed)}.`);
-  const { smallest, tried } = shrinkRun(reruns, failing, { budget: options.budget, onProgress: options.onShrink });
+export function shrinkViolation(
+  options: ShrinkViolationOptions,
+  { seed }: Pick<Violation, "seed">,
+): ShrunkCounterexample {
+  const replayer = new RunReplayer(options);
+  const failing = replayer.verify(replayer.setupOf(options, seed));
+  if (failing.problem === undefined) throw new Error(`The run of seed ${String(seed)} has no violation.`);
+  const { smallest, tried } = shrinkRun(replayer, failing, { budget: options.budget, onProgress: options.onShrink });
   const { setup, choices, problem, run } = smallest;
   return {
     counterexample: { setup, choices, problem: problem ?? failing.problem },
@@ -47,31 +57,39 @@ export function shrinkViolation(options: ShrinkViolationOptions, { seed }: Pick<
   };
 }
 
-/** A counterexample that has been run again. */
+/** A replayed counterexample with its diagram. */
 export interface ExplainedCounterexample {
   readonly problem: Problem;
-  /** What the run consisted of; undefined when it was cut short, by code that asked the host for time or chance. */
+  /** Undefined, like `diagram`, when a host call such as reading the clock aborted the run. */
   readonly run: SimulatedRun | undefined;
   readonly diagram: Diagram | undefined;
-  /** The activations that the explanation speaks of, by their numbers in the diagram. */
+  /** The activations that the explanation mentions, by their numbers in the diagram. */
   readonly involved: ReadonlyMap<number, Activation>;
 }
 
 /**
- * Runs a counterexample again; undefined when nothing is wrong with that run any more.
+ * Replays a counterexample and builds its diagram. Returns undefined if the run no longer fails.
  *
- * @throws Error when its setup does not fit the system.
+ * @throws Error if the setup does not match the system.
+ * @example
+ * ```ts
+ * const { counterexample } = shrinkViolation({ system, rewritten, budget: 1000 }, violation);
+ * console.log(explainCounterexample({ system, rewritten }, counterexample)?.problem.summary);
+ * ```
  */
-export function explainCounterexample(verified: SystemUnderTest, { setup, choices }: RecordedRun): ExplainedCounterexample | undefined {
-  const reruns = new RunReplayer(verified);
+export function explainCounterexample(
+  verified: SystemUnderTest,
+  { setup, choices }: RecordedRun,
+): ExplainedCounterexample | undefined {
+  const replayer = new RunReplayer(verified);
   const observer = new EvidenceCollector();
-  const { problem, run } = reruns.verify(setup, choices, { observer });
+  const { problem, run } = replayer.verify(setup, choices, { observer });
   if (problem === undefined) return undefined;
   if (run === undefined) return { problem, run, diagram: undefined, involved: new Map() };
   const { diagram, involved } = drawRun({
     title: `${verified.system.name}: ${problem.kind}`,
     run,
-    original: reruns.original(setup),
+    original: replayer.original(setup),
     problem,
     evidence: observer.evidenceOf(problem),
   });
@@ -79,20 +97,26 @@ export function explainCounterexample(verified: SystemUnderTest, { setup, choice
 }
 
 export interface ReplayOptions extends Pick<VerifyOptions, "system" | "rewritten">, RunSetup {
-  /** For each concern, in order; see {@link RecordedRun}. */
+  /** The scheduler's choices for each concern, in order. Missing choices are 0. */
   readonly choices: RecordedRun["choices"];
 }
 
 export type ReplayVerdict =
   | { readonly verdict: "refines" }
-  /** The run did not come to rest, so nothing is known of it. */
+  /** The run did not reach quiescence, so it was not checked. */
   | { readonly verdict: "bound reached" }
   | ({ readonly verdict: "counterexample" } & Pick<Problem, "kind" | "summary" | "trace">);
 
 /**
- * Repeats one run and judges it, as the tests that `riven verify --save-test` writes do.
+ * Replays one recorded run and checks it against the original. Tests written by `riven verify --save-test` call this
+ * function.
  *
- * @throws Error when the setup does not fit the system.
+ * @throws Error if the setup does not match the system.
+ * @example
+ * ```ts
+ * const { setup, choices } = counterexample;
+ * expect(replay({ system, rewritten, ...setup, choices })).toEqual({ verdict: "refines" });
+ * ```
  */
 export function replay({ system, rewritten, choices, ...setup }: ReplayOptions): ReplayVerdict {
   const { problem, run } = new RunReplayer({ system, rewritten }).verify(setup, choices);

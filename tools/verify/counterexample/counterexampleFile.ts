@@ -1,4 +1,4 @@
-/** Counterexamples as files: JSON, small, with a version. */
+/** The versioned JSON format of a saved counterexample. */
 import type { Choices, Concern, FaultOptions } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
 import type { Problem, ViolationKind } from "../verdict.ts";
@@ -7,7 +7,7 @@ import type { Counterexample } from "./counterexample.ts";
 import type { RunSetup } from "./recordedRun.ts";
 
 export interface CounterexampleFile extends Counterexample {
-  /** The folder of the protocol, relative to the file, with slashes. */
+  /** The protocol's folder, relative to the file, with forward slashes. */
   readonly protocol: string;
   readonly workload: WorkloadName;
 }
@@ -21,7 +21,7 @@ const KINDS: { readonly [K in ViolationKind]: true } = {
   "lost wake-up": true,
   invariant: true,
   durability: true,
-  promise: true,
+  assumption: true,
   crash: true,
 };
 
@@ -37,14 +37,14 @@ export function printCounterexampleFile({ protocol, workload, setup, choices, pr
     choices,
     verdict: { kind, summary, trace },
   };
-  // A number a line would make choices longer than everything else.
+  // Print each list of choices on one line; otherwise the choices would dominate the file.
   const text = JSON.stringify(content, undefined, 2).replace(/\[\n[\s\d,]*\]/g, (list) =>
     list.replace(/\s+/g, "").replace(/,/g, ", "),
   );
   return `${text}\n`;
 }
 
-/** @throws Error when the text is no counterexample, or one of another version. The message says what is wrong, and where. */
+/** @throws Error if the text is not a counterexample of this version. The message names the offending field. */
 export function parseCounterexampleFile(text: string): CounterexampleFile {
   const file = new JsonCursor(parseJson(text), "");
   if (file.at("format").value !== FORMAT) throw new Error(`it has no "format": "${FORMAT}".`);
@@ -85,10 +85,10 @@ function parseSetup(setup: JsonCursor): RunSetup {
   };
 }
 
-/** All, none, or those that are named. */
+/** Accepts a boolean for all faults, or an object with one boolean per kind of fault. */
 function parseFaults(faults: JsonCursor): FaultOptions {
   if (typeof faults.value === "boolean") return faults.value;
-  return Object.fromEntries(faults.entries().map(([name, part]) => [name, part.boolean()]));
+  return Object.fromEntries(faults.entries().map(([name, value]) => [name, value.boolean()]));
 }
 
 function parseChoices(choices: JsonCursor): Choices {
@@ -115,7 +115,7 @@ function parseProblem(verdict: JsonCursor): Problem {
   };
 }
 
-/** A part of a JSON document, and where in it that is. */
+/** A value in a JSON document, with its path for error messages. */
 class JsonCursor {
   constructor(
     readonly value: unknown,
@@ -137,7 +137,7 @@ class JsonCursor {
   }
 
   text(): string {
-    if (typeof this.value !== "string") throw this.mismatch("text");
+    if (typeof this.value !== "string") throw this.mismatch("a string");
     return this.value;
   }
 
@@ -160,7 +160,8 @@ class JsonCursor {
   }
 
   #record(): { readonly [name: string]: unknown } {
-    if (typeof this.value !== "object" || this.value === null || Array.isArray(this.value)) throw this.mismatch("an object");
+    if (typeof this.value !== "object" || this.value === null || Array.isArray(this.value))
+      throw this.mismatch("an object");
     return this.value as { readonly [name: string]: unknown };
   }
 }

@@ -1,4 +1,4 @@
-/** What a judge has looked at before it said what is wrong with a run. */
+/** Records the cycles and replays behind a verdict, from which diagrams are built. */
 import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "../refinement/compareActivation.ts";
 import type { CycleEdge } from "../refinement/explainCycle.ts";
@@ -6,15 +6,15 @@ import type { VerifierObserver } from "../refinement/verifierObserver.ts";
 import type { ReplayAction } from "../refinement/replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
-/** The original, as far as it was run. */
+/** A complete or partial replay of the original. */
 export interface ReplayEvidence {
   readonly kind: "replay";
-  readonly acts: readonly ReplayAction[];
-  /** What the original did, for each activation that it came to. */
+  readonly actions: readonly ReplayAction[];
+  /** The original's step for each activation that the replay reached. */
   readonly steps: ReadonlyMap<Activation, Step>;
-  /** Of the last of these, when that is where it stopped. */
+  /** The difference in the last step, if one stopped the replay. */
   readonly difference: Difference | undefined;
-  /** Whether everything was done; then what is wrong shows in the end only. */
+  /** True if the replay performed every action, so that the violation appears only at quiescence. */
   readonly ended: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface CycleEvidence {
 
 export type Evidence = ReplayEvidence | CycleEvidence;
 
-/** Keeps everything that the judge tries, since only in the end is it known what counted. */
+/** Records every attempt, because the attempt that decides the verdict is known only at the end. */
 export class EvidenceCollector implements VerifierObserver {
   readonly #found: { readonly problem: Problem | undefined; readonly evidence: Evidence }[] = [];
   #acts: readonly ReplayAction[] = [];
@@ -37,8 +37,8 @@ export class EvidenceCollector implements VerifierObserver {
     this.#found.push({ problem, evidence: { kind: "cycle", edges } });
   }
 
-  onReplay(acts: readonly ReplayAction[]): void {
-    this.#acts = acts;
+  onReplay(actions: readonly ReplayAction[]): void {
+    this.#acts = actions;
     this.#steps = new Map();
     this.#difference = undefined;
     this.#ended = false;
@@ -57,12 +57,12 @@ export class EvidenceCollector implements VerifierObserver {
   }
 
   onReplayed(problem: Problem | undefined): void {
-    const [acts, steps, difference] = [this.#acts, this.#steps, this.#difference];
+    const [actions, steps, difference] = [this.#acts, this.#steps, this.#difference];
     const ended = this.#ended;
-    this.#found.push({ problem, evidence: { kind: "replay", acts, steps, difference, ended } });
+    this.#found.push({ problem, evidence: { kind: "replay", actions, steps, difference, ended } });
   }
 
-  /** What shows a problem; undefined when it was found before any order was looked for. */
+  /** Returns the evidence for a problem, or undefined if it was found before the activation order was built. */
   evidenceOf(problem: Problem | undefined): Evidence | undefined {
     const same = this.#found.find((one) => one.problem?.summary === problem?.summary);
     return (same ?? this.#found[0])?.evidence;

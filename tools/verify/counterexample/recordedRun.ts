@@ -1,4 +1,4 @@
-/** A simulated run as what it takes to have it again. */
+/** Records simulated runs and replays them. */
 import type { Deployment } from "../../../runtime/index.ts";
 import {
   recordChoices,
@@ -16,14 +16,14 @@ import { planRuns, type PlannedRuns } from "../campaign/plannedRun.ts";
 import type { Problem } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifySystem.ts";
 
-/** What is laid out and asked of it, before anything is chosen. */
+/** The parameters of a run, apart from the scheduler's choices. */
 export interface RunSetup {
-  /** Decides how keys are spread over partitions, and where nothing else is said what is chosen. */
+  /** Selects the routing salt, and seeds the scheduler if no choices are given. */
   readonly seed: number;
   readonly clients: number;
-  /** Of each client. */
+  /** Operations per client. */
   readonly operations: number;
-  /** Of every partitioned component; undefined: what the routing table says. */
+  /** Partitions per partitioned component. Undefined selects the count in the routing table. */
   readonly partitions: number | undefined;
   readonly faults: FaultOptions;
 }
@@ -34,27 +34,27 @@ export interface RecordedRun {
 }
 
 export interface VerifiedRun extends RecordedRun {
-  /** Undefined: the run could have been one of the original. */
+  /** Undefined when no violation was found. */
   readonly problem: Problem | undefined;
-  /** Whether it showed nothing: no operation completed, no rewritten path was taken, or it did not come to rest. */
+  /** True if no operation completed, no rewritten path was taken, or the run did not reach quiescence. */
   readonly idle: boolean;
-  /** Undefined when it was cut short, by code that asked the host for time or chance. */
+  /** Undefined when a host call, such as reading the clock, aborted the run. */
   readonly run: SimulatedRun | undefined;
-  /** Whether the watchdog ended an activation. */
+  /** True if the watchdog ended an activation. */
   readonly ranAway: boolean;
 }
 
-/** The system under verification: what of the options does not change from run to run. */
-export type SystemUnderTest = Pick<VerifyOptions, "system" | "rewritten" | "flaws" | "scheduler">;
+/** The options that are the same for every run. */
+export type SystemUnderTest = Pick<VerifyOptions, "system" | "rewritten" | "interceptor" | "scheduler">;
 
 export interface VerifyRunOptions {
   readonly observer?: VerifierObserver | undefined;
-  /** A run that has not come to rest by then is not judged. */
+  /** A run that is not quiescent after this many steps is not checked. */
   readonly maxSteps?: number | undefined;
   readonly watch?: Watch | undefined;
 }
 
-/** Runs and judges a system in any setup. Remembers what it has laid out. */
+/** Simulates and verifies runs of one system in any setup, and caches the deployment of each setup. */
 export class RunReplayer {
   readonly #verified: SystemUnderTest;
   readonly #plans = new Map<string, PlannedRuns>();
@@ -63,7 +63,6 @@ export class RunReplayer {
     this.#verified = verified;
   }
 
-  /** The setup that a seed stands for. */
   setupOf(options: VerifyOptions, seed: number): RunSetup {
     const { faults, operations, deployment } = planRuns(options).planRun(seed).simulation;
     return {
@@ -75,20 +74,21 @@ export class RunReplayer {
     };
   }
 
-  /** How many partitions the largest component has, unless said otherwise. */
+  /** Returns the largest partition count of any component. */
   maxPartitions(setup: RunSetup): number {
     const roles = [...this.#planFor(setup).deployment.roles.values()];
     return Math.max(...roles.flatMap(({ components }) => components.map(({ partitions }) => partitions)));
   }
 
-  /** The original, laid out for a setup. */
   original(setup: RunSetup): Deployment {
     return this.#planFor(setup).original;
   }
 
   /**
-   * @param choices Those that the seed stands for unless said.
-   * @throws Error when the setup does not fit the system.
+   * Simulates one run and checks it against the original.
+   *
+   * @param choices The choices to replay. If absent, the seed's scheduler makes them.
+   * @throws Error if the setup does not match the system.
    */
   verify(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#planFor(setup);

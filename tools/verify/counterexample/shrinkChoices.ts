@@ -1,18 +1,18 @@
-/** Makes a failing run smaller by making its choices smaller. Pure: what a run is, and what fails, is the caller's. */
+/** Shrinks a failing run by shrinking its choices. The caller defines how to run a candidate and when it fails. */
 import type { Choices, Concern } from "../../simulator/index.ts";
 
-/** What became of a candidate. */
+/** The result of running a candidate. */
 export interface Trial {
-  /** The choices that were made: what did not fit reduced, what was not asked for left out. */
+  /** The choices that the run actually made: out-of-range choices are reduced and unused ones are dropped. */
   readonly choices: Choices;
-  /** Numbers that say how large the run is, the most important first. */
+  /** The size of the run, compared lexicographically. */
   readonly size: readonly number[];
 }
 
 export interface ShrinkChoicesOptions<T extends Trial> {
-  /** Runs a candidate and judges it; undefined when it does not fail, or not in a way that counts. */
-  readonly tryOut: (candidate: Choices) => T | undefined;
-  /** After so many candidates the smallest so far has to do. */
+  /** Runs a candidate. Returns undefined if it does not fail in the expected way. */
+  readonly runCandidate: (candidate: Choices) => T | undefined;
+  /** The maximum number of candidates. */
   readonly budget: number;
 }
 
@@ -21,30 +21,31 @@ export interface ShrunkChoices<T extends Trial> {
   readonly tried: number;
 }
 
-/** What is left out first says most: without faults a run is easier to follow, whatever else is in it. */
+/** Faults are shrunk first, because removing them simplifies a run the most. */
 const ORDER: readonly Concern[] = ["faults", "workload", "network", "schedule"];
 
 /**
- * The smallest failing run that deleting and lowering single choices leads to. Deterministic. The result has been tried
- * and has failed, and unless the budget was used up, shrinking it again changes nothing.
+ * Returns the smallest failing run that deleting and lowering choices can reach. The search is deterministic. The
+ * result is known to fail and, unless the budget ran out, is a fixed point of shrinking.
  *
- * A list that ends, ends in zeros, and a zero is always the first alternative; so to shorten is to go on in the plainest way.
+ * An exhausted list of choices yields zeros, and zero selects the first alternative, so a shorter list is a simpler
+ * run.
  */
 export function shrinkChoices<T extends Trial>(
   start: T,
-  { tryOut, budget }: ShrinkChoicesOptions<T>,
+  { runCandidate, budget }: ShrinkChoicesOptions<T>,
 ): ShrunkChoices<T> {
   let smallest = normalised(start);
   let tried = 0;
   const seen = new Set([print(smallest.choices)]);
 
   const improves = (candidate: Choices): boolean => {
-    const choices = withoutEnds(candidate);
+    const choices = withoutTrailingZeros(candidate);
     const text = print(choices);
     if (tried >= budget || seen.has(text)) return false;
     seen.add(text);
     tried++;
-    const found = tryOut(choices);
+    const found = runCandidate(choices);
     if (found === undefined) return false;
     const trial = normalised(found);
     seen.add(print(trial.choices));
@@ -70,7 +71,7 @@ export function shrinkChoices<T extends Trial>(
 type Current = () => readonly number[];
 type Replace = (list: readonly number[]) => boolean;
 
-/** Halves first, then quarters, down to single choices. */
+/** Returns half the length, then a quarter, down to 1. */
 function chunkSizes(length: number): readonly number[] {
   const sizes: number[] = [];
   for (let size = Math.floor(length / 2); size >= 1; size = Math.floor(size / 2)) sizes.push(size);
@@ -79,7 +80,7 @@ function chunkSizes(length: number): readonly number[] {
 
 function deleteChunks(current: Current, replaceBy: Replace): void {
   for (const size of chunkSizes(current().length)) {
-    // From the end, where a deletion shifts the fewest.
+    // Start at the end, where a deletion shifts the fewest choices.
     for (let from = current().length - size; from > -size; from -= size) {
       const list = current();
       const begin = Math.max(from, 0);
@@ -106,8 +107,8 @@ function lowerNumbers(current: Current, replaceBy: Replace): void {
   }
 }
 
-/** Choices that a run makes by itself where none are given need not be given. */
-function withoutEnds(choices: Choices): Choices {
+/** Drops trailing zeros, which an exhausted list yields anyway. */
+function withoutTrailingZeros(choices: Choices): Choices {
   const shortened = (list: readonly number[]): readonly number[] =>
     list.slice(0, list.findLastIndex((choice) => choice !== 0) + 1);
   return {
@@ -119,16 +120,15 @@ function withoutEnds(choices: Choices): Choices {
 }
 
 function normalised<T extends Trial>(trial: T): T {
-  return { ...trial, choices: withoutEnds(trial.choices) };
+  return { ...trial, choices: withoutTrailingZeros(trial.choices) };
 }
 
-/** Every improvement makes one of these smaller and none before it larger, so shrinking ends. */
+/** Every improvement decreases this vector lexicographically, so shrinking terminates. */
 function sizeOf({ choices, size }: Trial): readonly number[] {
   const numbers = ORDER.flatMap((concern) => choices[concern]);
   return [...size, numbers.length, numbers.reduce((sum, choice) => sum + choice, 0)];
 }
 
-/** Negative when the first is smaller. */
 function compareSizes(a: readonly number[], b: readonly number[]): number {
   for (const [i, value] of a.entries()) {
     const difference = value - (b[i] ?? 0);

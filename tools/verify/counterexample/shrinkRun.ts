@@ -1,11 +1,11 @@
-/** From a run that violates refinement to one that a person can follow. */
+/** Shrinks a run that violates refinement until it is short enough to read. */
 import type { Choices, SimulatedRun } from "../../simulator/index.ts";
 import type { ViolationKind } from "../verdict.ts";
 import type { VerifiedRun, RunReplayer, RunSetup } from "./recordedRun.ts";
 import { shrinkChoices, type Trial } from "./shrinkChoices.ts";
 
 export interface ShrinkOptions {
-  /** How many runs may be tried. */
+  /** The maximum number of candidate runs. */
   readonly budget: number;
   readonly onProgress?: ((progress: ShrinkProgress) => void) | undefined;
 }
@@ -22,52 +22,54 @@ export interface ShrunkRun {
   readonly tried: number;
 }
 
-/** In a smaller setup the same choices lead elsewhere, so that many other runs are tried before it is given up. */
+/** The same choices have a different effect in a smaller setup, so this many fresh seeds are tried as well. */
 const SEEDS_PER_SETUP = 24;
 
-/** A candidate that goes on for so much longer than the run that it comes from is none. */
-const LONGER = 2;
-const LEAST_STEPS = 500;
+/** A candidate is abandoned after this multiple of the failing run's steps, plus `EXTRA_STEPS`. */
+const STEP_FACTOR = 2;
+const EXTRA_STEPS = 500;
 /** Shrinking stops after this many candidates had to be ended by the watchdog, because each takes seconds. */
-const MOST_RUNAWAYS = 2;
+const MAX_RUNAWAYS = 2;
 
 /**
- * A smaller run that is violated in the same way: in a smaller setup if there is one (no faults, fewer clients, fewer
- * operations, fewer partitions), and there with the smallest choices. Deterministic: the same run gives the same.
- *
- * @param failing A run that is violated.
+ * Returns a smaller run with the same family of violation. It first reduces the setup (faults, clients, operations,
+ * partitions) and then the choices. The result is deterministic.
  */
-export function shrinkRun(reruns: RunReplayer, failing: VerifiedRun, { budget, onProgress }: ShrinkOptions): ShrunkRun {
+export function shrinkRun(
+  replayer: RunReplayer,
+  failing: VerifiedRun,
+  { budget, onProgress }: ShrinkOptions,
+): ShrunkRun {
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
   let [tried, runaways] = [0, 0];
   let smallest = failing;
-  const maxSteps = LONGER * (failing.run?.steps ?? LEAST_STEPS) + LEAST_STEPS;
+  const maxSteps = STEP_FACTOR * (failing.run?.steps ?? EXTRA_STEPS) + EXTRA_STEPS;
   const family = failing.problem && familyOf(failing.problem.kind);
 
-  const tryOut = (setup: RunSetup, choices?: Choices): VerifiedRun | undefined => {
-    if (runaways >= MOST_RUNAWAYS) return undefined;
+  const runCandidate = (setup: RunSetup, choices?: Choices): VerifiedRun | undefined => {
+    if (runaways >= MAX_RUNAWAYS) return undefined;
     tried++;
-    const judged = reruns.verify(setup, choices, { maxSteps });
-    if (judged.ranAway) runaways++;
-    const fails = judged.problem !== undefined && familyOf(judged.problem.kind) === family;
+    const result = replayer.verify(setup, choices, { maxSteps });
+    if (result.ranAway) runaways++;
+    const fails = result.problem !== undefined && familyOf(result.problem.kind) === family;
     if (tried % 16 === 0) onProgress?.({ tried, budget, steps: stepsOf(smallest.run) });
-    return fails ? judged : undefined;
+    return fails ? result : undefined;
   };
 
   const findIn = (setup: RunSetup): VerifiedRun | undefined => {
     if (tried >= budget) return undefined;
-    const repeated = tryOut(setup, smallest.choices);
+    const repeated = runCandidate(setup, smallest.choices);
     if (repeated !== undefined) return repeated;
     for (let i = 0; i < SEEDS_PER_SETUP && tried < budget; i++) {
-      const found = tryOut({ ...setup, seed: smallest.setup.seed + i });
+      const found = runCandidate({ ...setup, seed: smallest.setup.seed + i });
       if (found !== undefined) return found;
     }
     return undefined;
   };
 
   for (const smallerSetups of [withoutFaults, fewerClients, fewerOperations, fewerPartitions]) {
-    for (const setup of smallerSetups(smallest.setup, reruns)) {
+    for (const setup of smallerSetups(smallest.setup, replayer)) {
       const found = findIn(setup);
       if (found === undefined) continue;
       smallest = found;
@@ -77,8 +79,8 @@ export function shrinkRun(reruns: RunReplayer, failing: VerifiedRun, { budget, o
   const { setup } = smallest;
   const shrunk = shrinkChoices(withSize(smallest), {
     budget: budget - tried,
-    tryOut: (candidate) => {
-      const found = tryOut(setup, candidate);
+    runCandidate: (candidate) => {
+      const found = runCandidate(setup, candidate);
       return found && withSize(found);
     },
   });
@@ -86,44 +88,44 @@ export function shrinkRun(reruns: RunReplayer, failing: VerifiedRun, { budget, o
 }
 
 /**
- * What a counterexample speaks of: that the rewrite is wrong, or something else. A shrunk run may fail in another way of
- * the same family, since those are ways of noticing one thing, but must not blame the protocol instead of the rewrite.
+ * Groups the violation kinds that are symptoms of the same bug. Shrinking may change the kind within a family, but must
+ * not turn a bug in the rewrite into a bug in the protocol.
  */
 function familyOf(kind: ViolationKind): string {
   switch (kind) {
     case "cycle":
     case "replay mismatch":
     case "lost wake-up":
-      return "another history";
+      return "refinement";
     case "invariant":
     case "durability":
-    case "promise":
+    case "assumption":
     case "crash":
       return kind;
   }
 }
 
-/** Faults, then what happened. */
-function withSize(judged: VerifiedRun): VerifiedRun & Trial {
-  const { faults } = judged.run ?? {};
-  return { ...judged, size: [faults === undefined ? 0 : faults.crashes + faults.losses, stepsOf(judged.run)] };
+/** Measures a run by its faults first, then by its steps. */
+function withSize(result: VerifiedRun): VerifiedRun & Trial {
+  const { faults } = result.run ?? {};
+  return { ...result, size: [faults === undefined ? 0 : faults.crashes + faults.losses, stepsOf(result.run)] };
 }
 
-/** How much there is to read: what external nodes did and saw, and all fragments. */
+/** Counts external events and fragments, which approximates the length of the diagram. */
 export function stepsOf(run: SimulatedRun | undefined): number {
   if (run === undefined) return 0;
   return run.activations.reduce((sum, { fragments }) => sum + fragments.length, run.external.length);
 }
 
-type SmallerSetups = (setup: RunSetup, reruns: RunReplayer) => readonly RunSetup[];
+type SmallerSetups = (setup: RunSetup, replayer: RunReplayer) => readonly RunSetup[];
 
-/** The smallest first. */
+/** Each of these lists its candidate setups, smallest first. */
 const withoutFaults: SmallerSetups = (setup) => (setup.faults === false ? [] : [{ ...setup, faults: false }]);
 const fewerClients: SmallerSetups = (setup) => below(setup.clients).map((clients) => ({ ...setup, clients }));
 const fewerOperations: SmallerSetups = (setup) =>
   below(setup.operations).map((operations) => ({ ...setup, operations }));
-const fewerPartitions: SmallerSetups = (setup, reruns) =>
-  below(reruns.maxPartitions(setup)).map((partitions) => ({ ...setup, partitions }));
+const fewerPartitions: SmallerSetups = (setup, replayer) =>
+  below(replayer.maxPartitions(setup)).map((partitions) => ({ ...setup, partitions }));
 
 function below(n: number): readonly number[] {
   return Array.from({ length: n - 1 }, (_, i) => i + 1);

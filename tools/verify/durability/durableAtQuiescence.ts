@@ -1,17 +1,16 @@
 /**
- * What nodes have on stable storage when a run is over: the same in the rewritten system, over all components and
- * partitions of a node, as in the original. Reads and messages may not show a difference before the next crash does.
+ * Compares stable storage at quiescence. The union over all instances of a rewritten node must equal the original's
+ * durable state. Reads and messages may not reveal a difference until the next crash.
  *
- * The order of entries in Maps and Sets is nobody's here: it is for reads to judge (conflictOrder.ts).
+ * The iteration order of Maps and Sets is ignored here; it matters only when it is read (conflictOrder.ts).
  */
-import type { DeployedNode, Deployment } from "../../../runtime/index.ts";
+import { type DeployedNode, type Deployment, printPayload } from "../../../runtime/index.ts";
 import type { DurableFields, SimulatedRun, StoredByInstance } from "../../simulator/index.ts";
 import { describeInstance } from "../describe.ts";
-import { printPayload } from "../printPayload.ts";
 import { isReplicatedField } from "../replication.ts";
 import type { Problem } from "../verdict.ts";
 
-/** What a node of the original has stored in the end, and what it had in the beginning. */
+/** The final and initial durable state of a node of the original. */
 export interface StoredByOriginal {
   readonly now: DurableFields;
   readonly initially: DurableFields;
@@ -23,31 +22,32 @@ export function compareDurableAtQuiescence(
   storedBy: (node: DeployedNode) => StoredByOriginal,
 ): Problem | undefined {
   for (const node of original.nodes.filter(({ role }) => original.roles.get(role)?.external !== true)) {
-    const twin = run.deployment.nodes.find(({ role, id }) => role === node.role && id === node.id);
-    const parts = (twin && run.durable.get(twin)) ?? [];
+    const counterpart = run.deployment.nodes.find(({ role, id }) => role === node.role && id === node.id);
+    const instances = (counterpart && run.durable.get(counterpart)) ?? [];
     const { now, initially } = storedBy(node);
     for (const [field, value] of now) {
       const initial = treeOf(initially.get(field));
-      const stored = parts.filter(({ fields }) => fields.has(field));
-      const copies = stored.map(({ fields }) => treeOf(fields.get(field)));
-      const whole = stored.filter(({ instance }) => isReplicatedField(run.deployment, instance, field));
+      const stored = instances.filter(({ fields }) => fields.has(field));
+      const values = stored.map(({ fields }) => treeOf(fields.get(field)));
+      const replicas = stored.filter(({ instance }) => isReplicatedField(run.deployment, instance, field));
       const difference =
-        findOddCopy(run, field, whole, treeOf(value)) ?? findDifference(field, merge(initial, copies), treeOf(value));
+        findDivergentReplica(run, field, replicas, treeOf(value)) ??
+        findDifference(field, merge(initial, values), treeOf(value));
       if (difference !== undefined)
-        return { kind: "durability", summary: `At rest, ${node.id} has stored ${difference}.`, trace: [] };
+        return { kind: "durability", summary: `At quiescence, ${node.id} has stored ${difference}.`, trace: [] };
     }
   }
   return undefined;
 }
 
-/** Of what every partition has a copy of, each copy is what the original has. */
-function findOddCopy(
+/** Finds a replica of a replicated field that differs from the original's value. */
+function findDivergentReplica(
   run: SimulatedRun,
   field: string,
-  copies: readonly StoredByInstance[],
+  values: readonly StoredByInstance[],
   original: Tree,
 ): string | undefined {
-  for (const { instance, fields } of copies) {
+  for (const { instance, fields } of values) {
     const difference = findDifference(
       `${field} of ${describeInstance(run, instance)}`,
       treeOf(fields.get(field)),
@@ -58,7 +58,7 @@ function findOddCopy(
   return undefined;
 }
 
-/** A stored value: entries by key, or text. A Set has its elements as keys. */
+/** A stored value: a leaf with text, or a branch with entries by key. The keys of a Set are its elements. */
 type Tree = { readonly text: string; readonly entries?: ReadonlyMap<string, Tree> } | undefined;
 
 function treeOf(value: unknown): Tree {
@@ -84,23 +84,23 @@ function branch(kind: string, content: readonly (readonly [string, unknown])[]):
 }
 
 /**
- * The one value that several partitions have between them: what one of them has changed, each for its own keys. Where
- * two have changed the same in different ways no value of the original is like it.
+ * Merges the partitions' values of one field by taking each partition's changes to the initial value. If two partitions
+ * changed the same entry differently, the result equals no value of the original.
  */
-function merge(initial: Tree, copies: readonly Tree[]): Tree {
-  const [first, ...others] = copies.filter((copy) => copy?.text !== initial?.text);
+function merge(initial: Tree, values: readonly Tree[]): Tree {
+  const [first, ...others] = values.filter((value) => value?.text !== initial?.text);
   if (others.every((other) => other?.text === first?.text))
-    return copies.length === 0 ? initial : (first ?? unchangedOrRemoved(initial, copies));
-  if (copies.some((copy) => copy !== undefined && copy.entries === undefined))
+    return values.length === 0 ? initial : (first ?? unchangedOrRemoved(initial, values));
+  if (values.some((value) => value !== undefined && value.entries === undefined))
     return {
-      text: `different things in different places (${copies.map((copy) => copy?.text ?? "nothing").join("; ")})`,
+      text: `conflicting values on different instances (${values.map((value) => value?.text ?? "nothing").join("; ")})`,
     };
-  const keys = new Set([...copies, initial].flatMap((copy) => [...(copy?.entries?.keys() ?? [])]));
+  const keys = new Set([...values, initial].flatMap((value) => [...(value?.entries?.keys() ?? [])]));
   const entries = new Map<string, Tree>();
   for (const key of keys) {
     const merged = merge(
       initial?.entries?.get(key),
-      copies.map((copy) => copy?.entries?.get(key)),
+      values.map((value) => value?.entries?.get(key)),
     );
     if (merged !== undefined) entries.set(key, merged);
   }
@@ -108,12 +108,12 @@ function merge(initial: Tree, copies: readonly Tree[]): Tree {
   return { text: `{ ${texts.join(", ")} }`, entries };
 }
 
-/** Nobody has changed it, or all that have removed it. */
-function unchangedOrRemoved(initial: Tree, copies: readonly Tree[]): Tree {
-  return copies.every((copy) => copy?.text === initial?.text) ? initial : undefined;
+/** Returns the initial value if no partition changed it, and undefined if some removed it. */
+function unchangedOrRemoved(initial: Tree, values: readonly Tree[]): Tree {
+  return values.every((value) => value?.text === initial?.text) ? initial : undefined;
 }
 
-/** Where two values differ, and how. */
+/** Describes the first entry in which two values differ. */
 function findDifference(name: string, rewritten: Tree, original: Tree): string | undefined {
   if (rewritten?.entries === undefined || original?.entries === undefined)
     return rewritten?.text === original?.text

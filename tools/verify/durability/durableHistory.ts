@@ -1,22 +1,23 @@
 /**
- * The durability of a run, judged by what the original writes down and reads in the replay: the rewritten system may
- * have forgotten to write something down, or do so elsewhere, or too late.
+ * Checks the durability of a run against the durable reads and writes of the replayed original. The rewritten system
+ * may omit a write, or log it on another component or too late.
  *
- * 1. No message of an activation leaves, from any component, before all that the activation wrote down, in the original,
- *    and all that it read of what others wrote down, is on stable storage in the rewritten system. The same holds for the
- *    records of activations whose changes to volatile state it met, or met something of that by way of others: a crash that
- *    takes such a record takes what followed from it. What leaves earlier is wrong even when no crash happens to follow:
- *    the run that goes on with one is also a run of that system.
- *    What all partitions of a component do is done once their coordinator has written down that it happens, for it is said
- *    again after a crash. Then each partition answers for what itself has read: what others had read and lost nobody has met,
- *    and they read anew. For the same reason nobody follows, by way of what all of them did, what one of them had read.
- * 2. A crash of the node loses, or keeps, all that an activation wrote down. The original has one log, of which a crash
- *    leaves the beginning. In the order of the replay, those whose records were lost come after those whose records
- *    survived; where that order contradicts the others there is no such run of the original, and this is a cycle.
- * 3. Journals hold the same in the end: every activation appended the same records, unless a crash cut it short before it
- *    wrote anything down. Then the same crash takes what the original wrote.
+ * 1. No component releases a message of an activation until the rewritten system has on stable storage everything that
+ *    the activation writes durably in the original, and every durable write that it read. The same applies to the log
+ *    records of activations whose volatile writes it read, directly or transitively, because a crash that loses such a
+ *    record must also lose its consequences. An early release is a violation even if no crash follows, because the run
+ *    could have continued with one.
+ *    A replicated activation, which runs on every partition, is durable once the coordinator has logged its decision,
+ * because the coordinator retransmits it after a crash. Each partition is then responsible only for its own reads: if
+ * another partition read state and lost it, that state was never observed and is read again. For the same reason,
+ * dependencies do not propagate through the reads of a replicated activation.
+ * 2. A crash preserves all durable writes of an activation or none. The original has one write-ahead log, of which a
+ *    crash preserves a prefix. Activations whose records were lost must therefore follow those whose records survived.
+ *    If this order contradicts the other edges, the run has a cycle.
+ * 3. The journals are equal at the end. Every activation appended the same records as in the original, unless a crash
+ *    interrupted it before it logged anything. In that case the same crash loses the original's record.
  */
-import { decodePayload, type DeployedNode, type Deployment } from "../../../runtime/index.ts";
+import { decodePayload, type DeployedNode, type Deployment, printPayload } from "../../../runtime/index.ts";
 import {
   changesOf,
   nameOfTimer,
@@ -27,33 +28,33 @@ import {
   type Step,
 } from "../../simulator/index.ts";
 import { KnownValues } from "../knownValues.ts";
-import { printPayload } from "../printPayload.ts";
 import { isCoordinator, ownFragments, replicationOf } from "../replication.ts";
 
-/** What the original wrote down for an activation. */
-interface Written {
+/** The durable writes of one activation in the original. */
+interface DurableWrites {
   readonly fields: ReadonlySet<string>;
   readonly journals: boolean;
 }
 
-/** What a crash has made of what an activation wrote down; `open` where others wrote that down in its place. */
+/** The effect of a crash on an activation's log records. `open` means that another activation logged its writes. */
 type Fate = "survived" | "lost" | "torn" | "open";
 
 export class DurableHistory {
   readonly #original: Deployment;
   readonly #rewritten: Deployment;
   readonly #isStrict: boolean;
-  readonly #written = new Map<Activation, Written>();
-  /** Who wrote a durable cell last, in the current incarnation of its node. */
+  readonly #written = new Map<Activation, DurableWrites>();
+  /** The last writer of each durable cell, in the node's current incarnation. */
   readonly #writers = new Map<DeployedNode, Map<string, Activation>>();
-  /** Whose records the content of a cell depends on, in the current incarnation of its node. */
-  readonly #followed = new Map<DeployedNode, Map<string, ReadonlySet<Activation>>>();
-  /** What cells are known to hold, in the current incarnation of their node. */
+  /** The activations whose log records each cell depends on, in the node's current incarnation. */
+  readonly #dependencies = new Map<DeployedNode, Map<string, ReadonlySet<Activation>>>();
+  /** The known cell values, in the node's current incarnation. */
   readonly #known = new Map<DeployedNode, KnownValues>();
 
   /**
-   * @param isStrict whether each activation writes down what it writes down in the original. Where not, another one may
-   *   write a part of that, and of what activations read only the fragments say what their messages had to wait for.
+   * @param isStrict True if each activation must log exactly the writes that it logs in the original. Otherwise another
+   *   activation may log some of them, and only the fragments' own log positions determine what their messages must
+   *   wait for.
    */
   constructor(original: Deployment, rewritten: Deployment, isStrict: boolean) {
     this.#original = original;
@@ -61,55 +62,56 @@ export class DurableHistory {
     this.#isStrict = isStrict;
   }
 
-  /** Takes an activation that the original has replayed. Gives what is wrong, as a sentence that goes on from its name. */
+  /** Records a replayed activation. Returns a violation as a clause that continues the activation's description. */
   add(activation: Activation, step: Step): string | undefined {
     const durable = this.#durableFields(activation);
     const changed = step.wroteRecord ? changesOf(step.accesses).filter(({ cell }) => durable.has(cell.field)) : [];
-    const written: Written = {
+    const written: DurableWrites = {
       fields: new Set(changed.map(({ cell }) => cell.field)),
       journals: step.appended.length > 0,
     };
     if (step.wroteRecord) this.#written.set(activation, written);
     const problem = this.#isStrict
       ? ((hasWritten(activation) ? compareJournals([activation], step.appended) : undefined) ??
-        this.#findTooEarly(activation, written) ??
+        this.#findEarlyRelease(activation, written) ??
         (replicationOf(this.#rewritten, activation) === undefined
-          ? (this.#findUnstableRead(activation, step, durable) ?? this.#findHasty(activation, step))
-          : findTooEarlyFragment(activation)))
-      : (this.#findTooEarly(activation, ownPart(activation, written)) ?? findTooEarlyFragment(activation));
+          ? (this.#findUnstableRead(activation, step, durable) ?? this.#findUnstableDependency(activation, step))
+          : findEarlyFragmentRelease(activation)))
+      : (this.#findEarlyRelease(activation, ownWrites(activation, written)) ?? findEarlyFragmentRelease(activation));
     const writers = this.#writersOf(activation.node);
     for (const { cell } of changed) writers.set(cell.name, activation);
-    if (this.#isStrict) this.#follow(activation, step);
+    if (this.#isStrict) this.#propagateDependencies(activation, step);
     return problem;
   }
 
   /**
-   * The node has crashed. Gives how many of the records of the original, written by these in this order, are left; or
-   * what is wrong.
+   * Records a crash. Returns how many of the original's log records survive, or a violation.
+   *
+   * @param writers The activation that wrote each record of the original's log, in order.
    */
   crash(
     node: DeployedNode,
     writers: readonly (Activation | undefined)[],
-  ): number | { readonly activation: Activation; readonly what: string } {
+  ): number | { readonly activation: Activation; readonly reason: string } {
     this.#writersOf(node).clear();
-    this.#followed.delete(node);
+    this.#dependencies.delete(node);
     this.#known.delete(node);
-    let left = 0;
+    let surviving = 0;
     let lost: Activation | undefined;
     for (const [index, activation] of writers.entries()) {
       const fate = activation === undefined ? "survived" : this.#fateOf(activation);
       if (activation !== undefined && fate === "torn")
-        return { activation, what: "and only some of its durable writes survived a crash" };
+        return { activation, reason: "and only some of its durable writes survived a crash" };
       if (fate === "open") continue;
       if (fate === "lost") lost ??= activation;
-      else if (lost === undefined) left = index + 1;
+      else if (lost === undefined) surviving = index + 1;
       else
         return {
           activation: lost,
-          what: "and a crash lost its durable write, although a write that the original logs later survived",
+          reason: "and a crash lost its durable write, although a write that the original logs later survived",
         };
     }
-    return left;
+    return surviving;
   }
 
   #fateOf(activation: Activation): Fate {
@@ -124,20 +126,19 @@ export class DurableHistory {
     return isWhole ? "survived" : "torn";
   }
 
-  #findTooEarly(activation: Activation, written: Written): string | undefined {
-    const first = firstLeft(activation);
+  #findEarlyRelease(activation: Activation, written: DurableWrites): string | undefined {
+    const first = firstRelease(activation);
     if (first === undefined || this.#wasDecidedBy(activation, first)) return undefined;
     const stable = stableBy(activation, first);
     const missing = [...written.fields].find((field) => !stable.some((fragment) => wrote(fragment, field)));
-    if (missing !== undefined)
-      return `and released a message before its write to ${missing} was on stable storage`;
+    if (missing !== undefined) return `and released a message before its write to ${missing} was on stable storage`;
     if (written.journals && !stable.some(({ durability }) => durability.appended.length > 0))
       return "and released a message before its journal entry was on stable storage";
     return undefined;
   }
 
   #findUnstableRead(activation: Activation, step: Step, durable: ReadonlySet<string>): string | undefined {
-    const first = firstLeft(activation);
+    const first = firstRelease(activation);
     if (first === undefined) return undefined;
     const writers = this.#writersOf(activation.node);
     if (writers.size === 0) return undefined;
@@ -151,12 +152,12 @@ export class DurableHistory {
     return undefined;
   }
 
-  /** A message that left before the record of somebody whom its activation follows was stable. */
-  #findHasty(activation: Activation, step: Step): string | undefined {
-    const first = firstLeft(activation);
+  /** Finds a message that was released before the log record of an activation that it depends on was stable. */
+  #findUnstableDependency(activation: Activation, step: Step): string | undefined {
+    const first = firstRelease(activation);
     if (first === undefined) return undefined;
     for (const { cell } of step.accesses.filter(({ kind }) => kind === "read")) {
-      for (const earlier of this.#followedAt(activation.node, cell)) {
+      for (const earlier of this.#dependenciesAt(activation.node, cell)) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || this.#wasDecidedBy(earlier, first)) continue;
         if (!this.#covers(stableBy(earlier, first), written))
@@ -166,34 +167,38 @@ export class DurableHistory {
     return undefined;
   }
 
-  /** Whoever meets what the activation has changed follows it, if it wrote something down, and those that it follows. */
-  #follow(activation: Activation, step: Step): void {
+  /**
+   * Makes every cell that the activation changed depend on its log record, if any, and on the dependencies of its
+   * reads.
+   */
+  #propagateDependencies(activation: Activation, step: Step): void {
     const { accesses, wroteRecord } = step;
     const changed = this.#knownOf(activation.node).changed(accesses);
     const isReplicated = replicationOf(this.#rewritten, activation) !== undefined;
     const read = isReplicated ? [] : accesses.filter(({ kind }) => kind === "read");
-    const followed = new Set(read.flatMap(({ cell }) => [...this.#followedAt(activation.node, cell)]));
-    if (wroteRecord) followed.add(activation);
-    if (followed.size === 0) return;
-    const cells = this.#followed.get(activation.node) ?? new Map<string, ReadonlySet<Activation>>();
-    this.#followed.set(activation.node, cells);
+    const dependencies = new Set(read.flatMap(({ cell }) => [...this.#dependenciesAt(activation.node, cell)]));
+    if (wroteRecord) dependencies.add(activation);
+    if (dependencies.size === 0) return;
+    const cells = this.#dependencies.get(activation.node) ?? new Map<string, ReadonlySet<Activation>>();
+    this.#dependencies.set(activation.node, cells);
     for (const { cell, kind } of changesOf(step.accesses)) {
       if (!changed.has(cell.name)) continue;
-      if (kind === "write") cells.set(cell.name, followed);
-      if (kind === "commute") cells.set(cell.name, new Set([...this.#followedAt(activation.node, cell), ...followed]));
+      if (kind === "write") cells.set(cell.name, dependencies);
+      if (kind === "commute")
+        cells.set(cell.name, new Set([...this.#dependenciesAt(activation.node, cell), ...dependencies]));
     }
   }
 
-  #followedAt(node: DeployedNode, cell: Cell): ReadonlySet<Activation> {
-    const cells = this.#followed.get(node);
+  #dependenciesAt(node: DeployedNode, cell: Cell): ReadonlySet<Activation> {
+    const cells = this.#dependencies.get(node);
     for (let place: Cell | undefined = cell; cells !== undefined && place !== undefined; place = place.parent) {
-      const followed = cells.get(place.name);
-      if (followed !== undefined) return followed;
+      const dependencies = cells.get(place.name);
+      if (dependencies !== undefined) return dependencies;
     }
-    return NOBODY;
+    return NO_DEPENDENCIES;
   }
 
-  /** Whether a coordinator had written down that it happens: then partitions that crash hear of it again. */
+  /** Tests whether a coordinator had logged its decision by `step`. It then retransmits it to partitions that crash. */
   #wasDecidedBy({ fragments }: Activation, step: number): boolean {
     return fragments.some(
       ({ instance, durability: { wroteRecord, stableAt } }) =>
@@ -201,7 +206,7 @@ export class DurableHistory {
     );
   }
 
-  #covers(fragments: readonly Fragment[], { fields, journals }: Written): boolean {
+  #covers(fragments: readonly Fragment[], { fields, journals }: DurableWrites): boolean {
     return (
       [...fields].every((field) => fragments.some((fragment) => wrote(fragment, field))) &&
       (!journals || fragments.some(({ durability }) => durability.appended.length > 0))
@@ -225,17 +230,17 @@ export class DurableHistory {
   }
 }
 
-const NOBODY: ReadonlySet<Activation> = new Set();
+const NO_DEPENDENCIES: ReadonlySet<Activation> = new Set();
 
-/** What an activation has written down itself, of all that it does in the original. */
-function ownPart({ fragments }: Activation, { fields, journals }: Written): Written {
+/** Restricts the original's durable writes to those that the activation's own fragments made. */
+function ownWrites({ fragments }: Activation, { fields, journals }: DurableWrites): DurableWrites {
   return {
     fields: new Set([...fields].filter((field) => fragments.some((fragment) => wrote(fragment, field)))),
     journals: journals && fragments.some(({ durability }) => durability.appended.length > 0),
   };
 }
 
-function findTooEarlyFragment({ fragments }: Activation): string | undefined {
+function findEarlyFragmentRelease({ fragments }: Activation): string | undefined {
   const early = fragments.some(
     ({ sent, durability: { position, stableAt } }) =>
       position !== undefined && sent.some(({ sentAt: left }) => stableAt === undefined || stableAt > left),
@@ -243,8 +248,8 @@ function findTooEarlyFragment({ fragments }: Activation): string | undefined {
   return early ? "and released a message before the state that it wrote or read was on stable storage" : undefined;
 }
 
-/** The step in which the first message of an activation left. */
-function firstLeft({ fragments }: Activation): number | undefined {
+/** Returns the step at which the activation's first message was released. */
+function firstRelease({ fragments }: Activation): number | undefined {
   const steps = fragments.flatMap(({ sent }) => sent.map(({ sentAt: left }) => left));
   return steps.length === 0 ? undefined : Math.min(...steps);
 }
@@ -255,9 +260,9 @@ function stableBy({ fragments }: Activation, step: number): readonly Fragment[] 
   );
 }
 
-/** Whether it has come to where it writes things down, as far as it does. */
-export function hasWritten({ isInterrupted: isCutShort, fragments, undone }: Activation): boolean {
-  return !isCutShort || [...fragments, ...undone].some(({ durability }) => durability.wroteRecord);
+/** Returns false only if a crash interrupted the activation before it logged anything. */
+export function hasWritten({ isInterrupted, fragments, undone }: Activation): boolean {
+  return !isInterrupted || [...fragments, ...undone].some(({ durability }) => durability.wroteRecord);
 }
 
 function wrote({ accesses }: Fragment, field: string): boolean {
@@ -290,7 +295,7 @@ function listOf(entries: readonly string[]): string {
   return entries.length === 0 ? "nothing" : entries.join(", ");
 }
 
-/** One-shot timers that only one of the two systems has set when both are at rest. */
+/** Finds the one-shot timers that only one of the two systems has set at quiescence. */
 export function compareTimers(
   rewritten: readonly PendingTimer[],
   original: readonly PendingTimer[],

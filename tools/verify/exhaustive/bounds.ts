@@ -1,34 +1,33 @@
-/** How much is looked at, at most. */
+/** Limits on the size of a containment check. */
 export interface ContainmentBounds {
-  /** A state of the rewritten system with the states in which the original can be; 1,000,000 unless said. */
+  /** Pairs of a rewritten state and a set of original states. @defaultValue 1000000 */
   readonly pairs?: number | undefined;
-  /** Of each of the two systems; 2,000,000 unless said. */
+  /** States per system. @defaultValue 2000000 */
   readonly states?: number | undefined;
-  /** States in which the original can be after one history; 500,000 unless said. */
+  /** States in which the original can be after one history. @defaultValue 500000 */
   readonly setSize?: number | undefined;
-  /** Of the clock; without bound unless said. What is bounded so differs from run to run. */
+  /** Wall-clock time. A search that this bound ends is not reproducible. @defaultValue Infinity */
   readonly milliseconds?: number | undefined;
 }
 
-/** Thrown to leave an exploration that has become too large. */
+/** Aborts a search that exceeds a bound. */
 export class BoundReached extends Error {
   override readonly name = "BoundReached";
 
   constructor(readonly bound: string) {
-    super(`The bound of ${bound} has been reached.`);
+    super(`The search reached a bound: ${bound}.`);
   }
 }
 
-/** How many states of each system have been looked at. */
 interface Explored {
   readonly rewrittenStates: number;
   readonly originalStates: number;
 }
 
-/** As it is when nothing traps it. */
+/** Captured before the simulator traps the clock. */
 const now = performance.now.bind(performance);
 
-/** Watches over the bounds. */
+/** Enforces the bounds. Each method throws {@link BoundReached} when a bound is exceeded. */
 export class Limits {
   readonly #pairs: number;
   readonly #states: number;
@@ -45,21 +44,18 @@ export class Limits {
     this.#explored = explored;
   }
 
-  /** @throws BoundReached */
   check(): void {
     const { rewrittenStates, originalStates } = this.#explored();
     if (rewrittenStates > this.#states || originalStates > this.#states)
       throw new BoundReached(`${String(this.#states)} states`);
-    // Looking at the clock takes longer than a step.
-    if (this.#checks++ % 256 === 0 && now() > this.#deadline) throw new BoundReached("the time");
+    // Reading the clock costs more than a step.
+    if (this.#checks++ % 256 === 0 && now() > this.#deadline) throw new BoundReached("the time limit");
   }
 
-  /** @throws BoundReached */
   checkPairs(pairs: number): void {
     if (pairs > this.#pairs) throw new BoundReached(`${String(this.#pairs)} pairs`);
   }
 
-  /** @throws BoundReached */
   checkSet(size: number): void {
     if (size > this.#setSize) throw new BoundReached(`${String(this.#setSize)} states after one history`);
   }

@@ -1,39 +1,40 @@
 /**
- * Whether everything that external nodes can see of one system they could have seen of another: exact, for systems with
- * finitely many states, with a shortest counterexample.
+ * Decides whether every history of one finite-state system is a history of another, and finds a shortest
+ * counterexample.
  *
- * **Histories.** A pair is a state of the rewritten system and the set of *all* states in which the original can be after the
- * same history (`possibleStates.ts`). Breadth first, step by step of the rewritten system: a silent step keeps the set, an
- * event leads to the set that follows it. If there is none, the original cannot show this history. If no pair has such an
- * event, each history of the rewritten system is one of the original, by induction on its length.
+ * **Histories.** A *pair* is a state of the rewritten system and the set of all states in which the original can be
+ * after the same history (possibleStates.ts). The search follows the steps of the rewritten system breadth first. A
+ * silent step keeps the set, and an event leads to its successor set. If that set is empty, the original cannot produce
+ * the history. If no pair has such an event, every history of the rewritten system is a history of the original, by
+ * induction on its length.
  *
- * **Rest.** Histories alone would pass a system that never answers. So what a run amounts to in the end is compared as well:
- * a run that *ends* in a state in which nothing is under way must have a run of the original that ends with the same
- * history. An end is
+ * **Quiescence.** Histories alone would accept a system that never replies. So if a run of the rewritten system *ends*,
+ * the original must have a run that ends with the same history. An end is one of the following:
  *
- * - a state at rest. Repeated timers may still be able to fire there; that they do not is possible, since they may be
- *   arbitrarily slow, in both systems. If one fires, that is a step like any other, to be compared like any other;
- * - a state from which only silent steps can follow, for ever, none of them to rest. External nodes cannot tell it from
- *   rest.
+ * - A quiescent state. Periodic timers may still be enabled, but in both systems they may be arbitrarily slow. If one
+ *   fires, that is an ordinary step.
+ * - A livelock: a state from which only silent steps follow, forever, without reaching quiescence. External nodes
+ *   cannot distinguish it from quiescence.
  *
- * A state that is not at rest and that nothing leads out of is there because something has been limited: how often timers
- * fire, say. It is no end, and where the run would have ended is not judged. (So the original must not be limited more than
- * the rewritten system.)
+ * A state that is not quiescent and has no successor results from a limit, such as the number of timer firings. It is
+ * not an end, and its run is not compared further. The original must therefore not be limited more than the rewritten
+ * system.
  *
- * Every run in which what can happen again and again does happen at some time, which is what "messages arrive eventually"
- * amounts to here, either shows events for ever, or is cut off, or gets to an end; so nothing else needs to be asked. Rest itself is not an
- * event: nobody outside can tell rest from slowness, so a set is not narrowed to its resting states when the rewritten system
- * rests, and goes on by a timer. (Tretmans, "Test generation with inputs, outputs and repetitive quiescence" (1996),
- * narrows it, since his testers see quiescence. Ours is the quiescent-trace inclusion of Vaandrager, "On the relationship
- * between process algebra and input/output automata" (1991).) An end need not be reached by the *same* steps: the original may have used
- * its timers otherwise, or not at all, as long as the histories agree.
+ * Every fair run, in which messages arrive eventually, either produces events forever, reaches a limit or reaches an
+ * end, so these checks suffice. Quiescence is not itself an event, because an external node cannot distinguish it from
+ * delay. A set is therefore not narrowed to its quiescent states when the rewritten system becomes quiescent and a
+ * timer wakes it. This is the quiescent-trace inclusion of Vaandrager, "On the relationship between process algebra and
+ * input/output automata" (1991). Tretmans, "Test generation with inputs, outputs and repetitive quiescence" (1996),
+ * narrows the set, because his testers observe quiescence. The two systems need not reach an end by the same steps: the
+ * original may fire its timers differently or not at all, provided that the histories agree.
  *
- * **Antichains.** A pair is left out when one with the same state and a subset of its set has been met: De Wulf, Doyen,
- * Henzinger, Raskin, "Antichains: a new algorithm for checking universality of finite automata" (2006). Sound for all three
- * checks, because each is monotone: what follows the smaller set is contained in what follows the larger; an event that the
- * larger set cannot show, the smaller cannot; and when no state of the larger set is an end, none of the smaller is. So
- * whatever is wrong beyond the pair left out is wrong, by the same steps, beyond the one that was met. Of a shortest
- * counterexample no pair is lost either: the one that was met is at most as deep, since the search is breadth first.
+ * **Antichains.** The search skips a pair if it has visited one with the same state and a subset of its set (De Wulf,
+ * Doyen, Henzinger and Raskin, "Antichains: a new algorithm for checking universality of finite automata", 2006). This
+ * is sound because all three checks are monotone. The successors of the smaller set are a subset of those of the
+ * larger. An event that is impossible in the larger set is impossible in the smaller. If the larger set contains no
+ * end, neither does the smaller. Any violation beyond the skipped pair is therefore reachable by the same steps from
+ * the visited pair. Counterexamples remain shortest, because breadth-first search visited that pair at the same or a
+ * smaller depth.
  */
 import type { StateNumber, TransitionSystem } from "../../simulator/modelcheck/transitionSystem.ts";
 import { BoundReached, Limits, type ContainmentBounds } from "./bounds.ts";
@@ -55,9 +56,9 @@ export interface ContainmentOptions {
   readonly rewritten: TransitionSystem;
   readonly original: Specification;
   readonly bounds?: ContainmentBounds | undefined;
-  /** Whether ends of runs are compared as well as histories. They are unless said. */
+  /** Compares the ends of runs as well as histories. @defaultValue true */
   readonly comparesEnds?: boolean | undefined;
-  /** Runs everything that asks the two systems, 1,000 pairs at a time; for systems that have to be shielded. */
+  /** Wraps all calls into the two systems, 1,000 pairs at a time, for example to trap host calls. */
   readonly within?: (<T>(work: () => T) => T) | undefined;
   /** Called after every 1,000 pairs. */
   readonly onProgress?: ((progress: ContainmentProgress) => void) | undefined;
@@ -65,11 +66,11 @@ export interface ContainmentOptions {
 
 export interface ContainmentProgress {
   readonly coverage: ContainmentCoverage;
-  /** Pairs that have been met, and whose steps have not been looked at. */
+  /** The number of discovered pairs that have not been expanded. */
   readonly waiting: number;
 }
 
-/** Checks that each history of the rewritten system is one of the original. */
+/** Checks that every history of the rewritten system is a history of the original. */
 export function checkContainment(options: ContainmentOptions): Containment {
   return new Search(options).run();
 }
@@ -82,9 +83,9 @@ class Search {
   readonly #original: Specification;
   readonly #limits: Limits;
   readonly #comparesEnds: boolean;
-  readonly #met = new VisitedPairs();
+  readonly #visited = new VisitedPairs();
   #possible: PossibleStates | undefined;
-  /** How many pairs have been looked at. */
+  /** The number of expanded pairs. */
   #done = 0;
 
   constructor(options: ContainmentOptions) {
@@ -107,27 +108,27 @@ class Search {
     }
   }
 
-  /** Undefined when there is more to do. */
+  /** Expands a batch of pairs. Returns undefined if the search is unfinished. */
   #advance(): Containment | undefined {
     try {
-      return this.#lookAtSome();
+      return this.#expandBatch();
     } catch (error) {
       if (!(error instanceof BoundReached)) throw error;
       return this.#conclude(undefined, error.bound);
     }
   }
 
-  #lookAtSome(): Containment | undefined {
+  #expandBatch(): Containment | undefined {
     const possible = this.#original.within(this.#limits);
     this.#possible = possible;
-    if (this.#met.count === 0) {
-      const first = this.#met.addFirst(this.#options.rewritten.initial, possible.initial);
-      if (this.#isLeftWaiting(first, possible))
+    if (this.#visited.count === 0) {
+      const first = this.#visited.addFirst(this.#options.rewritten.initial, possible.initial);
+      if (this.#isLostWakeUp(first, possible))
         return this.#conclude(this.#explain("lost wake-up", first, possible), undefined);
     }
     for (let some = 0; some < PROGRESS_STEP; some++, this.#done++) {
-      if (this.#done === this.#met.count) return this.#conclude(this.#findTrap(possible), undefined);
-      const problem = this.#expand(this.#met.at(this.#done), possible);
+      if (this.#done === this.#visited.count) return this.#conclude(this.#findLivelock(possible), undefined);
+      const problem = this.#expand(this.#visited.at(this.#done), possible);
       if (problem !== undefined) return this.#conclude(problem, undefined);
     }
     return undefined;
@@ -141,39 +142,41 @@ class Search {
       const event = graph.event(pair.state, index);
       const set = event === SILENT ? pair.set : possible.after(pair.set, event);
       if (set === undefined) return this.#explain("impossible event", pair, possible, index);
-      const next = this.#met.add(graph.target(pair.state, index), set, pair, index, possible.sets);
+      const next = this.#visited.add(graph.target(pair.state, index), set, pair, index, possible.sets);
       if (next === undefined) continue;
-      this.#limits.checkPairs(this.#met.count);
-      if (this.#isLeftWaiting(next, possible)) return this.#explain("lost wake-up", next, possible);
+      this.#limits.checkPairs(this.#visited.count);
+      if (this.#isLostWakeUp(next, possible)) return this.#explain("lost wake-up", next, possible);
     }
     return undefined;
   }
 
-  /** Whether the rewritten system may have stopped where the original cannot. */
-  #isLeftWaiting({ state, set }: Pair, possible: PossibleStates): boolean {
+  /** Tests whether the rewritten system is quiescent although the original cannot end here. */
+  #isLostWakeUp({ state, set }: Pair, possible: PossibleStates): boolean {
     return this.#comparesEnds && this.#rewritten.isQuiescent(state) && !possible.mayEnd(set);
   }
 
-  /** All pairs have been looked at: is one of them in a trap that the original has not? */
-  #findTrap(possible: PossibleStates): ContainmentCounterexample | undefined {
+  /**
+   * Finds a pair in which the rewritten system livelocks although the original cannot end. Requires a complete search.
+   */
+  #findLivelock(possible: PossibleStates): ContainmentCounterexample | undefined {
     if (!this.#comparesEnds) return undefined;
-    const trapped = trappedStates(this.#rewritten, this.#met.states());
+    const trapped = trappedStates(this.#rewritten, this.#visited.states());
     if (trapped.size === 0) return undefined;
-    for (let number = 0; number < this.#met.count; number++) {
-      const pair = this.#met.at(number);
-      if (trapped.has(pair.state) && !possible.mayEnd(pair.set)) return this.#explain("never answers", pair, possible);
+    for (let number = 0; number < this.#visited.count; number++) {
+      const pair = this.#visited.at(number);
+      if (trapped.has(pair.state) && !possible.mayEnd(pair.set)) return this.#explain("livelock", pair, possible);
     }
     return undefined;
   }
 
-  /** @param failing The transition out of the pair's state that shows the impossible event. */
+  /** @param failing The index of the transition out of the pair's state that produces the impossible event. */
   #explain(
     kind: ContainmentProblem,
     pair: Pair,
     possible: PossibleStates,
     failing?: number,
   ): ContainmentCounterexample {
-    const steps = this.#met
+    const steps = this.#visited
       .pathTo(pair)
       .map(({ state, index }) => this.#stepOf(state, index))
       .concat(failing === undefined ? [] : [this.#stepOf(pair.state, failing)]);
@@ -201,26 +204,27 @@ class Search {
   #coverage(isComplete: boolean): ContainmentCoverage {
     const sets = this.#possible?.sets.count ?? 0;
     return {
-      pairs: this.#met.count,
-      subsumed: this.#met.subsumed,
+      pairs: this.#visited.count,
+      subsumed: this.#visited.subsumed,
       rewrittenStates: this.#rewritten.known,
       originalStates: this.#original.graph.known,
       sets,
       largestSet: this.#possible?.largest ?? 0,
       events: this.#original.events.count,
-      depth: this.#met.count === 0 ? 0 : this.#met.at(Math.min(this.#done, this.#met.count - 1)).depth,
+      depth: this.#visited.count === 0 ? 0 : this.#visited.at(Math.min(this.#done, this.#visited.count - 1)).depth,
       isComplete,
     };
   }
 
   #report(): void {
-    this.#options.onProgress?.({ coverage: this.#coverage(false), waiting: this.#met.count - this.#done });
+    this.#options.onProgress?.({ coverage: this.#coverage(false), waiting: this.#visited.count - this.#done });
   }
 }
 
 const SUMMARIES: Readonly<Record<ContainmentProblem, string>> = {
-  "impossible event": "The original, after the same history, cannot show the last event.",
-  "lost wake-up": "The rewritten system has stopped, and the original, after the same history, has more to show.",
-  "never answers":
-    "The rewritten system goes on without ever showing anything, and the original, after the same history, has more to show.",
+  "impossible event": "The original cannot produce the last event after the same history.",
+  "lost wake-up":
+    "The rewritten system is quiescent, but after the same history the original must produce another event.",
+  livelock:
+    "The rewritten system takes internal steps forever, but after the same history the original must produce another event.",
 };

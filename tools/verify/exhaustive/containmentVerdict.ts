@@ -1,61 +1,62 @@
-/** What exact containment says, as plain data. */
+/** The result of a containment check, as plain data. */
 
 /**
- * - `refines`: every history of the rewritten system is one of the original, in this configuration
- * - `counterexample`: this one is not
- * - `bound reached`: there is more to look at than the bounds allow; so far nothing is wrong
- * - `nothing exercised`: nothing was ever seen outside, so that this configuration says nothing
+ * - `refines`: in this configuration, every history of the rewritten system is a history of the original.
+ * - `counterexample`: some history is not.
+ * - `bound reached`: the search reached a bound without finding a violation.
+ * - `nothing exercised`: no external event occurred, so the check proves nothing.
  */
 export type ContainmentVerdict = "refines" | "counterexample" | "bound reached" | "nothing exercised";
 
 export interface Containment {
   readonly verdict: ContainmentVerdict;
-  /** There when the verdict is `counterexample`. No other takes fewer steps. */
+  /** A shortest counterexample. Present when the verdict is `counterexample`. */
   readonly counterexample: ContainmentCounterexample | undefined;
-  /** There when the verdict is `bound reached`: which one. */
+  /** The exceeded bound. Present when the verdict is `bound reached`. */
   readonly bound: string | undefined;
   readonly coverage: ContainmentCoverage;
 }
 
 /**
- * - `impossible event`: the original cannot show the last event after those before it
- * - `lost wake-up`: the rewritten system has stopped, and the original, after the same history, has more to show
- * - `never answers`: the rewritten system does not stop, can show nothing any more, and the original has more to show
+ * - `impossible event`: the original cannot produce the last event after the preceding ones.
+ * - `lost wake-up`: the rewritten system is quiescent, but after the same history the original must produce another
+ *   event.
+ * - `livelock`: the rewritten system takes silent steps forever, but the original must produce another event.
  */
-export type ContainmentProblem = "impossible event" | "lost wake-up" | "never answers";
+export type ContainmentProblem = "impossible event" | "lost wake-up" | "livelock";
 
 export interface ContainmentCounterexample {
   readonly kind: ContainmentProblem;
   /** One sentence. */
   readonly summary: string;
-  /** What the rewritten system does, from its initial state on. */
+  /** The steps of the rewritten system from its initial state. */
   readonly steps: readonly ContainmentStep[];
-  /** What external nodes see of the steps. The last one, if it is an impossible event, is included. */
+  /** The external events of the steps, including an impossible last event. */
   readonly history: readonly string[];
-  /** What the original could have shown instead, after the same history. Empty: it has stopped as well. */
+  /** The events that the original can produce instead, after the same history. */
   readonly instead: readonly string[];
 }
 
 export interface ContainmentStep {
   readonly description: string;
-  /** What external nodes see of it; undefined: nothing. */
+  /** The external event of the step. Undefined for a silent step. */
   readonly event: string | undefined;
 }
 
 export interface ContainmentCoverage {
-  /** States of the rewritten system, each with the set of states in which the original can be after the same history. */
+  /** Pairs of a rewritten state and the set of states in which the original can be after the same history. */
   readonly pairs: number;
-  /** Pairs that were left out because one that is at least as hard to pass was there. */
+  /** Pairs that were skipped because a pair with the same state and a subset had been visited. */
   readonly subsumed: number;
   readonly rewrittenStates: number;
   readonly originalStates: number;
-  /** Different sets of states of the original, and the size of the largest. */
+  /** The number of distinct sets of original states. */
   readonly sets: number;
   readonly largestSet: number;
-  /** Different events that external nodes can see. */
+  /** The number of distinct external events. */
   readonly events: number;
-  /** All runs of at most so many steps have been looked at; the longest, when all have been. */
+  /** All runs of at most this many steps were checked. In a complete search, this is the greatest depth. */
   readonly depth: number;
-  /** Whether all runs have been looked at. */
+  /** True if all runs were checked. */
   readonly isComplete: boolean;
 }

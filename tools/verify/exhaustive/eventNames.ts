@@ -1,7 +1,7 @@
-/** What is seen of a transition when nothing is. */
+/** The event number of a transition that has no external event. */
 export const SILENT = 0;
 
-/** Numbers events, so that they compare fast. */
+/** Interns event names as numbers, for fast comparison. */
 export class EventNames {
   readonly #names: string[] = [];
   readonly #numbers = new Map<string, number>();
@@ -10,7 +10,7 @@ export class EventNames {
     return this.#names.length;
   }
 
-  /** {@link SILENT} for undefined, larger numbers for events. */
+  /** Returns {@link SILENT} for undefined, and a positive number for an event. */
   numberOf(event: string | undefined): number {
     if (event === undefined) return SILENT;
     const known = this.#numbers.get(event);

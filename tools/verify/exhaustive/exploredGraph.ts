@@ -2,21 +2,21 @@ import type { StateNumber, Transition, TransitionSystem } from "../../simulator/
 import type { EventNames } from "./eventNames.ts";
 import { NumberList } from "./numberList.ts";
 
-const [UNKNOWN, RESTING, RESTLESS] = [0, 1, 2];
+const [UNKNOWN, QUIESCENT, ACTIVE] = [0, 1, 2];
 
 /**
- * The part of a system that has been looked at: its transitions as bare numbers, so that a state is asked only once what can
- * happen in it, and takes eight bytes for each.
+ * The explored subgraph of a transition system. It computes the successors of each state once, and stores each
+ * transition in eight bytes.
  */
 export class ExploredGraph {
   readonly #system: TransitionSystem;
   readonly #names: EventNames;
-  /** By state: where its transitions begin, plus 1; 0: not looked at yet. */
+  /** By state: the offset of its entry in `#transitions` plus 1, or 0 if the state is unexplored. */
   readonly #begins = new NumberList();
-  /** How many there are, then of each where it leads to and what is seen of it. */
+  /** For each explored state: its degree, then the target and event of each transition. */
   readonly #transitions = new NumberList();
-  /** By state: whether it is at rest, once somebody has asked. */
-  readonly #rest = new NumberList();
+  /** By state: the cached result of `isQuiescent`. */
+  readonly #quiescence = new NumberList();
   #known = 0;
   #visible = 0;
 
@@ -25,17 +25,16 @@ export class ExploredGraph {
     this.#names = names;
   }
 
-  /** States whose transitions are known. */
+  /** The number of explored states. */
   get known(): number {
     return this.#known;
   }
 
-  /** Transitions that are seen outside, of the known states. */
+  /** The number of explored transitions that have an external event. */
   get visible(): number {
     return this.#visible;
   }
 
-  /** How many transitions leave a state. */
   degree(state: StateNumber): number {
     return this.#transitions.at(this.#locate(state));
   }
@@ -44,27 +43,27 @@ export class ExploredGraph {
     return this.#transitions.at(this.#locate(state) + 1 + 2 * index);
   }
 
-  /** The number of the event; 0 when nothing is seen. */
+  /** Returns the event number of a transition, or 0 if it is silent. */
   event(state: StateNumber, index: number): number {
     return this.#transitions.at(this.#locate(state) + 2 + 2 * index);
   }
 
-  /** The transition itself; the system works it out once more. */
+  /** Recomputes a transition, including its description. */
   transition(state: StateNumber, index: number): Transition {
     const transition = this.#system.successors(state)[index];
-    if (transition === undefined) throw new Error(`State ${String(state)} has no successor ${String(index)} any more.`);
+    if (transition === undefined) throw new Error(`State ${String(state)} no longer has successor ${String(index)}.`);
     return transition;
   }
 
   isQuiescent(state: StateNumber): boolean {
-    const known = this.#rest.peek(state);
-    if (known !== UNKNOWN) return known === RESTING;
+    const known = this.#quiescence.peek(state);
+    if (known !== UNKNOWN) return known === QUIESCENT;
     const isQuiescent = this.#system.isQuiescent(state);
-    this.#rest.set(state, isQuiescent ? RESTING : RESTLESS);
+    this.#quiescence.set(state, isQuiescent ? QUIESCENT : ACTIVE);
     return isQuiescent;
   }
 
-  /** Whether nothing follows only because what can happen has been limited: where the system would end nobody knows. */
+  /** Tests whether a state lacks successors only because of a limit, so that the end of its run is unknown. */
   isCutOff(state: StateNumber): boolean {
     return this.degree(state) === 0 && !this.isQuiescent(state);
   }

@@ -1,4 +1,4 @@
-/** A list of numbers from 0 to 2^32 - 1 that grows, at four bytes each. */
+/** A resizable array of unsigned 32-bit integers. */
 export class NumberList {
   #numbers = new Uint32Array(1024);
   #length = 0;
@@ -7,10 +7,10 @@ export class NumberList {
     return this.#length;
   }
 
-  /** @throws RangeError when there is no such place. */
+  /** @throws RangeError if the index is out of range. */
   at(index: number): number {
     const number = index < this.#length ? this.#numbers[index] : undefined;
-    if (number === undefined) throw new RangeError(`There is nothing at ${String(index)}.`);
+    if (number === undefined) throw new RangeError(`Index ${String(index)} is out of range.`);
     return number;
   }
 
@@ -19,14 +19,14 @@ export class NumberList {
     this.#numbers[this.#length++] = number;
   }
 
-  /** Places that were skipped hold 0. */
+  /** Fills skipped positions with 0. */
   set(index: number, number: number): void {
     this.#reserve(index + 1);
     this.#numbers[index] = number;
     this.#length = Math.max(this.#length, index + 1);
   }
 
-  /** 0 where nothing was set. */
+  /** Returns 0 for a position that was never set. */
   peek(index: number): number {
     return this.#numbers[index] ?? 0;
   }

@@ -1,7 +1,6 @@
 /**
- * The original as somebody sees it who knows only what external nodes have seen: after each history, the set of all states in
- * which it can be. The subset construction of Rabin and Scott, "Finite automata and their decision problems" (1959), done only
- * where it is asked for.
+ * Computes, for each history, the set of all states in which the original can be. This is the subset construction of
+ * Rabin and Scott, "Finite automata and their decision problems" (1959), evaluated lazily.
  */
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
 import type { Limits } from "./bounds.ts";
@@ -11,24 +10,24 @@ import { NumberList } from "./numberList.ts";
 import { StateSets } from "./stateSets.ts";
 import { trappedStates } from "./trappedStates.ts";
 
-/** A set of states that is closed under what nobody sees. */
+/** The number of an interned set of states that is closed under silent steps. */
 export type StateSet = number;
 
-/** What follows a set: where its events lead to, before and after what nobody sees has been added. */
-interface Following {
-  readonly begins: ReadonlyMap<number, readonly StateNumber[]>;
+/** The successors of a set by event, before (`targets`) and after (`closed`) closure under silent steps. */
+interface SuccessorSets {
+  readonly targets: ReadonlyMap<number, readonly StateNumber[]>;
   readonly closed: Map<number, StateSet>;
 }
 
 export class PossibleStates {
   readonly sets = new StateSets();
-  /** What watches over the search that goes on. */
+  /** The limits of the current search. */
   limits: Limits | undefined;
   readonly #graph: ExploredGraph;
   readonly #start: StateNumber;
-  readonly #following = new Map<StateSet, Following>();
+  readonly #following = new Map<StateSet, SuccessorSets>();
   readonly #ending = new Map<StateSet, boolean>();
-  /** By state: the last closure that it was put into. */
+  /** By state: the number of the last closure that included it. */
   readonly #marks = new NumberList();
   #closures = 0;
   #largest = 0;
@@ -47,24 +46,23 @@ export class PossibleStates {
     return this.#largest;
   }
 
-  /** Where the system can be once it has shown this event; undefined when it cannot show it. */
+  /** Returns the set after an event, or undefined if no state in `set` can produce the event. */
   after(set: StateSet, event: number): StateSet | undefined {
-    const { begins, closed } = this.#follow(set);
+    const { targets, closed } = this.#follow(set);
     const known = closed.get(event);
     if (known !== undefined) return known;
-    const beginning = begins.get(event);
-    if (beginning === undefined) return undefined;
-    const following = this.#close(beginning);
+    const reached = targets.get(event);
+    if (reached === undefined) return undefined;
+    const following = this.#close(reached);
     closed.set(event, following);
     return following;
   }
 
-  /** What can be seen next. */
   eventsAfter(set: StateSet): readonly number[] {
-    return [...this.#follow(set).begins.keys()];
+    return [...this.#follow(set).targets.keys()];
   }
 
-  /** Whether the system may never show anything any more: it is at rest, or goes on in silence for ever. */
+  /** Tests whether some state in the set is quiescent or livelocked, so that no further event need occur. */
   mayEnd(set: StateSet): boolean {
     const known = this.#ending.get(set);
     if (known !== undefined) return known;
@@ -75,22 +73,22 @@ export class PossibleStates {
     return answer;
   }
 
-  #follow(set: StateSet): Following {
+  #follow(set: StateSet): SuccessorSets {
     const known = this.#following.get(set);
     if (known !== undefined) return known;
-    const begins = new Map<number, StateNumber[]>();
+    const targets = new Map<number, StateNumber[]>();
     for (const state of this.sets.members(set)) {
       const degree = this.#graph.degree(state);
       for (let index = 0; index < degree; index++) {
         const event = this.#graph.event(state, index);
         if (event === SILENT) continue;
-        const states = begins.get(event);
+        const states = targets.get(event);
         const target = this.#graph.target(state, index);
-        if (states === undefined) begins.set(event, [target]);
+        if (states === undefined) targets.set(event, [target]);
         else states.push(target);
       }
     }
-    const following = { begins, closed: new Map<number, StateSet>() };
+    const following = { targets, closed: new Map<number, StateSet>() };
     this.#following.set(set, following);
     return following;
   }

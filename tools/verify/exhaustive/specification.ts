@@ -4,7 +4,7 @@ import { EventNames } from "./eventNames.ts";
 import { ExploredGraph } from "./exploredGraph.ts";
 import { PossibleStates } from "./possibleStates.ts";
 
-/** An original that any number of systems are compared with, one after the other. What one of them has made known stays known. */
+/** An original system whose explored states are shared between successive containment checks. */
 export class Specification {
   readonly events = new EventNames();
   readonly graph: ExploredGraph;
@@ -17,9 +17,8 @@ export class Specification {
   }
 
   /**
-   * Where the original can be, after each history.
-   *
-   * @throws BoundReached from here on, when there is more to look at than the limits allow.
+   * Returns the original's possible states after each history. Its methods throw `BoundReached` when they exceed
+   * `limits`.
    */
   within(limits: Limits): PossibleStates {
     this.#possible ??= new PossibleStates(this.graph, this.#system.initial);

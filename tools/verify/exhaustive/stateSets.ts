@@ -1,6 +1,6 @@
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
 
-/** Sets of states, each kept once: equal sets have equal numbers. */
+/** Interns sets of states, so that equal sets have equal numbers. */
 export class StateSets {
   readonly #sets: Uint32Array[] = [];
   readonly #byHash = new Map<number, number[]>();
@@ -9,7 +9,7 @@ export class StateSets {
     return this.#sets.length;
   }
 
-  /** @param states Each once, in any order; they are put in order in place, and kept. */
+  /** @param states Distinct states in any order. The array is sorted in place and retained. */
   intern(states: Uint32Array): number {
     states.sort();
     const hash = hashOf(states);
@@ -22,7 +22,7 @@ export class StateSets {
     return number;
   }
 
-  /** In ascending order. */
+  /** Returns the states in ascending order. */
   members(set: number): Uint32Array {
     const states = this.#sets[set];
     if (states === undefined) throw new RangeError(`There is no set ${String(set)}.`);
@@ -35,7 +35,7 @@ export class StateSets {
     if (inner.length >= outer.length) return false;
     let next = 0;
     for (const state of inner) {
-      next = placeOf(outer, state, next);
+      next = lowerBound(outer, state, next);
       if (outer[next] !== state) return false;
       next++;
     }
@@ -43,12 +43,12 @@ export class StateSets {
   }
 }
 
-/** Where in an ordered array the first number is that is not less, from a place on: in steps that double, then by halves. */
-function placeOf(ordered: Uint32Array, wanted: StateNumber, from: number): number {
+/** Finds the first index at or after `from` whose value is at least `target`, by exponential search. */
+function lowerBound(ordered: Uint32Array, target: StateNumber, from: number): number {
   let step = 1;
   let low = from;
   let high = from;
-  while (high < ordered.length && (ordered[high] ?? 0) < wanted) {
+  while (high < ordered.length && (ordered[high] ?? 0) < target) {
     low = high + 1;
     high += step;
     step *= 2;
@@ -56,7 +56,7 @@ function placeOf(ordered: Uint32Array, wanted: StateNumber, from: number): numbe
   high = Math.min(high, ordered.length);
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((ordered[middle] ?? 0) < wanted) low = middle + 1;
+    if ((ordered[middle] ?? 0) < target) low = middle + 1;
     else high = middle;
   }
   return low;

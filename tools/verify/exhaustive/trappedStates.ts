@@ -3,10 +3,10 @@ import { SILENT } from "./eventNames.ts";
 import type { ExploredGraph } from "./exploredGraph.ts";
 
 /**
- * The states from which the system goes on for ever without showing anything or coming to rest, whatever happens: those
- * from which no silent steps lead to an event, to rest, or to where the system has been cut off.
+ * Returns the livelocked states: those from which no silent path leads to an event, to quiescence or to a state that a
+ * limit cut off.
  *
- * @param states Closed under silent steps.
+ * @param states A set that is closed under silent steps.
  */
 export function trappedStates(graph: ExploredGraph, states: Iterable<StateNumber>): ReadonlySet<StateNumber> {
   const trapped = new Set(states);

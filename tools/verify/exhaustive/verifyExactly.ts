@@ -1,6 +1,6 @@
 /**
- * Decides for small configurations, without sampling, whether a rewritten system refines the original: all schedules of
- * the rewritten system, against all of the original.
+ * Decides refinement for small configurations by model checking: all schedules of the rewritten system against all
+ * schedules of the original.
  */
 import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
 import {
@@ -22,32 +22,32 @@ import { Specification } from "./specification.ts";
 
 export interface ExactOptions {
   readonly system: SystemDefinition;
-  /** Absent: the system is verified as its own rewrite. */
+  /** If absent, the original is verified against itself. */
   readonly rewritten?: RewrittenSystem | undefined;
-  /** At most; 2 unless said. */
+  /** The maximum number of clients. @defaultValue 2 */
   readonly clients?: number | undefined;
-  /** Of each client, at most; 2 unless said. */
+  /** The maximum number of operations per client. @defaultValue 2 */
   readonly operations?: number | undefined;
-  /** Of these, how many may be in flight at a time; all unless said. */
+  /** The maximum number of operations that a client has in flight. @defaultValue `operations` */
   readonly window?: number | undefined;
-  /** Of every partitioned component; what the routing table says unless said. */
+  /** Partitions per partitioned component. @defaultValue the count in the routing table */
   readonly partitions?: number | undefined;
-  /** In how many ways keys are spread over the partitions; 3 unless said. */
+  /** The number of different mappings of keys to partitions to check. @defaultValue 3 */
   readonly salts?: number | undefined;
-  /** How often each timer may fire; once unless said. */
+  /** The maximum number of firings per timer. @defaultValue 1 */
   readonly firings?: number | undefined;
-  /** How often a node may crash, and come back with what is stable; never unless said. If so, only histories are compared. */
+  /** The maximum number of crashes and restarts. If positive, only histories are compared. @defaultValue 0 */
   readonly crashes?: number | undefined;
-  /** Of each check, but for the time: that is for all of them. A minute unless said. */
+  /** Bounds for each check. The time limit is shared by all checks, and defaults to one minute. */
   readonly bounds?: ContainmentBounds | undefined;
   readonly onProgress?: ((progress: ExactProgress) => void) | undefined;
 }
 
-/** What is checked at a time. */
+/** The parameters of one check. */
 export interface ExactConfiguration {
   readonly clients: number;
   readonly operations: number;
-  /** Which way of spreading keys over the partitions. */
+  /** Selects the mapping of keys to partitions. */
   readonly salt: number;
 }
 
@@ -63,26 +63,31 @@ export interface ExactCheck {
 }
 
 export interface ExactVerification {
-  /** `refines` when every check that was asked for was complete. */
+  /** `refines` only if every check was complete. */
   readonly verdict: ContainmentVerdict;
-  /** From the smallest configuration on; after a counterexample there are no more. */
+  /** The checks from the smallest configuration up to the first counterexample. */
   readonly checks: readonly ExactCheck[];
   /** The messages that input validation rejected in a sample of the runs. */
   readonly rejected?: Rejected | undefined;
 }
 
 const DEFAULT_MILLISECONDS = 60_000;
-/** So many runs of the simulator show whether a configuration exercises anything. */
+/** The number of simulated runs that test whether a configuration exercises the rewrite. */
 const SAMPLE_RUNS = 20;
 
 const now = performance.now.bind(performance);
 
 /**
- * Checks one configuration after the other, the smallest first: what is wrong shows in small ones already, as a rule, and
- * fast.
+ * Model checks that a rewritten system refines the original. This is what `riven verify --exact` runs. Configurations
+ * are checked smallest first, because most violations already appear in small ones.
  *
- * @throws HostCallError when code of the system asks the host for time or chance.
- * @throws Error when the rewritten system does not fit the original.
+ * @throws HostCallError if the system's code reads the clock or draws a random value.
+ * @throws Error if the rewritten system does not match the original's roles.
+ * @example
+ * ```ts
+ * const { verdict, checks } = verifyExactly({ system, rewritten, clients: 2, operations: 1 });
+ * if (verdict === "counterexample") console.log(checks.at(-1)?.containment.counterexample?.history);
+ * ```
  */
 export function verifyExactly(options: ExactOptions): ExactVerification {
   const { bounds, onProgress } = options;
@@ -95,8 +100,8 @@ export function verifyExactly(options: ExactOptions): ExactVerification {
     const containment = checkContainment({
       rewritten: explore(systems.rewritten, systems.stateSpace),
       original: systems.specification,
-      // A crash may take messages along that were on their way into a node or out of it. A history cannot tell what never
-      // arrives from what is late; ends can.
+      // A crash may lose messages in flight to or from a node. Histories cannot distinguish loss from delay, but ends
+      // can.
       comparesEnds: (options.crashes ?? 0) === 0,
       bounds: { ...bounds, milliseconds: Math.max(0, deadline - now()) / (configurations.length - done) },
       within: withoutHostCalls,
@@ -118,8 +123,13 @@ function verdictOf(checks: readonly ExactCheck[], isExercised: boolean): Contain
   return verdicts.includes("refines") && isExercised ? "refines" : "nothing exercised";
 }
 
-/** One client with more and more operations, then more and more clients; each with all ways of spreading keys. */
-function listConfigurations({ clients = 2, operations = 2, salts = 3, rewritten }: ExactOptions): readonly ExactConfiguration[] {
+/** Lists the configurations by increasing total number of operations, each with every salt. */
+function listConfigurations({
+  clients = 2,
+  operations = 2,
+  salts = 3,
+  rewritten,
+}: ExactOptions): readonly ExactConfiguration[] {
   const sizes = upTo(clients).flatMap((n) => upTo(operations).map((m) => ({ clients: n, operations: m })));
   sizes.sort((a, b) => a.clients * a.operations - b.clients * b.operations);
   return sizes.flatMap((size) => upTo(rewritten === undefined ? 1 : salts).map((n) => ({ ...size, salt: n - 1 })));
@@ -136,7 +146,7 @@ interface Systems {
   readonly specification: Specification;
 }
 
-/** @param before What was deployed before: the same original need not be explored again. */
+/** @param before The previous deployment, whose explored original is reused if the size is the same. */
 function deploySystems(
   { system, rewritten, partitions, window, firings = 1, crashes = 0 }: ExactOptions,
   configuration: ExactConfiguration,
@@ -147,8 +157,8 @@ function deploySystems(
   const stateSpace = { operations, window: window ?? operations, firings, faults: { crashes } };
   const isKnown = before?.configuration.clients === clients && before.configuration.operations === operations;
   const explored = (): Specification => {
-    // Its timers may fire any number of times. As often as all of those that one of them has become is enough.
-    const timers = { firings: firings * timersForOne(deployed) };
+    // The original's timers may fire arbitrarily often. It suffices to match the firings of all partitions together.
+    const timers = { firings: firings * maxInstancesPerTimer(deployed) };
     return new Specification(
       explore(deploy(system, { clients, schema: deployed.schema }), { ...stateSpace, ...timers }),
     );
@@ -160,8 +170,8 @@ function explore(deployment: Deployment, stateSpace: StateSpaceOptions): Transit
   return withoutHostCalls(() => createStateSpace(deployment, stateSpace));
 }
 
-/** How many instances of one node, at most, have one and the same timer. */
-function timersForOne({ roles }: Deployment): number {
+/** Returns the largest number of instances of one node that run the same timer. */
+function maxInstancesPerTimer({ roles }: Deployment): number {
   const counts = [...roles.values()].flatMap(({ timers, components }) =>
     [...timers.values()].map(({ component }) => components.find(({ name }) => name === component)?.partitions ?? 1),
   );

@@ -8,19 +8,19 @@ export interface Pair {
   readonly number: number;
   readonly state: StateNumber;
   readonly set: StateSet;
-  /** How many steps of the rewritten system lead to it. */
+  /** The number of steps of the rewritten system that lead to the pair. */
   readonly depth: number;
 }
 
-/** The pairs that a search has met, in that order, each with the step that led to it. */
+/** The pairs that a search has discovered, in order, each with the step that led to it. */
 export class VisitedPairs {
   readonly #states = new NumberList();
   readonly #sets = new NumberList();
   readonly #depths = new NumberList();
-  /** The pair before, and which transition of its state led on. */
+  /** By pair: its predecessor, and the index of the transition from the predecessor's state. */
   readonly #parents = new NumberList();
   readonly #indexes = new NumberList();
-  /** By state: the sets that it was met with, none of them a subset of another. */
+  /** By state: the antichain of minimal sets with which it was visited. */
   readonly #smallest = new Map<StateNumber, StateSet[]>();
   #subsumed = 0;
 
@@ -28,7 +28,7 @@ export class VisitedPairs {
     return this.#states.length;
   }
 
-  /** Pairs that were not added. */
+  /** The number of pairs that `add` skipped. */
   get subsumed(): number {
     return this.#subsumed;
   }
@@ -42,7 +42,6 @@ export class VisitedPairs {
     };
   }
 
-  /** All states that were met, each once. */
   states(): readonly StateNumber[] {
     return [...this.#smallest.keys()];
   }
@@ -52,7 +51,7 @@ export class VisitedPairs {
     return this.#push(state, set, 0, 0, 0);
   }
 
-  /** Undefined when a pair with the same state and no larger set has been met. */
+  /** Adds a pair. Returns undefined if a visited pair has the same state and a subset of `set`. */
   add(state: StateNumber, set: StateSet, parent: Pair, index: number, sets: StateSets): Pair | undefined {
     const known = this.#smallest.get(state) ?? [];
     if (known.some((small) => sets.isSubset(small, set))) {
@@ -63,7 +62,7 @@ export class VisitedPairs {
     return this.#push(state, set, parent.depth + 1, parent.number, index);
   }
 
-  /** The transitions that lead to a pair: the states that they leave, and which of their transitions. */
+  /** Returns the transitions that lead to a pair, each as its source state and index. */
   pathTo({ number }: Pair): { readonly state: StateNumber; readonly index: number }[] {
     const path: { state: StateNumber; index: number }[] = [];
     for (let at = number; at !== 0; at = this.#parents.at(at))

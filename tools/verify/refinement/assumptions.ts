@@ -1,4 +1,4 @@
-/** `@Determines`: what the senders of messages promise about their columns, held against what they sent. */
+/** Checks the assumptions that `@Determines` declares against the messages of a run. */
 import { describeDependencies, type Dependency } from "../../../decorators/markers.ts";
 import { decodePayload, printPayload } from "../../../runtime/index.ts";
 import type { LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
@@ -7,9 +7,8 @@ import { describeMessage } from "../describe.ts";
 import type { Problem } from "../verdict.ts";
 
 /**
- * The first two messages to one handler of one node that agree in the column that a promise is about, and differ in the
- * column that it determines; undefined when all promises were kept. What was routed by a promise that was not kept may
- * have gone anywhere, so nothing else that is wrong with the run says more.
+ * Finds the first two messages to one handler of one node that agree on a determinant but differ on its dependent
+ * column. Routing relies on the assumption, so this violation takes precedence over the differences that it causes.
  */
 export function findViolatedAssumption(run: SimulatedRun): Problem | undefined {
   const first = new Map<string, LogicalMessage>();
@@ -53,9 +52,9 @@ function columnOf({ from, payload }: LogicalMessage, column: string): unknown {
 function describe({ from, to }: Dependency, earlier: LogicalMessage, later: LogicalMessage): Problem {
   const node = `${later.to.role} ${later.to.id}`;
   return {
-    kind: "promise",
+    kind: "assumption",
     handler: `${later.to.role}.${later.handler}`,
-    summary: `@Determines("${from}", "${to}") on ${later.to.role}.${later.handler} is a falsified promise: two messages to ${later.to.id} have the same ${from}, and not the same ${to}.`,
+    summary: `@Determines("${from}", "${to}") on ${later.to.role}.${later.handler} is violated: two messages to ${later.to.id} have the same ${from} but a different ${to}.`,
     trace: [earlier, later].map((message) => `${node} handled ${describeMessage(message)} from ${message.from.id}`),
   };
 }

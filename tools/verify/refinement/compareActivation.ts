@@ -1,4 +1,4 @@
-/** Whether an activation of the rewritten system and the original's run of it are the same. */
+/** Compares an activation of the rewritten system with its replay in the original. */
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import type { Access, Activation, Cell, Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
@@ -6,9 +6,8 @@ import { isReplicatedField, isPartition, replicationOf } from "../replication.ts
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
-/** How they differ. */
 export type Difference =
-  /** Only one of them threw; `at` where, in the rewritten system. */
+  /** Only one system threw. `at` is the failing instance if it was the rewritten system. */
   | { readonly kind: "crash"; readonly at: DeployedInstance | undefined; readonly error: unknown }
   /** The original sent messages that the rewritten system never sent, and nothing else differs. */
   | { readonly kind: "missing"; readonly messages: readonly string[] }
@@ -16,16 +15,18 @@ export type Difference =
   | { readonly kind: "read"; readonly cell: string; readonly rewritten: string; readonly original: string };
 
 /**
- * @param deployment the rewritten system
- * @param sealed remembers which message of the original is which sealed one
- * @param loose the iteration orders that may differ
+ * Returns the first difference in failures, messages or reads.
+ *
+ * @param deployment The rewritten system.
+ * @param sealed Records which message of the original corresponds to each sealed message.
+ * @param unspecified The iteration orders that may differ.
  */
 export function compareActivation(
   deployment: Deployment,
   activation: Activation,
   original: Step,
   sealed: SealedMessages,
-  loose: UnspecifiedOrders,
+  unspecified: UnspecifiedOrders,
 ): Difference | undefined {
   const failed = activation.fragments.find(({ failure }) => failure !== undefined);
   if ((failed === undefined) !== (original.failure === undefined)) {
@@ -35,7 +36,7 @@ export function compareActivation(
   const isExplained = difference?.kind === "missing" && mayHaveLostSends(activation);
   return (
     (isExplained ? undefined : difference) ??
-    compareReads(deployment, activation, original, (cell) => loose.has(activation, cell))
+    compareReads(deployment, activation, original, (cell) => unspecified.has(activation, cell))
   );
 }
 
@@ -62,7 +63,7 @@ function compareMessages(activation: Activation, original: Step, sealed: SealedM
   return { kind: "messages", missing, extra: extra.map(({ text }) => text) };
 }
 
-/** The common case, without decoding anything. */
+/** Handles the common case without decoding payloads. */
 function areIdentical(a: readonly Sent[], b: readonly Sent[]): boolean {
   return (
     a.length === b.length &&
@@ -80,64 +81,70 @@ function areIdentical(a: readonly Sent[], b: readonly Sent[]): boolean {
 }
 
 /**
- * The cells that both read: what was observed before the activation changed the cell itself and, where its fragments
- * cannot have interleaved with others, what was observed last. What one of them alone read does not matter, since it
- * sent the same.
+ * Compares the cells that both systems read. It compares the value before the activation's own first write and, if the
+ * activation has a single fragment and so cannot have interleaved with others, the last value read. A cell that only
+ * one system read is irrelevant, because both sent the same messages.
  */
 function compareReads(
   deployment: Deployment,
   activation: Activation,
   original: Step,
-  isLoose: IsLoose,
+  isUnspecified: IsUnspecified,
 ): Difference | undefined {
   const { cause, fragments } = activation;
   if (replicationOf(deployment, activation) !== undefined)
-    return compareParts(deployment, activation, original, isLoose);
-  const isInParts = cause.kind === "recover" && fragments.some(({ instance }) => isPartition(deployment, instance));
-  if (isInParts) return compareParts(deployment, activation, original, isLoose);
+    return comparePartitionReads(deployment, activation, original, isUnspecified);
+  const isPartitionedRecovery =
+    cause.kind === "recover" && fragments.some(({ instance }) => isPartition(deployment, instance));
+  if (isPartitionedRecovery) return comparePartitionReads(deployment, activation, original, isUnspecified);
   const accesses = fragments.flatMap((fragment) => fragment.accesses);
-  const difference = firstDifference(readsBeforeChanges(accesses), readsBeforeChanges(original.accesses), isLoose);
+  const difference = firstDifference(
+    readsBeforeChanges(accesses),
+    readsBeforeChanges(original.accesses),
+    isUnspecified,
+  );
   if (difference !== undefined || fragments.length > 1) return difference;
-  return firstDifference(lastReads(accesses), lastReads(original.accesses), isLoose);
+  return firstDifference(lastReads(accesses), lastReads(original.accesses), isUnspecified);
 }
 
 /**
- * Of a handler that ran on every partition, each has read the same in what all of them have a copy of, and saw its own
- * part of every other collection. How often it has read a copy depends on how many entries it has.
+ * Compares the reads of a handler that ran on every partition. Each partition must read the same values from replicated
+ * state as the original, and sees only its own keys of other collections. The number of reads of a replica depends on
+ * how many entries the partition has, so those reads are compared by version.
  */
-function compareParts(
+function comparePartitionReads(
   deployment: Deployment,
   { fragments }: Activation,
   original: Step,
-  isLoose: IsLoose,
+  isUnspecified: IsUnspecified,
 ): Difference | undefined {
   for (const { instance, accesses } of fragments) {
-    const isCopy = ({ cell }: Access): boolean => isReplicatedField(deployment, instance, cell.field);
-    const own = accesses.filter((access) => access.cell.aspect === "value" && !isCopy(access));
+    const isReplica = ({ cell }: Access): boolean => isReplicatedField(deployment, instance, cell.field);
+    const own = accesses.filter((access) => access.cell.aspect === "value" && !isReplica(access));
     const difference =
-      firstVersionDifference(accesses.filter(isCopy), original.accesses.filter(isCopy), isLoose) ??
-      firstDifference(readsBeforeChanges(own), readsBeforeChanges(original.accesses), isLoose) ??
-      firstDifference(lastReads(own), lastReads(original.accesses), isLoose);
+      firstVersionDifference(accesses.filter(isReplica), original.accesses.filter(isReplica), isUnspecified) ??
+      firstDifference(readsBeforeChanges(own), readsBeforeChanges(original.accesses), isUnspecified) ??
+      firstDifference(lastReads(own), lastReads(original.accesses), isUnspecified);
     if (difference !== undefined) return difference;
   }
   return undefined;
 }
 
-/** Compares what was read between the same changes. */
+/** Compares the reads that follow the same number of the activation's own writes. */
 function firstVersionDifference(
   rewritten: readonly Access[],
   original: readonly Access[],
-  isLoose: IsLoose,
+  isUnspecified: IsUnspecified,
 ): Difference | undefined {
   const expected = readsByVersion(original);
   for (const [i, reads] of readsByVersion(rewritten).entries()) {
-    const difference = firstDifference(reads, expected[i] ?? new Map(), isLoose);
+    const difference = firstDifference(reads, expected[i] ?? new Map(), isUnspecified);
     if (difference !== undefined) return difference;
   }
   return undefined;
 }
 
-/** What was read of each cell before the activation changed it, after it had done so once, and so on. */
+/** Groups reads by version: version n of a cell is its value after the activation has changed it n times. */
 function readsByVersion(accesses: readonly Access[]): readonly Observed[] {
   const versions: Map<string, string>[] = [];
   const changes = new Map<string, number>();
@@ -149,7 +156,7 @@ function readsByVersion(accesses: readonly Access[]): readonly Observed[] {
   return Array.from(versions, (version: Observed | undefined) => version ?? new Map());
 }
 
-/** How often the activation has changed a cell, or replaced what contains it. */
+/** Counts the activation's writes to a cell and to its containers. */
 function changesAround(cell: Cell, changes: ReadonlyMap<string, number>): number {
   let total = 0;
   for (let container: Cell | undefined = cell; container !== undefined; container = container.parent) {
@@ -159,13 +166,17 @@ function changesAround(cell: Cell, changes: ReadonlyMap<string, number>): number
 }
 
 type Observed = ReadonlyMap<string, string>;
-type IsLoose = (cell: string) => boolean;
+type IsUnspecified = (cell: string) => boolean;
 
-function firstDifference(rewritten: Observed, original: Observed, isLoose: IsLoose): Difference | undefined {
+function firstDifference(
+  rewritten: Observed,
+  original: Observed,
+  isUnspecified: IsUnspecified,
+): Difference | undefined {
   for (const [cell, value] of original) {
     const observed = rewritten.get(cell);
     if (observed === undefined || observed === value) continue;
-    if (isLoose(cell) && withoutOrder(observed) === withoutOrder(value)) continue;
+    if (isUnspecified(cell) && withoutOrder(observed) === withoutOrder(value)) continue;
     return { kind: "read", cell, rewritten: observed, original: value };
   }
   return undefined;
@@ -185,7 +196,7 @@ function lastReads(accesses: readonly Access[]): Observed {
   return new Map(accesses.filter(({ kind }) => kind === "read").map(({ cell, value }) => [cell.name, value]));
 }
 
-/** Whether the activation has changed this cell, or replaced what contains it. */
+/** Tests whether the activation has written this cell or one of its containers. */
 function isWithin(cell: Cell, changed: ReadonlySet<string>): boolean {
   for (let container: Cell | undefined = cell; container !== undefined; container = container.parent) {
     if (changed.has(container.name)) return true;

@@ -1,8 +1,9 @@
 /**
- * In how many states the nodes of the original have been, in all runs of it that were found. A state is what all nodes hold, with the
- * order of maps and sets, as code can see it; what is under way between them is no part of it. Each step changes one node, so each costs
- * a digest of that one: the digest of all is the sum of theirs, modulo 2^48. Among a million states, two are taken for one with a
- * probability of about 1 in 500.
+ * Counts the distinct global states of the original over all replays. A global state consists of the fields of all
+ * nodes, including the iteration order of Maps and Sets, but not the messages in flight.
+ *
+ * Its digest is the sum of the nodes' digests modulo 2^48, so each step rehashes only the node that it changed. Among a
+ * million states, the probability of a collision is about 1 in 500.
  */
 import { createHash } from "node:crypto";
 import { isBound } from "../../../decorators/binding.ts";
@@ -12,44 +13,44 @@ import type { NodeWatch } from "./replayOriginal.ts";
 
 const BYTES = 6;
 const MODULUS = 2 ** (8 * BYTES);
-/** A set can hold about twice as many. */
-const MOST = 2 ** 23;
+/** Half the maximum size of a Set. */
+const MAX_STATES = 2 ** 23;
 
 export class DistinctStates {
   readonly #seen = new Set<number>();
 
-  /** No more than about eight million are counted. */
+  /** Saturates at about eight million. */
   get count(): number {
     return this.#seen.size;
   }
 
-  /** Sees the states of one more run. */
+  /** Returns a watch that adds the states of one replay. */
   watch({ instances, roles }: Deployment): NodeWatch {
     const nodes = instances.filter(({ role }) => roles.get(role)?.external !== true);
     const digests = new Map<DeployedInstance, number>();
-    let look: (instance: DeployedInstance) => object = () => ({});
+    let inspect: (instance: DeployedInstance) => object = () => ({});
     let state = 0;
-    const note = (changed: DeployedInstance): void => {
-      const digest = digestOf(changed, look(changed));
+    const update = (changed: DeployedInstance): void => {
+      const digest = digestOf(changed, inspect(changed));
       state = (state - (digests.get(changed) ?? 0) + digest + MODULUS) % MODULUS;
       digests.set(changed, digest);
     };
     return {
       begin: (inspectState) => {
-        look = inspectState;
-        nodes.forEach(note);
+        inspect = inspectState;
+        nodes.forEach(update);
         this.#add(state);
       },
       after: (_, changed) => {
         if (changed === undefined) return;
-        note(changed);
+        update(changed);
         this.#add(state);
       },
     };
   }
 
   #add(state: number): void {
-    if (this.#seen.size < MOST) this.#seen.add(state);
+    if (this.#seen.size < MAX_STATES) this.#seen.add(state);
   }
 }
 
@@ -59,7 +60,7 @@ function digestOf({ number }: DeployedInstance, node: object): number {
   return hash.digest().readUIntBE(0, BYTES);
 }
 
-/** Configuration may be anything, and does not change. */
+/** Ignores functions and topology references, which are constant and may not be serializable. */
 function textOf(value: unknown): string {
   if (typeof value === "function" || (typeof value === "object" && value !== null && isBound(value))) return "";
   return canonicalText(value);

@@ -1,6 +1,6 @@
 /**
- * The network of the original delivers what was sent once. A machinery that hands a message out twice makes two
- * activations of it, each of which the replay finds to be one of the original.
+ * Finds a message that was delivered twice. The original's network delivers at most once. The strict replay cannot
+ * detect a duplicate, because each of the two activations matches the original on its own.
  */
 import type { LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
 import { describeActivation, describeMessage } from "../describe.ts";
@@ -8,12 +8,12 @@ import type { Problem } from "../verdict.ts";
 
 export function findDuplicateDelivery(run: SimulatedRun): Problem | undefined {
   const consumed = new Map<LogicalMessage, string>();
-  const consume = (message: LogicalMessage, what: string): Problem | undefined => {
+  const consume = (message: LogicalMessage, description: string): Problem | undefined => {
     const before = consumed.get(message);
-    consumed.set(message, what);
+    consumed.set(message, description);
     if (before === undefined) return undefined;
     const summary = `${message.from.id} sent ${describeMessage(message)} to ${message.to.id} once, and it was delivered twice.`;
-    return { kind: "replay mismatch", summary, trace: [before, what] };
+    return { kind: "replay mismatch", summary, trace: [before, description] };
   };
   for (const activation of [...run.activations, ...run.parked]) {
     const { cause } = activation;

@@ -1,4 +1,4 @@
-/** A cycle as sentences in the names of the protocol. */
+/** Explains a cycle in the activation order, using the protocol's names. */
 import type { Access, LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
 import type { ActivationGraph, Reason, ActivationAccess, Vertex } from "./order/activationGraph.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
@@ -6,7 +6,7 @@ import { findShortestCycle } from "./order/findCycle.ts";
 import type { VerifierObserver } from "./verifierObserver.ts";
 import type { Problem } from "../verdict.ts";
 
-/** Why there is no order that the graph allows; undefined when there is one. */
+/** Returns the violation for a shortest cycle, or undefined if the graph is acyclic. */
 export function explainShortestCycle(
   run: SimulatedRun,
   graph: ActivationGraph,
@@ -17,27 +17,27 @@ export function explainShortestCycle(
   if (cycle === undefined) return undefined;
   const edges = explainCycle(run, graph, cycle);
   const trace = edges.map(({ text }) => text);
-  const summary = `No run of the original is like this one: in it, each of these ${String(trace.length)} activations would have to come before the next, and the last before the first.`;
+  const summary = `The activation order has a cycle: each of these ${String(trace.length)} activations must precede the next, and the last must precede the first.`;
   const problem: Problem = { kind: "cycle", summary, trace };
   observer?.onCycle(problem, edges);
   return problem;
 }
 
-/** Why one activation (or comeback of a node) has to come before another one. */
+/** The reason why one activation or restart must precede another. */
 export interface CycleEdge {
   readonly from: Vertex;
   readonly to: Vertex;
   readonly text: string;
 }
 
-/** One sentence for each edge between activations; the steps of external nodes in between are part of the sentence. */
+/** Returns one sentence per edge. A path through external steps counts as one edge of the external order. */
 function explainCycle(run: SimulatedRun, graph: ActivationGraph, cycle: readonly number[]): readonly CycleEdge[] {
   const start = cycle.findIndex((vertex) => graph.vertices[vertex]?.kind === "activation");
-  const turned = [...cycle.slice(start), ...cycle.slice(0, start), cycle[start] ?? 0];
+  const rotated = [...cycle.slice(start), ...cycle.slice(0, start), cycle[start] ?? 0];
   const edges: CycleEdge[] = [];
   let output: { readonly message: LogicalMessage; readonly from: Vertex } | undefined;
-  for (let i = 0; i + 1 < turned.length; i++) {
-    const [from, to] = [turned[i] ?? 0, turned[i + 1] ?? 0];
+  for (let i = 0; i + 1 < rotated.length; i++) {
+    const [from, to] = [rotated[i] ?? 0, rotated[i + 1] ?? 0];
     const reason = graph.successors[from]?.get(to);
     const [first, second] = [graph.vertices[from], graph.vertices[to]];
     if (reason === undefined || first === undefined || second === undefined) continue;
@@ -53,19 +53,19 @@ function explainCycle(run: SimulatedRun, graph: ActivationGraph, cycle: readonly
 function explainEdge(run: SimulatedRun, reason: Reason, first: Vertex, second: Vertex): string {
   switch (reason.kind) {
     case "conflict":
-      return explainConflict(run, reason.first, reason.second, reason.seen);
+      return `${explainConflict(run, reason.first, reason.second, reason.seen)} (conflict order)`;
     case "cause":
-      return `${describeVertex(run, first)} and sent ${describeMessage(reason.message)}, which ${describePlace(run, second)} handled`;
+      return `${describeVertex(run, first)} and sent ${describeMessage(reason.message)}, which ${describePlace(run, second)} handled (causal order)`;
     case "channel":
-      return `${reason.first.to.id} relies on the order of what ${reason.first.from.id} sends, and ${describeMessage(reason.first)} came before ${describeMessage(reason.second)}`;
+      return `${reason.first.to.id} handles messages from ${reason.first.from.id} in FIFO order, and ${describeMessage(reason.first)} came before ${describeMessage(reason.second)} (channel order)`;
     case "start":
-      return `${describeVertex(run, first)}, before everything else there: ${describeVertex(run, second)}`;
-    case "rest":
-      return `${describeVertex(run, first)}, and when nothing was left to do ${describeVertex(run, second)}`;
-    case "comeback":
+      return `${describeVertex(run, first)}, which must happen before ${describeVertex(run, second)}`;
+    case "quiescence":
+      return `${describeVertex(run, first)}, and at quiescence ${describeVertex(run, second)}`;
+    case "restart":
       return `${describeVertex(run, first)}, and then ${describeVertex(run, second)}`;
     case "survived":
-      return `${describeVertex(run, first)}, which a crash left on stable storage, when it lost that ${describeVertex(run, second)}`;
+      return `${describeVertex(run, first)} and its log record survived a crash, whereas ${describeVertex(run, second)} and its record was lost`;
     case "output":
     case "time":
     case "input":
@@ -77,9 +77,9 @@ function explainConflict(run: SimulatedRun, first: ActivationAccess, second: Act
   const [a, b] = [first.access, second.access];
   const before = `${describeActivation(run, first.activation, a.instance)} and ${describeAccess(a)}`;
   const other = describeActivation(run, second.activation, b.instance);
-  const what = a.cell === b.cell ? "it" : b.cell.name;
+  const target = a.cell === b.cell ? "it" : b.cell.name;
   if (!seen) return `${before}, without seeing that ${other} and ${describeAccess(b)}`;
-  return `${before}, before ${other} and ${b.kind === "read" ? `read ${what}` : `changed ${what}`}`;
+  return `${before}, before ${other} and ${b.kind === "read" ? `read ${target}` : `changed ${target}`}`;
 }
 
 function describeAccess({ cell, kind, value }: Access): string {
@@ -97,21 +97,21 @@ function explainExternal(run: SimulatedRun, output: LogicalMessage, input: Logic
   const sender = output.sender === undefined ? output.from.id : describeActivation(run, output.sender, output.origin);
   return (
     `${sender} and sent ${describeMessage(output)} to ${output.to.id}; after it had arrived, ` +
-    `${input.from.id} sent ${describeMessage(input)}, which ${describePlace(run, second)} handled`
+    `${input.from.id} sent ${describeMessage(input)}, which ${describePlace(run, second)} handled (external order)`
   );
 }
 
-/** Where a message was handled first. */
+/** Names the instance that first handled a message. */
 function describePlace(run: SimulatedRun, vertex: Vertex): string {
   if (vertex.kind === "external") return vertex.step.event.node.id;
-  if (vertex.kind === "comeback") return vertex.comeback.node.id;
+  if (vertex.kind === "restart") return vertex.restart.node.id;
   const instance = vertex.activation.fragments[0]?.instance;
   return instance === undefined ? vertex.activation.node.id : describeInstance(run, instance);
 }
 
 function describeVertex(run: SimulatedRun, vertex: Vertex): string {
   if (vertex.kind === "activation") return describeActivation(run, vertex.activation);
-  if (vertex.kind === "comeback") return `${vertex.comeback.node.id} crashed and came back`;
+  if (vertex.kind === "restart") return `${vertex.restart.node.id} crashed and restarted`;
   const { event, message } = vertex.step;
   return event.kind === "sent"
     ? `${event.node.id} sent ${describeMessage(message)}`

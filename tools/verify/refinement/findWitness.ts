@@ -1,55 +1,58 @@
 /**
- * The search for a witness: a run of the original with the history of a run of the rewritten system, which need not be
- * the run that the conflict order suggests.
+ * Searches for a witness, a run of the original with the same history, when the strict replay fails.
  *
- * The conflict order asks that every activation reads what it read. Parts that are told things in any order (joins that
- * commute, thresholds that fire once) read other sizes than the original does, and the threshold fires in another
- * activation, though nobody outside can tell. So where the strict judgement fails, this looks for another order, and
- * judges it by what a run *is*.
+ * The conflict order requires every activation to read the same values in both systems. A monotone component receives
+ * its forwards in any order, so it may read different sizes than the original, and a fire-once threshold may fire in a
+ * different activation, although external nodes cannot observe the difference. This search therefore tries other
+ * orders, and compares only messages and final state.
  *
- * **The argument.** The replay runs the original on a network that is a multiset of messages, one step after another. A
- * step of the original is taken only if it could be: an activation consumes a message that an earlier step sent and that
- * nobody has consumed yet (in the order of sending where a handler relies on it); an external node receives only what
- * is in the network; a timer fires only if it is set; a node that comes back finds a beginning of its log. The steps
- * of external nodes are steps of this run, in the order of real time, with the same content. So what has been
- * replayed is a run of the original, step by step, and its history is the history of the rewritten one. Whatever made
- * the search try this order, and whatever the reads were, adds nothing and takes nothing from that: a witness is a proof.
- * In the end both have to be at rest with the same: all that the one has sent the other has sent, less what faults have
- * kept from leaving; the same timers, the same journals, and whatever still waits in the rewritten system has no
- * effect when the original consumes it now.
+ * **Soundness.** The replay runs the original one step at a time, on a network that is a multiset of messages. It takes
+ * only enabled steps:
  *
- * The boundary inside holds as well: neighbours of the rewritten node are nodes of the same replay. Each consumes what was
- * sent, with that content, in an order that has all of its own conflicts; only the order in which two of them are told,
- * where none of them has sent anything in between, may be another one, and that nobody can tell.
+ * - An activation consumes a message that an earlier step sent and no step has consumed, in sending order for `@Fifo`
+ *   handlers.
+ * - An external node receives only a message that is in the network.
+ * - A timer fires only if it is set.
+ * - A node restarts from a prefix of its log.
  *
- * The search is incomplete: it tries few orders. They are topological orders of the strict order, without what orders
- * lenient parts among themselves. Where there is no lenient part no other order can be expected, and none is tried:
- * that a difference in what was read has had no consequence within one run is luck.
+ * The external steps are those of the rewritten run, in real-time order and with the same content. The replay is
+ * therefore a run of the original with the same history, regardless of how the order was chosen and which values were
+ * read. At quiescence, both systems must have sent the same messages (except those that faults suppressed), and have
+ * the same timers and journals. Every message that is still parked must have no effect when the original consumes it.
+ *
+ * Refinement also holds at the inner boundary, because the neighbours of the rewritten node are nodes of the same
+ * replay. Each consumes the same messages in an order that respects its own conflicts. Only the order of deliveries to
+ * two neighbours may differ, when neither has sent a message in between, and that order is unobservable.
+ *
+ * **Incompleteness.** The search tries only a few topological orders of the activation graph, without the conflict
+ * edges among order-insensitive instances. If there are no such instances, it tries none: a different read is then a
+ * bug, even if it had no consequence in this run.
  */
-import type { DeployedInstance,Deployment,ExternalEvent,SnapshotInvariant } from "../../../runtime/index.ts";
-import type { Activation,LogicalMessage,SimulatedRun,Step } from "../../simulator/index.ts";
-import { describeActivation,describeMessage } from "../describe.ts";
-import { compareJournals,DurableHistory,hasWritten } from "../durability/durableHistory.ts";
+import type { DeployedInstance, Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
+import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../simulator/index.ts";
+import { describeActivation, describeMessage } from "../describe.ts";
+import { compareJournals, DurableHistory, hasWritten } from "../durability/durableHistory.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
-import { actionsInOrder,impliedOrder,type Moment } from "./order/impliedOrder.ts";
-import { InFlight,printMessage,type Message } from "./inFlight.ts";
+import { actionsInOrder, impliedOrder, type Moment } from "./order/impliedOrder.ts";
+import { InFlight, printMessage, type Message } from "./inFlight.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
-import { withObserver,type VerifierObserver } from "./verifierObserver.ts";
+import { withObserver, type VerifierObserver } from "./verifierObserver.ts";
 import { isFifo } from "./order/messageOrder.ts";
-import { replayOriginal,type ReplayAction,type ReplayObserver } from "./replayOriginal.ts";
-import { compareAtQuiescence,findLostWakeUp } from "./quiescence.ts";
+import { replayOriginal, type ReplayAction, type ReplayObserver } from "./replayOriginal.ts";
+import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
 export type WitnessSearch =
-  /** There is no reason to expect one. */
+  /** The system has no order-insensitive instance. */
   | { readonly kind: "not tried" }
   | {
       readonly kind: "found";
-      /** The invariant over all nodes that is broken in it. */ readonly broken: Problem | undefined;
+      /** The snapshot invariant that the witness violates, if any. */
+      readonly violated: Problem | undefined;
     }
-  /** Why an order failed; `inAnyOrder` when that does not depend on what was tried. */
+  /** `why` explains the failure of one order. `inAnyOrder` is present if the failure is independent of the order. */
   | { readonly kind: "none"; readonly why: string; readonly inAnyOrder?: Problem };
 
 const MOMENTS: readonly Moment[] = ["first fragment", "last fragment"];
@@ -60,31 +63,34 @@ export function findWitness(
   invariants: readonly SnapshotInvariant[],
   observer?: VerifierObserver,
 ): WitnessSearch {
-  const lenient = orderInsensitiveInstances(run.deployment);
-  if (lenient.size === 0) return { kind: "not tried" };
-  const { graph } = impliedOrder(run, lenient);
+  const insensitive = orderInsensitiveInstances(run.deployment);
+  if (insensitive.size === 0) return { kind: "not tried" };
+  const { graph } = impliedOrder(run, insensitive);
   const cycle = explainShortestCycle(run, graph, observer);
   if (cycle !== undefined) return { kind: "none", why: cycle.summary, inAnyOrder: cycle };
   let best: WitnessSearch = { kind: "not tried" };
   for (const moment of MOMENTS) {
-    const found = new WitnessReplay(run, original, invariants, lenient).replay(actionsInOrder(run, graph, moment), observer);
+    const found = new WitnessReplay(run, original, invariants, insensitive).replay(
+      actionsInOrder(run, graph, moment),
+      observer,
+    );
     if (found.kind === "found") return found;
     if (best.kind !== "none" || best.inAnyOrder === undefined) best = found;
   }
   return best;
 }
 
-/** One attempt. */
+/** Replays the original in one candidate order. */
 class WitnessReplay {
   readonly #run: SimulatedRun;
   readonly #original: Deployment;
   readonly #network = new InFlight();
   readonly #sealed: SealedMessages;
   readonly #durable: DurableHistory;
-  readonly #silenced: readonly Activation[];
-  readonly #lenient: ReadonlySet<DeployedInstance>;
+  readonly #withLostSends: readonly Activation[];
+  readonly #insensitive: ReadonlySet<DeployedInstance>;
   readonly #appended: Step["appended"][number][] = [];
-  /** By content: for each message that the original has sent, the activation that sent it there. */
+  /** By message content: the activations that sent it in the original. */
   readonly #sent = new Map<string, Activation[]>();
   readonly #history: ExternalEvent[] = [];
   readonly #watch: InvariantWatch;
@@ -95,29 +101,29 @@ class WitnessReplay {
     run: SimulatedRun,
     original: Deployment,
     invariants: readonly SnapshotInvariant[],
-    lenient: ReadonlySet<DeployedInstance>,
+    insensitive: ReadonlySet<DeployedInstance>,
   ) {
     this.#run = run;
-    this.#lenient = lenient;
+    this.#insensitive = insensitive;
     this.#original = original;
     this.#sealed = new SealedMessages(run.deployment);
     this.#durable = new DurableHistory(original, run.deployment, false);
     this.#watch = new InvariantWatch(run, original, invariants, this.#history);
-    this.#silenced = run.activations.filter(mayHaveLostSends);
+    this.#withLostSends = run.activations.filter(mayHaveLostSends);
   }
 
-  replay(acts: readonly ReplayAction[], observer: VerifierObserver | undefined): WitnessSearch {
-    observer?.onReplay(acts);
+  replay(actions: readonly ReplayAction[], observer: VerifierObserver | undefined): WitnessSearch {
+    observer?.onReplay(actions);
     const replay: ReplayObserver = {
       watch: this.#watch,
       payloadOf: (message) =>
         (this.#sealed.isSealed(message) ? this.#network.peek(this.#contentOf(message, message.sender)) : undefined) ??
         message.payload,
-      onActivation: (activation, step) => this.#goesOn(this.#perform(activation, step)),
+      onActivation: (activation, step) => this.#continueUnless(this.#perform(activation, step)),
       onExternal: ({ event, message }) => {
         if (event.kind === "sent") this.#network.send(message, this.#contentOf(message));
         else if (!this.#take(message))
-          return this.#goesOn(tooEarly(`${message.to.id} received ${describeMessage(message)}`));
+          return this.#continueUnless(tooEarly(`${message.to.id} received ${describeMessage(message)}`));
         this.#history.push(event);
         return true;
       },
@@ -126,29 +132,31 @@ class WitnessReplay {
         return true;
       },
       onCrash: ({ node }, writers) => {
-        const left = this.#durable.crash(node, writers);
-        if (typeof left === "number") return left;
-        this.#goesOn(`${describeActivation(this.#run, left.activation)} ${left.what}.`);
+        const surviving = this.#durable.crash(node, writers);
+        if (typeof surviving === "number") return surviving;
+        this.#continueUnless(`${describeActivation(this.#run, surviving.activation)} ${surviving.reason}.`);
         return undefined;
       },
-      onEnd: (rest) => {
+      onEnd: (final) => {
         this.#inAnyOrder ??=
-          this.#compareSent() ?? compareAtQuiescence(this.#run, this.#original, rest) ?? this.#compareJournals();
+          this.#compareSent() ?? compareAtQuiescence(this.#run, this.#original, final) ?? this.#compareJournals();
       },
     };
-    replayOriginal(this.#original, acts, withObserver(replay, observer));
+    replayOriginal(this.#original, actions, withObserver(replay, observer));
     observer?.onReplayed(this.#inAnyOrder);
     if (this.#inAnyOrder !== undefined)
       return { kind: "none", why: this.#inAnyOrder.summary, inAnyOrder: this.#inAnyOrder };
-    return this.#why === undefined ? { kind: "found", broken: this.#watch.broken } : { kind: "none", why: this.#why };
+    return this.#why === undefined
+      ? { kind: "found", violated: this.#watch.violated }
+      : { kind: "none", why: this.#why };
   }
 
-  #goesOn(problem: string | undefined): boolean {
+  #continueUnless(problem: string | undefined): boolean {
     this.#why = problem;
     return problem === undefined;
   }
 
-  /** What is wrong when the original does this now. */
+  /** Applies a step of the original to the network. Returns the reason if the step is not enabled or is invalid. */
   #perform(activation: Activation, step: Step): string | undefined {
     const { cause } = activation;
     const name = describeActivation(this.#run, activation);
@@ -166,7 +174,7 @@ class WitnessReplay {
     if (hasWritten(activation)) this.#appended.push(...step.appended);
     const durability = this.#durable.add(activation, step);
     if (durability === undefined) return undefined;
-    // What an activation wrote or read itself does not depend on the order of others.
+    // An activation's own reads and writes do not depend on the order of other activations.
     this.#inAnyOrder = { kind: "durability", summary: `${name} ${durability}.`, trace: [name] };
     return this.#inAnyOrder.summary;
   }
@@ -181,15 +189,16 @@ class WitnessReplay {
   }
 
   /**
-   * What was lost before it left would have been sent by this activation; or, where parts that are told things in any order
-   * come to another conclusion without what was lost, by one of those that they were told of. Who never got to such a part
-   * has done there what it does in any order, and has sent what it sends.
+   * Tests whether a fault can explain why the rewritten system lacks a message that this activation sends in the
+   * original. Either the fault suppressed the activation's own send, or the activation ran on an order-insensitive
+   * instance, whose result may depend on a lost forward of another activation of the same incarnation. Any other
+   * activation sends the same messages in every order.
    */
   #isExcused(activation: Activation): boolean {
     if (mayHaveLostSends(activation)) return true;
     const { node, incarnation, fragments } = activation;
-    if (!fragments.some(({ instance }) => this.#lenient.has(instance))) return false;
-    return this.#silenced.some((other) => other.node === node && other.incarnation === incarnation);
+    if (!fragments.some(({ instance }) => this.#insensitive.has(instance))) return false;
+    return this.#withLostSends.some((other) => other.node === node && other.incarnation === incarnation);
   }
 
   #compareSent(): Problem | undefined {
@@ -207,9 +216,9 @@ class WitnessReplay {
     for (const [content, senders] of missing) {
       const sender = senders.find((one) => !this.#isExcused(one));
       if (sender === undefined) continue;
-      const what = describeActivation(this.#run, sender);
-      const summary = `${what}; the original then sends ${content}, the rewritten system never did.`;
-      return { kind: "lost wake-up", summary, trace: [what, `the original sends ${content}`] };
+      const description = describeActivation(this.#run, sender);
+      const summary = `${description}; the original then sends ${content}, but the rewritten system never did.`;
+      return { kind: "lost wake-up", summary, trace: [description, `the original sends ${content}`] };
     }
     return undefined;
   }
@@ -218,16 +227,19 @@ class WitnessReplay {
     const difference = compareJournals(this.#run.activations, this.#appended);
     return difference === undefined
       ? undefined
-      : { kind: "durability", summary: `The nodes ran to the end ${difference}.`, trace: [] };
+      : { kind: "durability", summary: `The nodes reached quiescence ${difference}.`, trace: [] };
   }
 }
 
-function tooEarly(what: string): string {
-  return `${what}, which the original had not sent by then.`;
+function tooEarly(description: string): string {
+  return `${description}, which the original had not sent by then.`;
 }
 
-
-export function orderInsensitiveInstances({ table, instances }: Deployment): ReadonlySet<DeployedInstance> {
+/**
+ * Returns the instances that receive `repeatable` forwards, and so claim that their input order is irrelevant. The
+ * verifier does not trust the claim; it only uses it to guide the search for a witness.
+ */
+function orderInsensitiveInstances({ table, instances }: Deployment): ReadonlySet<DeployedInstance> {
   return new Set(
     instances.filter(({ role, component }) =>
       Object.values(table.roles[role]?.handlers ?? {}).some(

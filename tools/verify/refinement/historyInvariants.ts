@@ -1,17 +1,22 @@
-/** Invariants of a system, on what its clients saw. */
-import type { ExternalEvent, Invariant } from "../../../runtime/index.ts";
-import { printPayload } from "../printPayload.ts";
+/** Checks a system's invariants over the history of its clients. */
+import { type ExternalEvent, type Invariant, printPayload } from "../../../runtime/index.ts";
 import type { Problem } from "../verdict.ts";
 
-/** For a run that the original could have produced. */
-export function blameProtocol(broken: Problem | undefined): Problem | undefined {
+/** Attributes a violated invariant to the protocol. Use it only for a run that refines the original. */
+export function blameProtocol(violated: Problem | undefined): Problem | undefined {
   return (
-    broken && { ...broken, summary: `${broken.summary} The original does so too: the protocol itself is at fault.` }
+    violated && {
+      ...violated,
+      summary: `${violated.summary} The original violates it too, so the bug is in the protocol itself.`,
+    }
   );
 }
 
-/** The first invariant that a history breaks. One that throws is broken as well. */
-export function findViolatedInvariant(invariants: readonly Invariant[], history: readonly ExternalEvent[]): Problem | undefined {
+/** Finds the first invariant that a history violates. An invariant that throws counts as violated. */
+export function findViolatedInvariant(
+  invariants: readonly Invariant[],
+  history: readonly ExternalEvent[],
+): Problem | undefined {
   for (const { name, holds } of invariants) {
     const reason = evaluateInvariant(() => holds(history));
     if (reason !== undefined) {
@@ -25,7 +30,7 @@ export function findViolatedInvariant(invariants: readonly Invariant[], history:
   return undefined;
 }
 
-/** Undefined when it holds; what it threw, when it threw. */
+/** Returns undefined if the invariant holds. Otherwise returns a suffix for the summary: the thrown error, or "". */
 export function evaluateInvariant(holds: () => boolean): string | undefined {
   try {
     return holds() ? undefined : "";

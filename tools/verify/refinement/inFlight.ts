@@ -1,6 +1,5 @@
-/** The network of a run of the original: what has been sent and not consumed. Messages are told apart by content alone. */
-import { decodePayload, type LogicalAddress } from "../../../runtime/index.ts";
-import { printPayload } from "../printPayload.ts";
+/** The network of a replay: the messages that were sent and not yet consumed, identified by content. */
+import { decodePayload, type LogicalAddress, printPayload } from "../../../runtime/index.ts";
 
 export interface Message {
   readonly from: LogicalAddress;
@@ -16,9 +15,9 @@ interface Sent {
 
 export class InFlight {
   #sent = 0;
-  /** By content, in the order in which they were sent. */
+  /** By content, in sending order. */
   readonly #messages = new Map<string, Sent[]>();
-  /** By sender and receiver: when what was consumed last on a channel that keeps order was sent. */
+  /** By sender and receiver: the send time of the last message consumed in FIFO order. */
   readonly #lastInOrder = new Map<string, number>();
 
   send({ payload }: Message, content: string): void {
@@ -28,12 +27,15 @@ export class InFlight {
     else known.push(sent);
   }
 
-  /** What one of this content, that would be taken first, says; undefined when there is none. */
+  /** Returns the payload of the oldest message with this content. */
   peek(content: string): Uint8Array | undefined {
     return this.#messages.get(content)?.[0]?.payload;
   }
 
-  /** Takes one; in order: none that was sent before what the receiver took last from this sender. Gives whether there is one. */
+  /**
+   * Consumes a message with this content, and returns false if there is none. With `inOrder`, the message must be newer
+   * than the last one that the receiver consumed in order from this sender.
+   */
   take(message: Message, content: string, inOrder: boolean): boolean {
     const sent = this.#messages.get(content) ?? [];
     const channel = `${nameOf(message.from)} > ${nameOf(message.to)}`;

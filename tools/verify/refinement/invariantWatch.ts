@@ -1,51 +1,54 @@
 /**
- * Invariants over all nodes, checked at every moment of a run.
+ * Checks snapshot invariants, which range over all nodes, after every step of a replay.
  *
- * **Of which run.** An instant of the rewritten system is no instant of the original: activations are under way, some of
- * their fragments done and others not, and a node is several components of which no invariant knows. What a protocol
- * promises is promised of the protocol as written. But a run of the rewritten system *is* a run of the original, that is
- * what is verified, and the replay is that run, step by step, on nodes as they are written. So the invariants are checked
- * there: before the first step, and after each step that changed a node or the history. The system as written is verified
- * as its own rewrite, in the order in which things happened, so there these are the moments of the simulated run itself.
+ * **Which run is checked.** An invariant describes the original protocol. A state of the rewritten system is not a
+ * state of the original: activations are partly executed, and each node consists of several components. The replay,
+ * however, is a run of the original with the same history. Invariants are therefore checked in the replay, initially
+ * and after each step that changed a node or the history. When the original is verified against itself, the replay has
+ * the order of the simulated run.
  *
- * **What that shows.** An invariant that is broken in such a run is broken by the protocol: the original can get there. A
- * rewrite that takes a system to where the original cannot go has no such run, and is reported as what it is. So nothing
- * is said of invariants where the replay fails, and where it needs another order (findWitness.ts), they are checked in that.
+ * **What a violation means.** The original can reach the violating state, so the bug is in the protocol. If a rewrite
+ * reaches a state that the original cannot, the replay fails, and that failure is reported instead. If the run needs a
+ * different order (findWitness.ts), invariants are checked in the witness.
  *
- * **A node that crashes** comes back at once in the replay, with its durable state: there is no moment at which it is down.
- * One that is down does nothing that anybody could tell from being slow, so an invariant that holds at each moment here
- * holds at each moment there, for what survives of the node.
- *   Until it crashes, its durable state is what it has written, be that stable or not. No message of such an activation has
- * left, so nobody knows yet; but an invariant sees it.
+ * **Crashes.** In the replay, a node restarts immediately with its durable state and is never down. A node that is down
+ * is indistinguishable from a slow one, so an invariant that holds throughout the replay also holds for the surviving
+ * state during the outage. Before a crash, an invariant sees durable writes that are not yet stable, although no
+ * message has revealed them.
  *
- * **The history** in between is what external nodes have done and seen by then. The strict replay knows no network between
- * an external node and the system: each input is sent when it is consumed, and each output received when it is sent.
+ * **The history** contains the external events so far. The strict replay has no network between external nodes and the
+ * system: an input is sent when it is consumed, and an output is received when it is sent.
  */
-import type { DeployedInstance, Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
+import {
+  type DeployedInstance,
+  type Deployment,
+  type ExternalEvent,
+  printPayload,
+  type SnapshotInvariant,
+} from "../../../runtime/index.ts";
 import { ClusterSnapshot, type SimulatedRun } from "../../simulator/index.ts";
 import { evaluateInvariant } from "./historyInvariants.ts";
 import { describeActivation } from "../describe.ts";
-import { printPayload } from "../printPayload.ts";
 import type { ReplayAction, NodeWatch } from "./replayOriginal.ts";
 import { stateOf } from "../stateOf.ts";
 import type { Problem } from "../verdict.ts";
 
-/** How many of the steps before are named. */
+/** The number of preceding steps that a violation lists. */
 const STEPS_SHOWN = 12;
 
 export class InvariantWatch implements NodeWatch {
-  /** The first that was broken. */
-  broken: Problem | undefined;
+  /** The first violated invariant. */
+  violated: Problem | undefined;
   readonly #run: SimulatedRun;
   readonly #original: Deployment;
   readonly #invariants: readonly SnapshotInvariant[];
   readonly #history: readonly ExternalEvent[];
   readonly #steps: ReplayAction[] = [];
   #snapshot: ClusterSnapshot | undefined;
-  #look: ((instance: DeployedInstance) => object) | undefined;
+  #inspect: ((instance: DeployedInstance) => object) | undefined;
   #seen = 0;
 
-  /** @param history what external nodes have done and seen, a list that grows */
+  /** @param history The external events so far. The caller appends to this array during the replay. */
   constructor(
     run: SimulatedRun,
     original: Deployment,
@@ -58,16 +61,16 @@ export class InvariantWatch implements NodeWatch {
     this.#history = history;
   }
 
-  begin(look: (instance: DeployedInstance) => object): void {
+  begin(inspect: (instance: DeployedInstance) => object): void {
     if (this.#invariants.length === 0) return;
-    this.#look = look;
-    this.#snapshot = new ClusterSnapshot(this.#original, look, this.#history);
+    this.#inspect = inspect;
+    this.#snapshot = new ClusterSnapshot(this.#original, inspect, this.#history);
     this.#check(this.#snapshot);
   }
 
-  after(act: ReplayAction, changed: DeployedInstance | undefined): void {
-    if (this.#snapshot === undefined || this.broken !== undefined) return;
-    this.#steps.push(act);
+  after(action: ReplayAction, changed: DeployedInstance | undefined): void {
+    if (this.#snapshot === undefined || this.violated !== undefined) return;
+    this.#steps.push(action);
     const events = this.#history.length;
     if (changed === undefined && events === this.#seen) return;
     if (changed !== undefined) this.#snapshot.invalidate(changed);
@@ -80,7 +83,7 @@ export class InvariantWatch implements NodeWatch {
       const reason = evaluateInvariant(() => always(snapshot));
       if (reason === undefined) continue;
       const when = this.#steps.length === 0 ? "in the initial state" : "after the last of these steps";
-      this.broken = {
+      this.violated = {
         kind: "invariant",
         summary: `The invariant ${JSON.stringify(name)} does not hold ${when}.${reason}`,
         trace: [...this.#lastSteps(), ...this.#original.instances.flatMap((instance) => this.#printNode(instance))],
@@ -90,24 +93,24 @@ export class InvariantWatch implements NodeWatch {
   }
 
   #lastSteps(): readonly string[] {
-    return this.#steps.slice(-STEPS_SHOWN).flatMap((act) => {
-      switch (act.kind) {
+    return this.#steps.slice(-STEPS_SHOWN).flatMap((action) => {
+      switch (action.kind) {
         case "activation":
         case "parked":
-          return [describeActivation(this.#run, act.activation)];
+          return [describeActivation(this.#run, action.activation)];
         case "external": {
-          const { kind, node, message } = act.step.event;
+          const { kind, node, message } = action.step.event;
           return [`${node.id} ${kind} ${message}`];
         }
         case "restart":
-          return [`${act.restart.node.id} crashed and restarted`];
+          return [`${action.restart.node.id} crashed and restarted`];
       }
     });
   }
 
   #printNode(instance: DeployedInstance): readonly string[] {
     if (this.#original.roles.get(instance.role)?.external === true) return [];
-    const fields = stateOf(this.#look?.(instance) ?? {}).map(([name, value]) => `${name} = ${printPayload(value)}`);
+    const fields = stateOf(this.#inspect?.(instance) ?? {}).map(([name, value]) => `${name} = ${printPayload(value)}`);
     return [`then ${instance.id} holds ${fields.length === 0 ? "nothing" : fields.join(", ")}`];
   }
 }

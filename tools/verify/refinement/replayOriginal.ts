@@ -1,45 +1,42 @@
 /**
- * Runs the original on the messages of a run of the rewritten system, one activation after another. When every
- * activation reads what it read there and sends what it sent there, this run is the proof that the original has the
- * same history.
+ * Replays the original on the messages of a run of the rewritten system, one activation at a time. If every activation
+ * reads and sends the same as in that run, the replay is a witness that the original has the same history.
  *
- * With faults, this is how the run of the original mirrors that of the rewritten system.
+ * The replay mirrors each fault as follows.
  *
- * *A lost message* is lost there too: nobody handles it. The original is allowed to lose any message (an omission), so
- * this needs no argument; who receives less than was sent is no judge of who sent it. A message that the rewritten
- * system never sent, because the fragment that would have sent it was lost with its forward, or because the process
- * died that held it back, is one that the original sent and the network lost. Such an activation may therefore send
- * less than the original, never more. One of which nothing remains never began: its own message was lost
- * (visibleRun.ts).
+ * **A lost message** is also lost in the original, which may omit any message. The rewritten system may also fail to
+ * send a message, because a forward was lost or because the process that held the message crashed. The original then
+ * sends it and the network loses it. Such an activation may therefore send less than the original, but never more. An
+ * activation that left no effect never began: its own input was lost (visibleRun.ts).
  *
- * *A node that comes back* does so in the original at the moment when its processes do, for all of them together. What
- * components did in between, some dead and some alive, is what an omitting node does that then crashes: what the dead
- * ones would have handled was lost, and nothing that they held in memory is ever read again, since all of the node begins
- * the next incarnation with what is durable. Forwards of the old incarnation are refused, so every activation belongs to
- * one incarnation, and the crash comes after all of the one and before all of the next.
- *   Volatile state is gone on both sides. Durable state has to be the same on both sides: the original keeps a prefix of
- * its log, and the records in it are of exactly those activations whose records survived in the rewritten system
- * (durableHistory.ts). An activation whose record was lost stays in this run, before the crash, for others may have read
- * what it wrote to volatile state; but nothing that it sent may have left, which is checked apart from the replay
- * (visibleRun.ts), and what it wrote to durable state is gone in the original as well. What the node reads when it
- * recovers is compared like everything else.
- *   The recovery handler is one activation of the original, and has a fragment on each partition. Each partition sees
- * its part of a collection, so that sizes and orders of whole collections differ; what is sent must be the same together.
+ * **A restart** happens in the original when the node's processes restart together. While only some components are
+ * down, the node behaves like one that omits messages and then crashes. The inputs of the failed components are lost,
+ * and their volatile state is never read again, because the whole node begins the next incarnation from durable state.
+ * Forwards from older incarnations are rejected, so every activation belongs to one incarnation, and the restart
+ * separates the incarnations.
  *
- * *A forward that keeps state* is sent again until it is applied, so it is lost only when a crash takes its node along,
- * and both ends with it. An activation that is cut short like that may have done visible things where it began. In the
- * original it happened as a whole, as late as the order allows in its incarnation (impliedOrder.ts): what it did at the
- * place that its forward never reached is lost in the crash, nobody there saw it, and what it sent from there the network
- * lost. Where somebody did handle something there who should have seen it, the order has the activation come earlier, and
- * the replay shows the difference.
+ * Both systems lose their volatile state, and their durable state must agree. The original keeps the prefix of its log
+ * that holds the records of exactly those activations whose records survived (durableHistory.ts). An activation whose
+ * record was lost stays in the replay, before the crash, because others may have read its volatile writes. None of its
+ * messages may have been released (visibleRun.ts), and the original loses its durable writes too.
  *
- * *A message that waits for an entry* is one that is slow. At the end of a run it arrives in the original, after everything
- * else, and may do nothing there: if it did, what it waited for was there, and nobody woke it.
+ * The recovery handler is one activation with a fragment on each partition, and its reads are compared like any others.
+ * Each partition sees only its own keys, so the sizes and orders of whole collections differ, but the fragments
+ * together must send the same messages.
  *
- * *A process that is replaced alone* is nothing that happens in the original. It had no state but durable state, so what it
- * has forgotten is exactly what it had not yet written down; activations that wrote or read that are undone, nobody has
- * heard of them, and in the original their messages were lost. What it had written down but not yet sent was lost on its
- * way. All that it does afterwards it does with the state that the original has.
+ * **A stateful forward** is retransmitted until it is applied, so it is lost only in a crash that takes down both ends.
+ * The interrupted activation may already have had visible effects upstream. The original runs it completely, as late in
+ * its incarnation as the order allows (impliedOrder.ts). The crash then erases its downstream writes unobserved, and
+ * the network loses its downstream messages. If a downstream activation should have observed those writes, the order
+ * places the interrupted activation earlier, and the replay finds the difference.
+ *
+ * **A parked message** counts as delayed. If it is still parked at quiescence, the original consumes it last, and it
+ * must have no effect. Otherwise its wake-up was lost.
+ *
+ * **A process that restarts alone** has no counterpart in the original. All of its state was durable, so it loses
+ * exactly the writes that were not yet stable. The activations that wrote or read them are undone and released nothing,
+ * so in the original their inputs were lost. Messages that were logged but not yet sent count as lost by the network.
+ * Afterwards the process has the same state as the original.
  */
 import {
   decodePayload,
@@ -66,103 +63,105 @@ import type { StoredByOriginal } from "../durability/durableAtQuiescence.ts";
 import type { SealedMessages } from "./sealedMessages.ts";
 import { StartHandlers } from "./startHandlers.ts";
 
-/** What happens in a run of the original. */
+/** One step of a replay. */
 export type ReplayAction =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
   | { readonly kind: "restart"; readonly restart: Restart }
-  /** What waits in the rewritten system to the end arrives in the original, in the end. */
+  /** Delivers a message that is still parked in the rewritten system at quiescence. */
   | { readonly kind: "parked"; readonly activation: Activation };
 
-/** Is shown what the nodes of the original hold, and told when that may have changed. */
+/** Observes the state of the original's nodes during a replay. */
 export interface NodeWatch {
-  /** Nothing has happened yet. */
+  /** Called before the first action. */
   begin(look: (instance: DeployedInstance) => object): void;
-  /** Something has. @param changed the node that may have changed, undefined when only external nodes did something */
-  after(act: ReplayAction, changed: DeployedInstance | undefined): void;
+  /** Called after each action. `changed` is the node that may have changed, if any. */
+  after(action: ReplayAction, changed: DeployedInstance | undefined): void;
 }
 
 export interface ReplayObserver {
   readonly watch?: NodeWatch | undefined;
-  /** What a message says in the original, where that may differ from the rewritten system. Asked before it is handled. */
+  /** Returns the payload to deliver in the original, which may differ for a sealed message. */
   payloadOf(message: LogicalMessage): Uint8Array;
-  /** What the original did for an activation. Gives whether to go on. */
+  /** Receives the original's step for an activation. Returns false to stop the replay. */
   onActivation(activation: Activation, step: Step): boolean;
-  /** An external node did or saw something. Gives whether to go on. */
+  /** Receives an external step. Returns false to stop the replay. */
   onExternal?(step: ExternalStep): boolean;
-  /** What the original did with a message that the rewritten system keeps waiting to the end. Gives whether to go on. */
+  /** Receives the original's step for a message that is still parked. Returns false to stop the replay. */
   onParked(activation: Activation, step: Step): boolean;
   /**
-   * A node crashes. Who wrote the records of its log, in order (nobody in particular: those that a new process begins
-   * with). Gives how many are left, or undefined to stop.
+   * Returns how many log records survive a crash, or undefined to stop the replay.
+   *
+   * @param writers The activation that wrote each record, in order. Undefined for a record that a process starts with.
    */
   onCrash(restart: Restart, writers: readonly (Activation | undefined)[]): number | undefined;
-  /** Everything has happened. */
-  onEnd(rest: QuiescentOriginal): void;
+  /** Called after the last action. */
+  onEnd(final: QuiescentOriginal): void;
 }
 
-/** What the nodes of the original hold in the end. */
+/** The state of the original's nodes after the last action. */
 export interface QuiescentOriginal {
   readonly timersOf: (node: DeployedNode) => readonly PendingTimer[];
   readonly storedBy: (node: DeployedNode) => StoredByOriginal;
   readonly starts: StartHandlers;
 }
 
-/** Has the original do all of this, in the order given, on fresh nodes. Stops early when the observer has seen enough. */
-export function replayOriginal(original: Deployment, acts: readonly ReplayAction[], observer: ReplayObserver): void {
+/** Performs the actions in order on fresh nodes of the original, until the observer stops the replay. */
+export function replayOriginal(original: Deployment, actions: readonly ReplayAction[], observer: ReplayObserver): void {
   withoutHostCalls(() => {
-    const inside = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
-    // What the original sends is compared at once; what it would have had to wait for is judged elsewhere.
-    const stage = new SimulatedCluster<Activation>(original, inside, { hasty: true });
-    const initially = new Map(inside.map((instance) => [instance, stage.durableFields(instance)]));
+    const internal = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
+    // Release outputs without waiting for the log, so that each step can be compared. `DurableHistory` checks the
+    // waiting.
+    const cluster = new SimulatedCluster<Activation>(original, internal, { hasty: true });
+    const initially = new Map(internal.map((instance) => [instance, cluster.durableFields(instance)]));
     const starts = new StartHandlers();
-    for (const instance of inside) starts.begin(instance, stage.startHandlers(instance));
-    observer.watch?.begin((instance) => stage.inspect(instance));
-    for (const act of acts) if (!perform(act, stage, starts, original, observer)) return;
+    for (const instance of internal) starts.begin(instance, cluster.startHandlers(instance));
+    observer.watch?.begin((instance) => cluster.inspect(instance));
+    for (const action of actions) if (!perform(action, cluster, starts, original, observer)) return;
     observer.onEnd({
       starts,
-      timersOf: (node) => stage.pendingTimers(instanceOf(original, node)),
+      timersOf: (node) => cluster.pendingTimers(instanceOf(original, node)),
       storedBy: (node) => {
         const instance = instanceOf(original, node);
-        return { now: stage.durableFields(instance), initially: initially.get(instance) ?? new Map() };
+        return { now: cluster.durableFields(instance), initially: initially.get(instance) ?? new Map() };
       },
     });
   });
 }
 
 function perform(
-  act: ReplayAction,
-  stage: SimulatedCluster<Activation>,
+  action: ReplayAction,
+  cluster: SimulatedCluster<Activation>,
   starts: StartHandlers,
   original: Deployment,
   observer: ReplayObserver,
 ): boolean {
   const { watch } = observer;
-  switch (act.kind) {
+  switch (action.kind) {
     case "activation":
     case "parked": {
-      const { activation } = act;
+      const { activation } = action;
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
-      const step = stage.perform(instance, orderOf(activation, observer), activation);
-      const goesOn =
-        act.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
-      if (goesOn) watch?.after(act, changesOf(step.accesses).length > 0 ? instance : undefined);
-      return goesOn;
+      const step = cluster.perform(instance, orderOf(activation, observer), activation);
+      const continues =
+        action.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
+      if (continues) watch?.after(action, changesOf(step.accesses).length > 0 ? instance : undefined);
+      return continues;
     }
     case "external": {
-      const goesOn = observer.onExternal?.(act.step) ?? true;
-      if (goesOn) watch?.after(act, undefined);
-      return goesOn;
+      const continues = observer.onExternal?.(action.step) ?? true;
+      if (continues) watch?.after(action, undefined);
+      return continues;
     }
     case "restart": {
-      const instance = instanceOf(original, act.restart.node);
-      const left = observer.onCrash(act.restart, stage.storageOf(instance).ownersFrom(0));
-      if (left === undefined) return false;
-      stage.crash(instance, left);
-      starts.begin(instance, stage.startHandlers(instance));
-      watch?.after(act, instance);
+      const instance = instanceOf(original, action.restart.node);
+      const surviving = observer.onCrash(action.restart, cluster.storageOf(instance).ownersFrom(0));
+      if (surviving === undefined) return false;
+      cluster.crash(instance, surviving);
+      starts.begin(instance, cluster.startHandlers(instance));
+      watch?.after(action, instance);
       return true;
     }
   }
@@ -182,7 +181,7 @@ function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Comm
   }
 }
 
-/** As written, a node is one instance. */
+/** Returns the only instance of a node of the original. */
 function instanceOf(original: Deployment, { role, id }: LogicalAddress): DeployedInstance {
   const instance = original.roles.get(role)?.instances.get(id)?.[0]?.[0];
   if (instance === undefined) throw new Error(`The original has no ${role} named ${id}.`);
@@ -190,8 +189,8 @@ function instanceOf(original: Deployment, { role, id }: LogicalAddress): Deploye
 }
 
 /**
- * The external history of a replay: each input is sent when it is consumed, and each output that arrived at all is
- * received when it is sent.
+ * The external history of a replay. Each input is sent when it is consumed, and each output that arrived in the
+ * rewritten run is received when it is sent.
  */
 export class ReplayedHistory {
   readonly events: ExternalEvent[] = [];

@@ -1,7 +1,4 @@
-/**
- * The replay in which every activation has to send what it sent in the rewritten system, and read what it read there.
- * Design: "One criterion for every rule" in the correctness page.
- */
+/** The strict replay, in which every activation must read and send the same as in the rewritten system. */
 import type { Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
 import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
 import { compareActivation, type Difference } from "./compareActivation.ts";
@@ -11,41 +8,47 @@ import { DurableHistory } from "../durability/durableHistory.ts";
 import { withObserver, type VerifierObserver } from "./verifierObserver.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
 import { UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { ReplayedHistory, replayOriginal, type ReplayAction, type NodeWatch, type ReplayObserver } from "./replayOriginal.ts";
+import {
+  ReplayedHistory,
+  replayOriginal,
+  type ReplayAction,
+  type NodeWatch,
+  type ReplayObserver,
+} from "./replayOriginal.ts";
 import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 
 export interface StrictReplay {
   readonly problem: Problem | undefined;
-  /** What the clients of the original saw. */
+  /** The history of the replay. */
   readonly events: readonly ExternalEvent[];
-  /** The invariant over all nodes that was broken on the way. */
-  readonly broken: Problem | undefined;
+  /** The first snapshot invariant that the replay violated. */
+  readonly violated: Problem | undefined;
 }
 
 export function replayStrictly(
   run: SimulatedRun,
   original: Deployment,
-  acts: readonly ReplayAction[],
+  actions: readonly ReplayAction[],
   invariants: readonly SnapshotInvariant[],
   observer?: VerifierObserver,
   states?: DistinctStates,
 ): StrictReplay {
   const sealed = new SealedMessages(run.deployment);
-  const loose = new UnspecifiedOrders(sealed);
+  const unspecified = new UnspecifiedOrders(sealed);
   const history = new ReplayedHistory(original, run, sealed);
   const durable = new DurableHistory(original, run.deployment, true);
   const watch = new InvariantWatch(run, original, invariants, history.events);
   const handled: Activation[] = [];
   let problem: Problem | undefined;
-  observer?.onReplay(acts);
+  observer?.onReplay(actions);
   const replay: ReplayObserver = {
     watch: states === undefined ? watch : both(watch, states.watch(original)),
     payloadOf: (message) => sealed.payloadOf(message),
     onActivation(activation, step) {
-      loose.add(activation, step);
-      const difference = compareActivation(run.deployment, activation, step, sealed, loose);
+      unspecified.add(activation, step);
+      const difference = compareActivation(run.deployment, activation, step, sealed, unspecified);
       history.add(activation);
       if (difference !== undefined) observer?.onDifference(difference);
       if (difference !== undefined) problem = explainDifference(run, activation, difference, handled);
@@ -58,29 +61,29 @@ export function replayStrictly(
       return problem === undefined;
     },
     onCrash({ node }, writers) {
-      const left = durable.crash(node, writers);
-      if (typeof left === "number") return left;
-      problem = explainDurability(run, left.activation, left.what, handled);
+      const surviving = durable.crash(node, writers);
+      if (typeof surviving === "number") return surviving;
+      problem = explainDurability(run, surviving.activation, surviving.reason, handled);
       return undefined;
     },
-    onEnd(rest) {
-      problem = compareAtQuiescence(run, original, rest);
+    onEnd(final) {
+      problem = compareAtQuiescence(run, original, final);
     },
   };
-  replayOriginal(original, acts, withObserver(replay, observer));
+  replayOriginal(original, actions, withObserver(replay, observer));
   observer?.onReplayed(problem);
-  return { problem, events: history.events, broken: watch.broken };
+  return { problem, events: history.events, violated: watch.violated };
 }
 
 function both(first: NodeWatch, second: NodeWatch): NodeWatch {
   return {
-    begin(look) {
-      first.begin(look);
-      second.begin(look);
+    begin(inspect) {
+      first.begin(inspect);
+      second.begin(inspect);
     },
-    after(act, changed) {
-      first.after(act, changed);
-      second.after(act, changed);
+    after(action, changed) {
+      first.after(action, changed);
+      second.after(action, changed);
     },
   };
 }
@@ -88,11 +91,11 @@ function both(first: NodeWatch, second: NodeWatch): NodeWatch {
 function explainDurability(
   run: SimulatedRun,
   activation: Activation,
-  what: string | undefined,
+  description: string | undefined,
   before: readonly Activation[],
 ): Problem | undefined {
-  if (what === undefined) return undefined;
-  const summary = `${describeActivation(run, activation)} ${what}.`;
+  if (description === undefined) return undefined;
+  const summary = `${describeActivation(run, activation)} ${description}.`;
   const fragments = activation.fragments.map((fragment) => describeDurability(run, activation, fragment));
   return { kind: "durability", summary, trace: [...contextOf(run, activation, before), ...fragments] };
 }
@@ -109,8 +112,8 @@ function describeDurability(run: SimulatedRun, activation: Activation, fragment:
     handler === activation.handler
       ? describeActivation(run, activation, instance)
       : `${describeInstance(run, instance)} ran ${handler}`;
-  const left = sent.map((message) => `${describeMessage(message)} released at step ${String(message.sentAt)}`);
-  return [name, wroteRecord ? `wrote a record, ${fate}` : "wrote no record", ...left].join("; ");
+  const releases = sent.map((message) => `${describeMessage(message)} released at step ${String(message.sentAt)}`);
+  return [name, wroteRecord ? `wrote a record, ${fate}` : "wrote no record", ...releases].join("; ");
 }
 
 function contextOf(run: SimulatedRun, activation: Activation, before: readonly Activation[]): readonly string[] {
@@ -126,7 +129,7 @@ function explainDifference(
   difference: Difference,
   before: readonly Activation[],
 ): Problem {
-  const what = describeActivation(run, activation);
+  const description = describeActivation(run, activation);
   const context = contextOf(run, activation, before);
   switch (difference.kind) {
     case "crash":
@@ -134,23 +137,23 @@ function explainDifference(
         kind: "crash",
         summary:
           difference.at === undefined
-            ? `${what}; the original throws: ${String(difference.error)}`
+            ? `${description}; the original throws: ${String(difference.error)}`
             : `${describeActivation(run, activation, difference.at)} and threw ${String(difference.error)}; the original does not throw.`,
-        trace: [...context, what],
+        trace: [...context, description],
       };
     case "missing":
       return {
         kind: "lost wake-up",
-        summary: `${what}; the original then sends ${difference.messages.join(", ")}, but the rewritten system never did.`,
-        trace: [...context, what, ...difference.messages.map((message) => `the original sends ${message}`)],
+        summary: `${description}; the original then sends ${difference.messages.join(", ")}, but the rewritten system never did.`,
+        trace: [...context, description, ...difference.messages.map((message) => `the original sends ${message}`)],
       };
     case "messages":
       return {
         kind: "replay mismatch",
-        summary: `${what} and sent different messages than the original.`,
+        summary: `${description} and sent different messages than the original.`,
         trace: [
           ...context,
-          what,
+          description,
           ...difference.extra.map((message) => `the rewritten system sent ${message}`),
           ...difference.missing.map((message) => `the original sends ${message}`),
         ],
@@ -158,8 +161,8 @@ function explainDifference(
     case "read":
       return {
         kind: "replay mismatch",
-        summary: `${what} and read ${difference.rewritten} in ${difference.cell}; the original reads ${difference.original}.`,
-        trace: [...context, what],
+        summary: `${description} and read ${difference.rewritten} in ${difference.cell}; the original reads ${difference.original}.`,
+        trace: [...context, description],
       };
   }
 }

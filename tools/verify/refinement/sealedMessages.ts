@@ -1,16 +1,22 @@
 /**
- * Messages that partitions send in fragments. The merge puts the fragments together in the order of the partitions, and
- * the original has the order in which entries came: neither is what the protocol promises. So in the columns that the
- * routing table names, and there alone, lists are compared as multisets, and Maps and Sets by what is in them; where the
- * table gives an order, they are compared in that order. A message to an external role is compared with the iteration order
- * of every list, Map, Set and record in it, sealed or not, because that order is part of the history.
+ * Compares sealed messages, which the runtime merges from the outputs of all partitions. The merge lists entries in
+ * partition order and the original in insertion order, and the protocol guarantees neither. In the columns that the
+ * routing table names, and only there, lists, Maps and Sets are therefore compared as multisets, unless the table
+ * specifies a sort order. A message to an external role is always compared with the iteration order of every list, Map,
+ * Set and record in it, because that order is part of the history.
  *
- * Whether the receiver cares is for the replay to find out: there it gets the original's message, in the original's
- * order, and all that it does with it is compared strictly.
+ * The replay detects a receiver that depends on the order: it delivers the original's payload, and compares the
+ * receiver's behaviour strictly.
  */
-import { decodePayload, type Deployment, type LogicalAddress, type SealedColumn } from "../../../runtime/index.ts";
+import {
+  decodePayload,
+  type Deployment,
+  type LogicalAddress,
+  printInOrder,
+  printPayload,
+  type SealedColumn,
+} from "../../../runtime/index.ts";
 import type { Activation, LogicalMessage } from "../../simulator/index.ts";
-import { printInOrder, printPayload } from "../printPayload.ts";
 import { sealedColumns } from "../replication.ts";
 
 export interface Sent {
@@ -21,44 +27,43 @@ export interface Sent {
 
 export class SealedMessages {
   readonly #deployment: Deployment;
-  /** By the message of the rewritten system: the original's payload. */
+  /** Maps a message of the rewritten system to the original's payload. */
   readonly #originals = new Map<LogicalMessage, Uint8Array>();
 
-  /** @param deployment the rewritten system, whose routing table says what is sealed */
+  /** @param deployment The rewritten system, whose routing table names the sealed columns. */
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
   }
 
-  /** Whether a message leaves in fragments. */
   isSealed({ sender, to, handler }: LogicalMessage): boolean {
     return sender !== undefined && sealedColumns(this.#deployment, sender, to, handler).length > 0;
   }
 
-  /** The content of a message of an activation, as text that is the same for messages that are. */
+  /** Prints a payload canonically, so that equivalent messages have equal text. */
   print(sender: Activation | undefined, { to, handler, payload }: Sent): string {
     if (this.#deployment.roles.get(to.role)?.external === true) return printInOrder(decodePayload(payload));
     const columns = sender === undefined ? [] : sealedColumns(this.#deployment, sender, to, handler);
     return printPayload(columns.reduce(withoutOrder, decodePayload(payload)));
   }
 
-  /** A message of the rewritten system is this one of the original. */
+  /** Records the original's payload for a message of the rewritten system. */
   match(message: LogicalMessage, payload: Uint8Array): void {
     this.#originals.set(message, payload);
   }
 
-  /** Whether the original's message has something in another order. */
+  /** Tests whether the original's payload lists its entries in a different order. */
   isReordered(message: LogicalMessage): boolean {
     const original = this.#originals.get(message);
     return original !== undefined && Buffer.compare(original, message.payload) !== 0;
   }
 
-  /** What the receiver of a message gets in the original. */
+  /** Returns the payload that the receiver gets in the original. */
   payloadOf(message: LogicalMessage): Uint8Array {
     return this.#originals.get(message) ?? message.payload;
   }
 }
 
-/** The payload with a column in an order that depends on its content alone. */
+/** Sorts a sealed column by content, unless the routing table specifies its order. */
 function withoutOrder(payload: unknown, { path, order }: SealedColumn): unknown {
   if (order !== undefined) return payload;
   return changeAt(payload, path, (column) => {

@@ -1,26 +1,24 @@
 /**
- * The handlers that a node runs before anything else when it starts, or comes back. Nobody sends a message for these, so
- * that nobody would miss one which the machinery has forgotten.
+ * Tracks the start and recovery handlers that each incarnation must run. No message triggers them, so the replay would
+ * not otherwise notice if the runtime skipped one.
  */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 
-/** A node and one of these handlers. */
 export interface Start {
   readonly instance: DeployedInstance;
   readonly handler: string;
 }
 
 export class StartHandlers {
-  /** Those that have to run in the current lives. */
+  /** The handlers that have yet to run in each node's current incarnation. */
   readonly #due = new Map<DeployedInstance, readonly string[]>();
   #unexpected: Start | undefined;
 
-  /** A node starts, or comes back. */
+  /** Begins an incarnation that must run `handlers`. */
   begin(instance: DeployedInstance, handlers: readonly string[]): void {
     this.#due.set(instance, handlers);
   }
 
-  /** A node runs one of its handlers. */
   record(instance: DeployedInstance, handler: string): void {
     const due = this.#due.get(instance) ?? [];
     if (due.includes(handler))
@@ -31,13 +29,13 @@ export class StartHandlers {
     else this.#unexpected ??= { instance, handler };
   }
 
-  /** One that has not run, although its node is up. */
+  /** A handler that was due and has not run. */
   get missing(): Start | undefined {
     for (const [instance, [handler]] of this.#due) if (handler !== undefined) return { instance, handler };
     return undefined;
   }
 
-  /** One that has run a second time, or in place of another one. */
+  /** The first handler that ran without being due, for example a second time. */
   get unexpected(): Start | undefined {
     return this.#unexpected;
   }

@@ -1,7 +1,7 @@
 /**
- * Iteration orders that come from the order of a list that was put together from fragments: that of the original is
- * another one. Who reads such an order may do so to sort, or to build what has none; then all that it sends is the same.
- * So these are compared by what is in them, and what follows from them by what is sent.
+ * Tracks iteration orders that derive from a sealed list, whose merge order differs from the original's order. A
+ * handler may read such an order harmlessly, for example to sort the entries. Reads of these orders are therefore
+ * compared as multisets, and any consequence of the order shows in the messages sent.
  */
 import type { Activation, Cell, Step } from "../../simulator/index.ts";
 import type { SealedMessages } from "./sealedMessages.ts";
@@ -14,13 +14,16 @@ export class UnspecifiedOrders {
     this.#sealed = sealed;
   }
 
-  /** Takes an activation, and the original's run of it: what it has put in order may be loose from now on. */
+  /**
+   * Marks the orders that an activation writes as unspecified, if it consumed a reordered message or read such an
+   * order.
+   */
   add(activation: Activation, { accesses }: Step): void {
     const { cause, node } = activation;
-    const isLoose =
+    const isUnspecified =
       (cause.kind === "message" && this.#sealed.isReordered(cause.message)) ||
       (this.#cells.size > 0 && accesses.some(({ cell, kind }) => kind === "read" && this.has(activation, cell.name)));
-    if (!isLoose) return;
+    if (!isUnspecified) return;
     for (const { cell, kind } of accesses)
       if (kind !== "read" && isOrder(cell)) this.#cells.add(nameAt(node, cell.name));
   }
@@ -30,7 +33,7 @@ export class UnspecifiedOrders {
   }
 }
 
-/** An order as it is printed, without the order. */
+/** Sorts the entries of a printed iteration order. */
 export function withoutOrder(observed: string): string {
   return observed.slice(1, -1).split(", ").sort().join(", ");
 }

@@ -1,4 +1,4 @@
-/** Looking on while a run is judged, for reports. Whatever an observer does, the verdict is the same. */
+/** Observes the verification of a run, for reporting. An observer cannot affect the verdict. */
 import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "./compareActivation.ts";
 import type { CycleEdge } from "./explainCycle.ts";
@@ -6,21 +6,21 @@ import type { ReplayAction, ReplayObserver } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
 export interface VerifierObserver {
-  /** No order exists: each of these would have to come before the next, and the last before the first. */
+  /** Called when the activation order has a cycle. */
   onCycle(problem: Problem, edges: readonly CycleEdge[]): void;
-  /** The original is about to do this, in this order. */
-  onReplay(acts: readonly ReplayAction[]): void;
-  /** What the original did for the activation that came next. */
+  /** Called before a replay performs these actions. */
+  onReplay(actions: readonly ReplayAction[]): void;
+  /** Called with the original's step for each replayed activation. */
   onStep(activation: Activation, step: Step): void;
-  /** In what the last step was different. */
+  /** Called when the last step differed from the rewritten system's activation. */
   onDifference(difference: Difference): void;
-  /** The original has done everything, and has come to rest. */
+  /** Called when the replay has performed every action. */
   onEnd(): void;
-  /** The replay is over, whether it came to its end or not, and what is wrong with the run as far as it shows. */
+  /** Called after every replay, complete or not, with the violation that it found. */
   onReplayed(problem: Problem | undefined): void;
 }
 
-/** The same replay, looked at. */
+/** Wraps a replay's callbacks so that they also notify `observer`. */
 export function withObserver(replay: ReplayObserver, observer: VerifierObserver | undefined): ReplayObserver {
   if (observer === undefined) return replay;
   return {
@@ -33,9 +33,9 @@ export function withObserver(replay: ReplayObserver, observer: VerifierObserver 
       observer.onStep(activation, step);
       return replay.onParked(activation, step);
     },
-    onEnd(rest) {
+    onEnd(final) {
       observer.onEnd();
-      replay.onEnd(rest);
+      replay.onEnd(final);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Whether one run of the rewritten system could have been a run of the original. */
+/** Checks that the original could have produced one run of the rewritten system. */
 import {
   type DeployedRole,
   type Deployment,
@@ -23,16 +23,16 @@ import { findLeakedLostWrite, visibleRun } from "./visibleRun.ts";
 
 export interface RunVerdict {
   readonly problem: Problem | undefined;
-  /** Whether the run was accepted only because some other run of the original has the same history. */
+  /** True if the strict replay failed, but a different order gave a witness. */
   readonly neededWitness: boolean;
-  /** How many activations conflicted with another one. */
+  /** The number of activations that have a conflict edge. */
   readonly conflictingActivations: number;
 }
 
 /**
- * Judges a run by itself: neither the compiler nor its reasons are asked.
+ * Verifies one quiescent run, using nothing from the static analysis.
  *
- * @param states where to count the states of the run of the original that it is
+ * @param states Counts the global states of the replay.
  */
 export function verifyRun(
   run: SimulatedRun,
@@ -41,15 +41,21 @@ export function verifyRun(
   observer?: VerifierObserver,
   states?: DistinctStates,
 ): RunVerdict {
-  const broken = findViolatedInvariant(
+  const violated = findViolatedInvariant(
     invariants.filter((one) => "holds" in one),
     run.external.map(({ event }) => event),
   );
   const verdict = checkRefinement(run, original, invariants, observer, states);
   const { problem } = verdict;
-  if (problem === undefined) return { ...verdict, problem: blameProtocol(broken) };
-  if (problem.kind === "invariant" || broken === undefined) return verdict;
-  return { ...verdict, problem: { ...problem, trace: [...problem.trace, `What the clients saw: ${broken.summary}`] } };
+  if (problem === undefined) return { ...verdict, problem: blameProtocol(violated) };
+  if (problem.kind === "invariant" || violated === undefined) return verdict;
+  return {
+    ...verdict,
+    problem: {
+      ...problem,
+      trace: [...problem.trace, `The client history also violates an invariant: ${violated.summary}`],
+    },
+  };
 }
 
 function checkRefinement(
@@ -59,22 +65,22 @@ function checkRefinement(
   observer: VerifierObserver | undefined,
   states: DistinctStates | undefined,
 ): RunVerdict {
-  const ofNodes = invariants.filter((one) => "always" in one);
+  const snapshotInvariants = invariants.filter((one) => "always" in one);
   const early =
-    problemOutside(run) ?? findDuplicateDelivery(run) ?? findViolatedAssumption(run) ?? explainLeakedLostWrite(run);
+    findRuntimeProblem(run) ?? findDuplicateDelivery(run) ?? findViolatedAssumption(run) ?? explainLeakedLostWrite(run);
   if (early !== undefined) return { problem: early, conflictingActivations: 0, neededWitness: false };
   const visible = visibleRun(run);
   const { graph, conflictingActivations } = impliedOrder(visible);
-  const strict = verifyStrictly(visible, graph, original, ofNodes, observer, states);
+  const strict = verifyStrictly(visible, graph, original, snapshotInvariants, observer, states);
   if (strict.problem === undefined) {
-    const ofHistory = invariants.filter((one) => "holds" in one);
-    const problem = blameProtocol(findViolatedInvariant(ofHistory, strict.events) ?? strict.broken);
+    const historyInvariants = invariants.filter((one) => "holds" in one);
+    const problem = blameProtocol(findViolatedInvariant(historyInvariants, strict.events) ?? strict.violated);
     return { problem, conflictingActivations, neededWitness: false };
   }
-  const search = findWitness(visible, original, ofNodes, observer);
+  const search = findWitness(visible, original, snapshotInvariants, observer);
   if (search.kind === "found")
-    return { problem: blameProtocol(search.broken), conflictingActivations, neededWitness: true };
-  const problem = search.kind === "none" ? preferred(strict.problem, search) : strict.problem;
+    return { problem: blameProtocol(search.violated), conflictingActivations, neededWitness: true };
+  const problem = search.kind === "none" ? chooseProblem(strict.problem, search) : strict.problem;
   return { problem, conflictingActivations, neededWitness: false };
 }
 
@@ -87,57 +93,62 @@ function verifyStrictly(
   states: DistinctStates | undefined,
 ): StrictReplay {
   const problem = explainShortestCycle(run, graph, observer);
-  if (problem !== undefined) return { problem, events: [], broken: undefined };
+  if (problem !== undefined) return { problem, events: [], violated: undefined };
   return replayStrictly(run, original, actionsInOrder(run, graph, "first fragment"), invariants, observer, states);
 }
 
 /**
- * The strict judgement names two things that happened, which explains more than the failure of a search; but what is
- * wrong in every order has nothing to do with the strict one.
+ * Chooses the violation to report. The strict replay names a concrete difference, which explains more than a failed
+ * search. A violation that occurs in every order takes precedence, because the strict difference may then be harmless.
  */
-function preferred(
+function chooseProblem(
   strict: Problem,
   { inAnyOrder, why }: { readonly inAnyOrder?: Problem; readonly why: string },
 ): Problem {
-  return inAnyOrder ?? { ...strict, trace: [...strict.trace, `Nor does it help to reorder what may commute: ${why}`] };
+  return (
+    inAnyOrder ?? { ...strict, trace: [...strict.trace, `Reordering commutative activations gave no witness: ${why}`] }
+  );
 }
 
 function explainLeakedLostWrite(run: SimulatedRun): Problem | undefined {
   const found = findLeakedLostWrite(run);
   if (found === undefined) return undefined;
-  const what = describeActivation(run, found.activation, found.fragment.instance);
+  const description = describeActivation(run, found.activation, found.fragment.instance);
   const { sent } = found.fragment;
   return {
     kind: "durability",
-    summary: `${what}; a crash lost what it had written down, or read of that, and ${sent.length === 0 ? "a forward" : "a message"} of it had already left.`,
+    summary: `${description}; a crash lost a log record that it wrote or depended on, but ${sent.length === 0 ? "a forward" : "a message"} had already been sent.`,
     trace: [
-      what,
+      description,
       ...sent.map((message) => `sent ${describeMessage(message)} to ${message.to.id}`),
-      "lost with a crash",
+      "lost in a crash",
     ],
   };
 }
 
-function problemOutside(run: SimulatedRun): Problem | undefined {
+function findRuntimeProblem(run: SimulatedRun): Problem | undefined {
   const { problems, deployment, stopped } = run;
   const [first] = problems;
   if (first !== undefined) return { kind: "crash", summary: first, trace: problems };
-  const [still] = stopped;
-  if (still !== undefined) {
-    const summary = `${describeInstance(run, still)} waits for its coordinator to this day, and handles nothing else.`;
+  const [frozen] = stopped;
+  if (frozen !== undefined) {
+    const summary = `${describeInstance(run, frozen)} is still waiting for its coordinator at quiescence, and handles no messages.`;
     return {
       kind: "lost wake-up",
       summary,
       trace: stopped.map((instance) => `${describeInstance(run, instance)} waits`),
     };
   }
-  const forgotten = [...deployment.roles.values()].flatMap(forgottenTimers)[0];
-  if (forgotten === undefined) return undefined;
-  return { kind: "lost wake-up", summary: `${forgotten} runs in no component of the rewritten system.`, trace: [] };
+  const unassigned = [...deployment.roles.values()].flatMap(unassignedTimers)[0];
+  if (unassigned === undefined) return undefined;
+  return { kind: "lost wake-up", summary: `${unassigned} runs in no component of the rewritten system.`, trace: [] };
 }
 
-/** Timers and start handlers of a role that the routing table gives to nobody. The replay would not miss them. */
-function forgottenTimers({ name, roleClass, timers }: DeployedRole): string[] {
+/**
+ * Lists the timers and start handlers that the routing table assigns to no component. The replay cannot notice their
+ * absence.
+ */
+function unassignedTimers({ name, roleClass, timers }: DeployedRole): string[] {
   return [...triggersOf(roleClass)]
     .filter(([handler, { kind }]) => kind !== "message" && !timers.has(handler))
     .map(([handler]) => `${name}.${handler}`);

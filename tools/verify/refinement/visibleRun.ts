@@ -1,29 +1,31 @@
-/** What of a run has to be explained by one of the original. */
+/** Selects the activations of a run that the original must reproduce. */
 import type { Deployment } from "../../../runtime/index.ts";
 import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
 import { isCoordinator, ownFragments } from "../replication.ts";
 
 /**
- * A run without the activations that, as far as anybody can tell, never happened: their message was lost on its way,
- * between two nodes or between two parts of one, or a crash has undone all that they did. In the original their message
- * was lost.
+ * Removes the activations that left no observable effect, because a message or forward was lost or a crash undid them.
+ * In the original, their input was lost.
  *
- * Of an activation of which something remains, everything has to be explained. What is missing then are messages that
- * were lost: those of fragments that never ran, and those that were held back when their process died.
+ * The original must reproduce all of an activation that left any effect. Only messages may be missing: those of
+ * fragments that never ran, and those that a process was holding when it crashed.
  */
 export function visibleRun(run: SimulatedRun): SimulatedRun {
   const activations = run.activations.filter((activation) => !neverHappened(run.deployment, activation));
   return activations.length === run.activations.length ? run : { ...run, activations };
 }
 
-/** What a coordinator has not decided before it crashed is decided no more. */
+/**
+ * Tests whether a fault erased an activation. A round that its coordinator had not decided before a crash is never
+ * decided.
+ */
 function neverHappened(deployment: Deployment, activation: Activation): boolean {
   const { cause, fragments, undone, lostForwards } = activation;
   const isUndecided = fragments.some(
     ({ instance, durability }) => durability.held > 0 && isCoordinator(deployment, instance),
   );
   if (lostForwards === 0 && undone.length === 0 && !isUndecided) return false;
-  // A node that starts, or comes back, runs these handlers, whatever becomes of what they send.
+  // The original runs these handlers in every incarnation, even if their messages are lost.
   if (cause.kind === "start" || cause.kind === "recover") return false;
   return ownFragments(deployment, fragments).every(hasNoEffect);
 }
@@ -33,7 +35,7 @@ function hasNoEffect({ accesses, sent, failure, durability: { wroteRecord, held 
   return onlyReads && sent.length === 0 && !wroteRecord && held === 0 && failure === undefined;
 }
 
-/** Whether messages of an activation may have been lost before they left. */
+/** Tests whether a fault may have suppressed some of an activation's messages. */
 export function mayHaveLostSends({ fragments, undone, redone, lostForwards }: Activation): boolean {
   return (
     lostForwards > 0 || undone.length + redone.length > 0 || fragments.some(({ durability }) => durability.held > 0)
@@ -41,8 +43,8 @@ export function mayHaveLostSends({ fragments, undone, redone, lostForwards }: Ac
 }
 
 /**
- * A fragment that a crash has made forget what it wrote down, or what it read of that, although something that it sent
- * had left. Nobody may ever have heard of it.
+ * Finds a fragment that released a message or forward although a crash lost the log record that it wrote or depended
+ * on.
  */
 export function findLeakedLostWrite({
   activations,

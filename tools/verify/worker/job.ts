@@ -1,4 +1,4 @@
-/** What a build asks of the verifier's process, and what it gets back. Both are JSON. */
+/** The request that a build sends to the verifier's process, and the report that it receives. Both are JSON. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import type { Diagram } from "../counterexample/diagram/diagram.ts";
 import type { Reach } from "../reach.ts";
@@ -14,7 +14,7 @@ export interface VerificationJob {
   /** The path of `run.ts`, if there is one. */
   readonly runModule: string | undefined;
   readonly rewrittenModule: string;
-  /** Texts that replace or precede files on disk: the output, which is written only if it passes. */
+  /** File contents that override the disk: the compiler's output, which is written only if it passes. */
   readonly overlay: { readonly [path: string]: string };
   /** The number of simulated steps, over all workloads. */
   readonly budget: number;
@@ -36,11 +36,11 @@ export interface VerificationReport {
   /** Absent when no run was made. */
   readonly reach?: Reach;
   readonly caveats: readonly (Caveat & { readonly workload: WorkloadName })[];
-  /** Why the original could not be run, or not with all workloads. */
+  /** The reasons why the original, or one of its workloads, could not be run. */
   readonly skipped: readonly string[];
   readonly counterexample?: FoundCounterexample;
   readonly unstableRoute?: UnstableRoute;
-  /** Why the rewritten system could not be loaded or started, although the original could. */
+  /** The error that kept the rewritten system from loading or starting, although the original did. */
   readonly brokenOutput?: string;
   /** The files that the verdict depends on, besides the job. */
   readonly inputs: readonly string[];

@@ -1,7 +1,7 @@
-/** Checks that a key function is the same function in every process (correctness.md, "System model"). */
+/** Checks that each routing key function is the same function in every process. */
 import { type HandlerRoute, type KeyFunction, printPayload, type RoutingTable } from "../../../runtime/index.ts";
 
-/** A message that two loads of the routing table give different keys. */
+/** A message to which two loads of the routing table assign different keys. */
 export interface UnstableRoute {
   /** `Role.handler` */
   readonly handler: string;
@@ -42,7 +42,9 @@ export async function loadInOtherEnvironments<T>(load: (copy: number) => Promise
   return loaded;
 }
 
-/** Returns a table that routes like `table`, and reports each message that one of `others` gives another key. */
+/**
+ * Returns a table that routes like `table`, and reports each message to which one of `others` assigns a different key.
+ */
 export function withKeyComparison(
   table: RoutingTable,
   others: readonly RoutingTable[],
@@ -51,12 +53,12 @@ export function withKeyComparison(
   const compare = (role: string, handler: string, route: HandlerRoute): HandlerRoute => {
     const { key } = route;
     if (key === undefined) return route;
-    const rivals = others.flatMap((other) => other.roles[role]?.handlers[handler]?.key ?? []);
+    const otherKeys = others.flatMap((other) => other.roles[role]?.handlers[handler]?.key ?? []);
     let compared = 0;
     const comparing: KeyFunction = (payload, from) => {
       const value = key(payload, from);
       if (compared++ >= SAMPLES) return value;
-      const keys = new Set([value, ...rivals.map((rival) => rival(payload, from))].map(printPayload));
+      const keys = new Set([value, ...otherKeys.map((otherKey) => otherKey(payload, from))].map(printPayload));
       if (keys.size > 1) {
         const [first = "", second = ""] = keys;
         const summary = `${handler}(${printPayload(payload)}) has the key ${first} in one process and ${second} in another.`;

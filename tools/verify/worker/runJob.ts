@@ -8,7 +8,7 @@ import type { VerificationJob, VerificationReport } from "./job.ts";
 import { withKeyComparison, loadInOtherEnvironments, type UnstableRoute } from "./routingStability.ts";
 import { verifyWithinBudget } from "./verifyWithinBudget.ts";
 
-/** Gives the namespace of a module by its path. Each copy evaluates the author's modules anew. */
+/** Imports a module by path. Each loader evaluates the author's modules again. */
 type Loader = (path: string) => Promise<{ readonly default?: unknown }>;
 
 /** @param outfile The path at which the modules are bundled. */
@@ -66,7 +66,7 @@ export async function runJob(job: VerificationJob, outfile: string): Promise<Ver
     const first = await loadRewritten(load);
     const reload = (): Promise<readonly RoutingTable[]> =>
       loadInOtherEnvironments(async () => (await loadRewritten(await open())).routing);
-    // Node evaluates an installed package once, so packages are bundled too, unless they do not survive that.
+    // Node evaluates an installed package only once, so bundle packages too, unless that makes them fail to load.
     const others = await bundle([rewrittenModule], true)
       .then(reload)
       .catch(() => bundle([rewrittenModule]).then(reload));

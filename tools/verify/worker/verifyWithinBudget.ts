@@ -59,13 +59,13 @@ export function verifyWithinBudget(
         ...(fatal.length > 0 && { maxRunaways: 1 }),
       };
       if (share === 0) continue;
-      const { violations, caveats, coverage, reach, endedEarly: isCutShort } = verifySystem(options);
+      const { violations, caveats, coverage, reach, endedEarly } = verifySystem(options);
       const isNew = (caveat: (typeof caveats)[number]): boolean =>
         !report.caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler);
       report = {
         ...report,
         runs: report.runs + coverage.runs - coverage.idleRuns - coverage.unfinishedRuns,
-        ...(isCutShort && { endedEarly: isCutShort }),
+        ...(endedEarly && { endedEarly }),
         steps: report.steps + coverage.steps,
         unfinishedRuns: report.unfinishedRuns + coverage.unfinishedRuns,
         reach: report.reach === undefined ? reach : mergeReach(report.reach, reach),
@@ -91,14 +91,14 @@ function explain(
     const summary = `${violation.summary} The run could not be repeated, so some state outlives the nodes.`;
     return { ...found, problem: { ...violation, summary }, handlers: [], history: [] };
   }
-  const shown = explainCounterexample(options, counterexample);
-  const involved = [...(shown?.involved.values() ?? [])].map(({ node, handler }) => `${node.role}.${handler}`);
+  const explained = explainCounterexample(options, counterexample);
+  const involved = [...(explained?.involved.values() ?? [])].map(({ node, handler }) => `${node.role}.${handler}`);
   return {
     ...found,
-    problem: shown?.problem ?? counterexample.problem,
+    problem: explained?.problem ?? counterexample.problem,
     handlers: [...new Set(involved)],
-    history: shown?.run?.external.map(({ event }) => describeEvent(event)) ?? [],
-    ...(shown?.diagram && { diagram: shown.diagram }),
+    history: explained?.run?.external.map(({ event }) => describeEvent(event)) ?? [],
+    ...(explained?.diagram && { diagram: explained.diagram }),
   };
 }
 

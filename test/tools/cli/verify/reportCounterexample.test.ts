@@ -1,4 +1,4 @@
-/** `riven verify` on a rewrite that was forced past the rules: what it says, what it writes, and what it reads again. */
+/** `riven verify` on an unsafe rewrite that was forced past the static checker: its report, output files and replay. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
@@ -6,7 +6,7 @@ import { repository, riven, type Ended } from "../riven.ts";
 
 let scratch: string;
 
-/** Inside of the repository, so that the protocol finds "riven". */
+/** The folder is inside the repository, so that the protocol can resolve "riven". */
 beforeAll(() => {
   mkdirSync(join(repository, "test/.tmp"), { recursive: true });
   scratch = mkdtempSync(join(repository, "test/.tmp/counterexample-"));
@@ -29,28 +29,30 @@ function verify(...argv: readonly string[]): Promise<Ended> {
   return riven(["verify", ...argv], { cwd: scratch });
 }
 
-/** What stands in the folder, but for the protocol. */
+/** Lists the scratch folder, except for the protocol. */
 function written(): readonly string[] {
   return readdirSync(scratch).filter((name) => name !== "acks");
 }
 
-test("a violation is shown with both runs and the code of its handlers, and writes nothing", async () => {
+test("prints both runs and the handlers' code for a violation, and writes no file", async () => {
   const { exitCode, out } = await verify("acks");
   expect(exitCode).toBe(1);
   expect(out).toContain("violated cycle in the run of seed");
   expect(out).toMatch(/Shrunk from \d+ steps to 4 in \d+ runs: 1 client, 1 operation, no faults\./);
   expect(out).toContain("the rewritten system");
-  expect(out).toContain("no run of the original is like this one");
+  expect(out).toContain("no run of the original has this order");
   expect(out).toMatch(/\(1\) Store\.write {2}acks\/protocol\.ts:\d+\n> \d+ \| {3}@On\(\) write\(/);
-  expect(out).toMatch(/runs as StoreMain\.write {2}acks\/rewritten\/store\.main\.ts:\d+, made of lines \d+ to \d+/);
+  expect(out).toMatch(
+    /runs as StoreMain\.write {2}acks\/rewritten\/store\.main\.ts:\d+, generated from lines \d+ to \d+/,
+  );
   expect(written()).toEqual([]);
 });
 
-test("kept, shown again, and kept as a test and a picture", async () => {
-  const kept = await verify("acks", "--save", "lost.json", "--svg", "lost.svg", "--save-test", "lost.test.ts");
-  expect(kept.exitCode).toBe(1);
-  expect(kept.out).toContain(
-    "wrote the counterexample to lost.json\nwrote the test to lost.test.ts\nwrote the picture to lost.svg",
+test("saves a counterexample, a test and a diagram, and replays the counterexample", async () => {
+  const saved = await verify("acks", "--save", "lost.json", "--svg", "lost.svg", "--save-test", "lost.test.ts");
+  expect(saved.exitCode).toBe(1);
+  expect(saved.out).toContain(
+    "wrote the counterexample to lost.json\nwrote the test to lost.test.ts\nwrote the diagram to lost.svg",
   );
   expect(JSON.parse(read("lost.json"))).toMatchObject({ version: 1, protocol: "acks", verdict: { kind: "cycle" } });
   expect(read("lost.svg")).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg"/);
@@ -58,30 +60,30 @@ test("kept, shown again, and kept as a test and a picture", async () => {
 
   const again = await verify("--replay", "lost.json");
   expect(again.exitCode).toBe(1);
-  expect(again.out).toContain("violated cycle as kept in lost.json");
+  expect(again.out).toContain("violated cycle saved in lost.json");
   const diagramOf = (text: string): string =>
     text.slice(text.indexOf("the rewritten system"), text.indexOf("\n\nwrote"));
-  expect(again.out.trimEnd().endsWith(diagramOf(kept.out).trimEnd())).toBe(true);
+  expect(again.out.trimEnd().endsWith(diagramOf(saved.out).trimEnd())).toBe(true);
 });
 
-/** The original as its own rewrite. */
+/** A rewrite that changes nothing. */
 const AS_WRITTEN = `import { Disk, Store } from "../protocol.ts";
   export default { components: {}, routing: { roles: {} }, used: [Disk, Store] };`;
 
-test("the original as its own rewrite: what was kept is not shown any more", async () => {
+test("reports that a saved counterexample no longer reproduces after a fix", async () => {
   await verify("acks", "--save", "old.json");
   const route = read("acks/rewritten/index.ts");
-  write("mended/protocol.ts", read("acks/protocol.ts"));
-  write("mended/run.ts", read("acks/run.ts"));
-  write("mended/rewritten/index.ts", AS_WRITTEN);
+  write("fixed/protocol.ts", read("acks/protocol.ts"));
+  write("fixed/run.ts", read("acks/run.ts"));
+  write("fixed/rewritten/index.ts", AS_WRITTEN);
   expect(route).not.toBe(AS_WRITTEN);
-  const { exitCode, out } = await verify("mended", "--replay", "old.json", "--svg", "none.svg");
-  expect(out).toContain("not shown any more cycle in store");
+  const { exitCode, out } = await verify("fixed", "--replay", "old.json", "--svg", "none.svg");
+  expect(out).toContain("not reproduced cycle in store");
   expect(exitCode).toBe(0);
   expect(existsSync(join(scratch, "none.svg"))).toBe(false);
 });
 
-test("as JSON", async () => {
+test("prints the counterexample as JSON", async () => {
   const { out } = await verify("acks", "--json");
   const { result } = JSON.parse(out) as { readonly result: object };
   expect(result).toMatchObject({
@@ -99,7 +101,7 @@ test("as JSON", async () => {
   });
 });
 
-test("a run that does not end any more is not one that is right", async () => {
+test("fails a replay that no longer reaches quiescence", async () => {
   await verify("acks", "--save", "old.json");
   const answer = "if (client !== undefined) this.clients.at(client).stored({ op: m.op });";
   const endless = read("acks/protocol.ts").replace(answer, "for (const disk of this.disks) disk.save(m);");
@@ -108,19 +110,19 @@ test("a run that does not end any more is not one that is right", async () => {
   write("endless/run.ts", read("acks/run.ts"));
   write("endless/rewritten/index.ts", AS_WRITTEN);
   const { exitCode, out } = await verify("endless", "--replay", "old.json");
-  expect(out).toContain("not judged cycle in store");
+  expect(out).toContain("not verified cycle in store");
   expect(exitCode).toBe(1);
 });
 
 test.each([
   [["acks", "--save", "nowhere/x.json"], "There is no folder nowhere to write nowhere/x.json to."],
   [["acks", "--svg", "acks"], "acks is a folder."],
-  [["acks", "--save-test", "x.json"], "x.json is no name for a TypeScript file."],
+  [["acks", "--save-test", "x.json"], "x.json is not a TypeScript file name."],
   [["--replay", "gone.json"], "There is no file gone.json."],
   [["--replay", "broken.json"], "broken.json cannot be replayed: it is not JSON"],
   [["--replay", "later.json"], "later.json cannot be replayed: it has version 2, and this Riven reads version 1."],
   [["--replay", "broken.json", "--seed", "1"], "option '--replay <file>' cannot be used with option '--seed <n>'"],
-])("usage: %j", async (argv, message) => {
+])("rejects the arguments %j", async (argv, message) => {
   write("broken.json", "{");
   write("later.json", '{ "format": "riven counterexample", "version": 2 }');
   const before = written();

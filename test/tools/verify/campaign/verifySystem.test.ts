@@ -22,12 +22,12 @@ function printViolation({ kind, seed, summary, trace }: Violation): string {
   return [`${kind} (seed ${String(seed)}): ${summary}`, ...trace].join("\n  ");
 }
 
-/** Fails with the violation in full. */
+/** Fails with the full text of the violation. */
 function expectRefinement(result: Verification): void {
   if (result.verdict !== "refines") throw new Error(print(result));
 }
 
-describe("right rewrites are accepted", () => {
+describe("accepts a correct rewrite", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem])[] = [
     ["voting: broadcaster, collector and participants by ballot", voting, rewrittenVoting],
     ["a lock server by lock", lockServer, locksByLock],
@@ -55,30 +55,30 @@ describe("right rewrites are accepted", () => {
     heartbeat,
     batcher,
   };
-  it.each(Object.entries(systems))("%s as its own rewrite", (_name, system) => {
+  it.each(Object.entries(systems))("%s against itself", (_name, system) => {
     expectRefinement(verifySystem({ system, seeds: 150 }));
   });
 });
 
-describe("wrong rewrites are caught", () => {
-  interface Wrong {
-    readonly what: string;
+describe("catches an unsafe rewrite", () => {
+  interface UnsafeCase {
+    readonly title: string;
     readonly system: SystemDefinition;
     readonly rewritten: RewrittenSystem;
     readonly kind: ViolationKind;
-    /** What the trace has to name. */
+    /** Substrings that the explanation must contain. */
     readonly names: readonly string[];
   }
-  const wrong: readonly Wrong[] = [
+  const wrong: readonly UnsafeCase[] = [
     {
-      what: "state without a key: decisions numbered by a counter, partitioned by ballot",
+      title: "state without a key: decisions numbered by a counter, partitioned by ballot",
       system: numberedVoting,
       rewritten: numbered.decisionsByBallot,
       kind: "cycle",
       names: ["leader collector.", "voted(", "read seq (", "without seeing"],
     },
     {
-      what: "context not forwarded: the fan-out reads a copy that nobody updates",
+      title: "context not forwarded: the fan-out reads a replica that is never updated",
       system: numberedVoting,
       rewritten: numbered.roundNotForwarded,
       kind: "cycle",
@@ -90,98 +90,98 @@ describe("wrong rewrites are caught", () => {
       ],
     },
     {
-      what: "key of another message: votes routed by voter, counted by ballot",
+      title: "key of another message: votes routed by voter, counted by ballot",
       system: voting,
       rewritten: votings.votingByVoter,
       kind: "cycle",
       names: ["leader leader.", "voted(", 'votes["client-'],
     },
     {
-      what: "state without a key: an in-flight window split by partition",
+      title: "state without a key: an in-flight window split by partition",
       system: gate,
       rewritten: windowByRequest,
       kind: "cycle",
       names: ["gate gate.", "submit(", "read inFlight.size (0)", "without seeing"],
     },
     {
-      what: "stale read after a causally earlier answer: acquire and release apart",
+      title: "stale read after a causally earlier reply: acquire decoupled from release",
       system: lockServer,
       rewritten: locksApart,
       kind: "cycle",
       names: ["server releaser handled release(", "read owner[", "sent granted(", "after it had arrived"],
     },
     {
-      what: "stale read after a causally earlier answer: subscribe and publish apart",
+      title: "stale read after a causally earlier reply: subscribe decoupled from publish",
       system: broker,
       rewritten: publishApartFromSubscribe,
       kind: "cycle",
       names: ["broker publisher handled publish(", 'subscribers["topic-', "sent subscribed("],
     },
     {
-      what: "check apart from act: oversold",
+      title: "a check decoupled from its update: stock is oversold",
       system: inventory,
       rewritten: checkApartFromAct,
       kind: "cycle",
       names: ["inventory checker handled order(", 'read sold["sku-'],
     },
     {
-      what: "identity: physical ids instead of logical ones",
+      title: "identity: physical ids instead of logical ones",
       system: numberedVoting,
       rewritten: numbered.physicalVoters,
       kind: "replay mismatch",
       names: ["participant-", "the rewritten system sent Leader/leader.voted(", 'voter: "participant-1/'],
     },
     {
-      what: "edge-triggered check: what is packed last never ships",
+      title: "edge-triggered check: an order that is packed last never ships",
       system: shipping,
       rewritten: checkedOnlyWhenPaid,
       kind: "lost wake-up",
       names: ["shipping packing handled pack(", "the original sends Client/client-", "shipped("],
     },
     {
-      what: "a message never sent",
+      title: "a message never sent",
       system: voting,
       rewritten: votings.votingWithForgetfulBroadcaster,
       kind: "lost wake-up",
       names: ["propose(", "the original sends Participant/participant-1.vote("],
     },
     {
-      what: "channel order: a replica's input fanned through proxies",
+      title: "channel order: a replica's input fanned through proxies",
       system: replica,
       rewritten: throughProxies,
       kind: "cycle",
-      names: ["replica relies on the order of what leader sends", "apply(", "leader main handled put("],
+      names: ["replica handles messages from leader in FIFO order", "apply(", "leader main handled put("],
     },
     {
-      what: "a timer apart from what it changes",
+      title: "a timer decoupled from the state that it changes",
       system: heartbeat,
       rewritten: askedApart,
       kind: "cycle",
       names: ["drum asked handled ask(", "read count (0)"],
     },
     {
-      what: "whole-collection read: a timer flushes one of several partitions",
+      title: "whole-collection read: a timer flushes one of several partitions",
       system: batcher,
       rewritten: flushedInOnePartition,
       kind: "cycle",
-      names: ["batcher batches.0 fired flush and read batch.order", "handled put(", "when nothing was left to do"],
+      names: ["batcher batches.0 fired flush and read batch.order", "handled put(", "and at quiescence"],
     },
     {
-      what: "a timer that was forgotten",
+      title: "a timer that no component runs",
       system: batcher,
       rewritten: neverFlushed,
       kind: "lost wake-up",
       names: ["Batcher.flush runs in no component"],
     },
     {
-      what: "a start handler apart from what it prepares",
+      title: "a start handler decoupled from the state that it initializes",
       system: heartbeat,
       rewritten: startedApart,
       kind: "cycle",
-      names: ["ran greet as it started", 'read greeting ("")'],
+      names: ["ran greet at startup", 'read greeting ("")'],
     },
     {
-      what: "a handler that throws where the original's does not",
+      title: "a handler that throws where the original's does not",
       system: voting,
       rewritten: votings.votingWithBrittleBroadcaster,
       kind: "crash",
@@ -189,8 +189,8 @@ describe("wrong rewrites are caught", () => {
     },
   ];
 
-  it.each(wrong)("$what", ({ system, rewritten, kind, names }) => {
-    // What is named is of one of the first violations: there is more than one way to notice what is wrong.
+  it.each(wrong)("$title", ({ system, rewritten, kind, names }) => {
+    // A bug can cause several kinds of violation, so any of the first ten may match.
     const result = verifySystem({ system, rewritten, stopAfter: 10 });
     const text = print(result);
     expect(text).toContain("counterexample");
@@ -202,7 +202,7 @@ describe("wrong rewrites are caught", () => {
 });
 
 describe("a violation", () => {
-  it("shows again when its seed alone is verified, and stops the search", () => {
+  it("stops the search, and reproduces from its seed", () => {
     const options = { system: lockServer, rewritten: locksApart, firstSeed: 100 };
     const { violations, coverage } = verifySystem(options);
     expect(violations).toHaveLength(1);
@@ -211,7 +211,7 @@ describe("a violation", () => {
     expect(verifySystem({ ...options, firstSeed: seed, seeds: 1 }).violations).toEqual(violations);
   });
 
-  it("does not hide that an invariant is broken too", () => {
+  it("also mentions a violated invariant", () => {
     const { violations } = verifySystem({
       system: inventory,
       rewritten: checkApartFromAct,
@@ -221,22 +221,22 @@ describe("a violation", () => {
     expect(violations.some(({ trace }) => trace.at(-1)?.includes("nothing is oversold"))).toBe(true);
   });
 
-  it("blames the protocol when the original breaks the invariant as well", () => {
-    const invariants = [{ name: "nobody gets a lock", holds: () => false }];
+  it("blames the protocol when the original violates the invariant too", () => {
+    const invariants = [{ name: "no client gets a lock", holds: () => false }];
     const { violations } = verifySystem({ system: { ...lockServer, invariants }, rewritten: locksByLock, seeds: 5 });
     expect(violations[0]?.kind).toBe("invariant");
-    expect(violations[0]?.summary).toMatch(/"nobody gets a lock" does not hold.*protocol itself/);
+    expect(violations[0]?.summary).toMatch(/"no client gets a lock" does not hold.*protocol itself/);
   });
 });
 
-describe("runs that show nothing", () => {
-  it("are not passes: no operation completes", () => {
+describe("idle runs", () => {
+  it("do not pass when no operation completes", () => {
     const result = verifySystem({ system: voting, rewritten: rewrittenVoting, seeds: 5, operations: 0 });
     expect(result.verdict).toBe("nothing exercised");
     expect(result.coverage.idleRuns).toBe(5);
   });
 
-  it("are not passes: only one part of the rewritten node is ever used", () => {
+  it("do not pass when only one instance of the rewritten node is used", () => {
     const { lockServer: routes } = { lockServer: locksByLock.routing.roles["LockServer"] };
     if (routes === undefined) throw new Error("The fixture has changed.");
     const handlers = Object.fromEntries(Object.keys(routes.handlers).map((name) => [name, { component: "locks" }]));

@@ -1,7 +1,4 @@
-/**
- * Counterexamples of rewrites that were forced past the rules: they shrink to something that a person can follow, fail
- * as before, and look as the golden files say.
- */
+/** Shrinks, replays and renders counterexamples of rewrites that were forced past the static checker. */
 import { coloursFor } from "../../../../plugin/diagnostics/renderText.ts";
 import {
   parseCounterexampleFile,
@@ -28,11 +25,11 @@ function load(name: string): Promise<Systems> {
 
 function shrink(systems: Systems, budget = 1000): ReturnType<typeof shrinkViolation> & { readonly seed: number } {
   const [violation] = verifySystem({ ...systems, seeds: 300 }).violations;
-  if (violation === undefined) throw new Error("No run of the forced rewrite was wrong.");
+  if (violation === undefined) throw new Error("The forced rewrite has no violation.");
   return { ...shrinkViolation({ ...systems, budget }, violation), seed: violation.seed };
 }
 
-/** How many steps are left at most. What happens in none of these is that somebody has to read more than a screen. */
+/** The maximum number of steps after shrinking. Each diagram fits on one screen. */
 const SHRUNK = [
   ["acks-without-key", 4],
   ["likes-as-a-sum", 8],
@@ -40,46 +37,49 @@ const SHRUNK = [
   ["arrivals-kept-in-three-cellars", 14],
 ] as const;
 
-test.each(SHRUNK)("%s shrinks to at most %i steps, which fail the same way each time", async (name, most) => {
-  const systems = await load(name);
-  const { counterexample, effort, seed } = shrink(systems);
-  expect({ seed, ...effort, few: effort.stepsAfter <= most }).toMatchObject({ few: true });
-  expect(effort.stepsAfter).toBeLessThan(effort.stepsBefore);
-  const { setup, choices, problem } = counterexample;
-  const again = replay({ ...systems, ...setup, choices });
-  expect(again).toMatchObject({ verdict: "counterexample", kind: problem.kind, summary: problem.summary });
-  expect(shrink(systems).counterexample).toEqual(counterexample);
-});
+test.each(SHRUNK)(
+  "shrinks %s deterministically to at most %i steps that reproduce the violation",
+  async (name, most) => {
+    const systems = await load(name);
+    const { counterexample, effort, seed } = shrink(systems);
+    expect({ seed, ...effort, few: effort.stepsAfter <= most }).toMatchObject({ few: true });
+    expect(effort.stepsAfter).toBeLessThan(effort.stepsBefore);
+    const { setup, choices, problem } = counterexample;
+    const again = replay({ ...systems, ...setup, choices });
+    expect(again).toMatchObject({ verdict: "counterexample", kind: problem.kind, summary: problem.summary });
+    expect(shrink(systems).counterexample).toEqual(counterexample);
+  },
+);
 
-test("with nothing to spend a run stays as it was found", async () => {
+test("leaves a run unchanged when the budget is 0", async () => {
   const systems = await load("acks-without-key");
   const { effort } = shrink(systems, 0);
   expect(effort).toMatchObject({ tried: 0, stepsAfter: effort.stepsBefore });
 });
 
-test("the original does not fail", async () => {
+test("finds no violation in the original", async () => {
   const { system } = await load("acks-without-key");
   const choices = { schedule: [], network: [], workload: [], faults: [] };
   const setup = { seed: 1, clients: 1, operations: 1, partitions: undefined, faults: false };
   expect(replay({ system, rewritten: undefined, ...setup, choices })).toEqual({ verdict: "refines" });
   expect(explainCounterexample({ system }, { setup, choices })).toBeUndefined();
-  expect(() => shrinkViolation({ system, budget: 10 }, { seed: 1 })).toThrow("Nothing is wrong");
+  expect(() => shrinkViolation({ system, budget: 10 }, { seed: 1 })).toThrow("has no violation");
 });
 
-test.each(SHRUNK.map(([name]) => name))("%s looks as it should", async (name) => {
+test.each(SHRUNK.map(([name]) => name))("renders %s as in the golden files", async (name) => {
   const systems = await load(name);
   const file = golden(`${name}.json`, () =>
     printCounterexampleFile({ protocol: ".", workload: "declared", ...shrink(systems).counterexample }),
   );
   const shown = explainCounterexample(systems, parseCounterexampleFile(file));
   if (shown?.diagram === undefined)
-    throw new Error("The counterexample is none any more. UPDATE_GOLDEN=1 finds another.");
+    throw new Error("The counterexample no longer reproduces. UPDATE_GOLDEN=1 finds another.");
   const { diagram } = shown;
   const text = [150, 100]
     .map((width) => renderDiagramAsText(diagram, { width, colours: coloursFor(false) }))
     .join(`\n\n${"=".repeat(100)}\n\n`);
   expect(`${text}\n`).toBe(golden(`${name}.txt`, () => `${text}\n`));
-  // On a narrower terminal than the nodes need, lines are too long rather than empty.
+  // On a terminal that is too narrow, lines overflow instead of becoming empty.
   for (const width of [0, 20, 40])
     expect(renderDiagramAsText(diagram, { width, colours: coloursFor(false) })).toContain("the rewritten system");
   const svg = renderDiagramAsSvg(diagram);

@@ -1,4 +1,3 @@
-/** Counterexamples as files: what is written is read, and what is broken is named. */
 import fc from "fast-check";
 import {
   parseCounterexampleFile,
@@ -25,7 +24,7 @@ const someFile: fc.Arbitrary<CounterexampleFile> = fc.record({
   }),
 });
 
-test("what is written is read back", () => {
+test("parses every file that it prints", () => {
   fc.assert(
     fc.property(someFile, (file) => {
       expect(parseCounterexampleFile(printCounterexampleFile(file))).toEqual(file);
@@ -42,33 +41,33 @@ const good = printCounterexampleFile({
 });
 
 test.each([
-  ["not JSON", "{", "it is not JSON"],
-  ["something else", "[]", "it is not an object."],
-  ["of another program", '{"format":"x"}', 'it has no "format": "riven counterexample".'],
+  ["invalid JSON", "{", "it is not JSON"],
+  ["a list", "[]", "it is not an object."],
+  ["another format", '{"format":"x"}', 'it has no "format": "riven counterexample".'],
   [
-    "of another version",
+    "another version",
     good.replace('"version": 1', '"version": 7'),
     "it has version 7, and this Riven reads version 1.",
   ],
-  ["no clients", good.replace('"clients": 1', '"clients": 0'), "setup.clients is not a whole number from 1 to 64."],
+  ["zero clients", good.replace('"clients": 1', '"clients": 0'), "setup.clients is not a whole number from 1 to 64."],
   [
-    "more clients than memory holds",
+    "too many clients",
     good.replace('"clients": 1', '"clients": 1e9'),
     "setup.clients is not a whole number from 1 to 64.",
   ],
   [
-    "more partitions than memory holds",
+    "too many partitions",
     good.replace('"partitions": null', '"partitions": 100000'),
     "setup.partitions is not a whole number from 1 to 256.",
   ],
-  ["half a choice", good.replace("[1, 2]", "[1, 2.5]"), "choices.schedule[1] is not a whole number, 0 or more."],
-  ["choices that are none", good.replace("[1, 2]", "7"), "choices.schedule is not a list."],
+  ["a fractional choice", good.replace("[1, 2]", "[1, 2.5]"), "choices.schedule[1] is not a whole number, 0 or more."],
+  ["choices that are not a list", good.replace("[1, 2]", "7"), "choices.schedule is not a list."],
   ["an unknown kind", good.replace('"cycle"', '"bad luck"'), "verdict.kind is not one of cycle, "],
   [
-    "a strange fault",
+    "a fault that is not a boolean",
     good.replace('"faults": false', '"faults": {"floods": 1}'),
     "setup.faults.floods is not true or false.",
   ],
-])("%s", (_, text, message) => {
+])("rejects %s", (_, text, message) => {
   expect(() => parseCounterexampleFile(text)).toThrow(message);
 });

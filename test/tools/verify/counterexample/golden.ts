@@ -1,11 +1,11 @@
-/** Files that say what output has to be. `UPDATE_GOLDEN=1 npx jest test/tools/verify/counterexample` writes them anew. */
+/** Expected output. `UPDATE_GOLDEN=1 npx jest test/tools/verify/counterexample` regenerates the files. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 const FOLDER = join(__dirname, "golden");
 const UPDATE = process.env["UPDATE_GOLDEN"] === "1";
 
-/** The text of a golden file. When they are written anew, what `make` gives. */
+/** Reads a golden file, after writing it with `make` if it is missing or being regenerated. */
 export function golden(name: string, make: () => string): string {
   const path = join(FOLDER, name);
   if (UPDATE || !existsSync(path)) {

@@ -1,4 +1,3 @@
-/** Shrinking of choices, on made-up systems: whatever fails, the result does, and it is no larger. */
 import fc from "fast-check";
 import { shrinkChoices, type Trial } from "../../../../tools/verify/counterexample/shrinkChoices.ts";
 import type { Choices, Concern } from "../../../../tools/simulator/index.ts";
@@ -13,20 +12,20 @@ const someChoices: fc.Arbitrary<Choices> = fc.record({
   faults: numbers,
 });
 
-/** A made-up run fails when it has chosen certain numbers, in this order, about something. */
+/** A synthetic run fails if its choices for `concern` contain `subsequence`. */
 interface Bug {
   readonly concern: Concern;
-  readonly wanted: readonly number[];
+  readonly subsequence: readonly number[];
 }
 const someBug: fc.Arbitrary<Bug> = fc.record({
   concern: fc.constantFrom(...CONCERNS),
-  wanted: fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 4 }),
+  subsequence: fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 4 }),
 });
 
-function has({ concern, wanted }: Bug, choices: Choices): boolean {
+function has({ concern, subsequence }: Bug, choices: Choices): boolean {
   let found = 0;
-  for (const choice of choices[concern]) if (choice === wanted[found]) found++;
-  return found === wanted.length;
+  for (const choice of choices[concern]) if (choice === subsequence[found]) found++;
+  return found === subsequence.length;
 }
 
 function trialOf(choices: Choices): Trial {
@@ -41,13 +40,13 @@ const failing = fc
   .tuple(someChoices, fc.array(someBug, { minLength: 1, maxLength: 3 }))
   .filter(([choices, bugs]) => bugs.every((bug) => has(bug, choices)));
 
-test("the result fails, is no longer, and was tried; nothing negative is ever tried", () => {
+test("returns a failing run that is no longer, and never tries a negative choice", () => {
   fc.assert(
     fc.property(failing, ([choices, bugs]) => {
       const tried: string[] = [JSON.stringify(choices)];
       const { smallest, tried: count } = shrinkChoices(trialOf(choices), {
         budget: 100_000,
-        tryOut: (candidate) => {
+        runCandidate: (candidate) => {
           tried.push(JSON.stringify(candidate));
           expect(Math.min(0, ...CONCERNS.flatMap((concern) => candidate[concern]))).toBe(0);
           return bugs.every((bug) => has(bug, candidate)) ? trialOf(candidate) : undefined;
@@ -61,12 +60,13 @@ test("the result fails, is no longer, and was tried; nothing negative is ever tr
   );
 });
 
-test("shrinking again changes nothing", () => {
+test("is idempotent", () => {
   fc.assert(
     fc.property(failing, ([choices, bugs]) => {
       const options = {
         budget: 100_000,
-        tryOut: (candidate: Choices) => (bugs.every((bug) => has(bug, candidate)) ? trialOf(candidate) : undefined),
+        runCandidate: (candidate: Choices) =>
+          bugs.every((bug) => has(bug, candidate)) ? trialOf(candidate) : undefined,
       };
       const once = shrinkChoices(trialOf(choices), options).smallest;
       expect(shrinkChoices(once, options).smallest).toEqual(once);
@@ -74,21 +74,22 @@ test("shrinking again changes nothing", () => {
   );
 });
 
-test("one bug alone is found exactly: nothing else is left, up to choices that have to stand before it", () => {
+test("reduces a single bug to exactly its choices", () => {
   const schedule = [4, 0, 7, 1, 1, 3, 0, 9, 2, 5];
   const { smallest } = shrinkChoices(trialOf({ schedule, network: [1, 2, 3], workload: [1], faults: [0, 4, 0] }), {
     budget: 10_000,
-    tryOut: (candidate) => (has({ concern: "schedule", wanted: [7, 9] }, candidate) ? trialOf(candidate) : undefined),
+    runCandidate: (candidate) =>
+      has({ concern: "schedule", subsequence: [7, 9] }, candidate) ? trialOf(candidate) : undefined,
   });
   expect(smallest.choices).toEqual({ schedule: [7, 9], network: [], workload: [], faults: [] });
 });
 
-test("no more candidates than the budget allows are tried, and the smallest so far is given", () => {
+test("stops at the budget and returns the smallest run so far", () => {
   const schedule = Array.from({ length: 64 }, () => 1);
   let tried = 0;
   const { smallest } = shrinkChoices(trialOf({ schedule, network: [], workload: [], faults: [] }), {
     budget: 5,
-    tryOut: (candidate) => {
+    runCandidate: (candidate) => {
       tried++;
       return candidate.schedule.length >= 20 ? trialOf(candidate) : undefined;
     },

@@ -1,4 +1,4 @@
-/** Exact containment against what enumerating runs of bounded length says. */
+/** Compares the containment check with a brute-force enumeration of bounded runs. */
 import fc from "fast-check";
 import { checkContainment } from "../../../../tools/verify/exhaustive/checkContainment.ts";
 import { Specification } from "../../../../tools/verify/exhaustive/specification.ts";
@@ -10,11 +10,11 @@ const graphs: fc.Arbitrary<LabelledGraph> = fc.integer({ min: 1, max: 5 }).chain
   const state = fc.nat(states - 1);
   return fc.record({
     edges: fc.array(fc.tuple(state, fc.constantFrom(undefined, undefined, "a", "b"), state), { maxLength: 9 }),
-    atRest: fc.uniqueArray(state, { maxLength: 2 }),
+    quiescent: fc.uniqueArray(state, { maxLength: 2 }),
   });
 });
 
-it("finds a shortest run that the original cannot show, or there is none", () => {
+it("finds a shortest counterexample exactly when one exists", () => {
   fc.assert(
     fc.property(graphs, graphs, (rewritten, original) => {
       const { verdict, counterexample } = checkContainment({
@@ -24,7 +24,7 @@ it("finds a shortest run that the original cannot show, or there is none", () =>
       const shortest = shortestProblem(rewritten, original, isStop);
       if (verdict !== "counterexample") {
         expect(shortestProblem(rewritten, original, isEnd)).toBeUndefined();
-      } else if (counterexample?.kind === "never answers") {
+      } else if (counterexample?.kind === "livelock") {
         expect(shortest).toBeUndefined();
         expect(mayEndAfter(original, counterexample.history)).toBe(false);
       } else {
@@ -36,7 +36,7 @@ it("finds a shortest run that the original cannot show, or there is none", () =>
   );
 });
 
-it("shows a run of the rewritten system, and what the original can show instead", () => {
+it("reports a real run of the rewritten system, and the events that the original can produce instead", () => {
   fc.assert(
     fc.property(graphs, graphs, (rewritten, original) => {
       const { counterexample } = checkContainment({
@@ -60,19 +60,18 @@ it("shows a run of the rewritten system, and what the original can show instead"
   );
 });
 
-it("says the same of a system and itself, and of one that can do less", () => {
+it("accepts a system against itself and against one with more transitions", () => {
   fc.assert(
-    fc.property(graphs, graphs, ({ edges, quiescent: atRest = [] }, extra) => {
-      const more = { edges: [...edges, ...extra.edges], atRest };
-      // The same ends: nothing that stops in the smaller one must go on in the larger.
-      const rested = { edges, atRest: [0, 1, 2, 3, 4] };
-      const moreRested = { ...more, atRest: [0, 1, 2, 3, 4] };
+    fc.property(graphs, graphs, ({ edges, quiescent = [] }, extra) => {
+      const more = { edges: [...edges, ...extra.edges], quiescent };
+      // Every state is quiescent, so that the extra transitions cannot cause a lost wake-up.
+      const smaller = { edges, quiescent: [0, 1, 2, 3, 4] };
+      const larger = { ...more, quiescent: [0, 1, 2, 3, 4] };
       expect(
         checkContainment({ rewritten: graphSystem(more), original: new Specification(graphSystem(more)) }).verdict,
       ).not.toBe("counterexample");
       expect(
-        checkContainment({ rewritten: graphSystem(rested), original: new Specification(graphSystem(moreRested)) })
-          .verdict,
+        checkContainment({ rewritten: graphSystem(smaller), original: new Specification(graphSystem(larger)) }).verdict,
       ).not.toBe("counterexample");
     }),
     { numRuns: 500 },
@@ -81,7 +80,7 @@ it("says the same of a system and itself, and of one that can do less", () => {
 
 type Ending = (graph: LabelledGraph, state: number) => boolean;
 
-/** How many steps the shortest run takes that the original cannot follow, or that ends where it cannot. */
+/** Returns the length of the shortest run that the original cannot produce, or that ends where the original cannot. */
 function shortestProblem(rewritten: LabelledGraph, original: LabelledGraph, ending: Ending): number | undefined {
   let runs = new Map([["0 ", { state: 0, history: [] as readonly string[] }]]);
   for (let steps = 0; steps <= STEPS; steps++) {
@@ -103,7 +102,6 @@ function mayEndAfter(graph: LabelledGraph, history: readonly string[]): boolean 
   return [...statesAfter(graph, history)].some((state) => isEnd(graph, state));
 }
 
-/** Every state in which a system can be after a history. */
 function statesAfter(graph: LabelledGraph, history: readonly string[]): ReadonlySet<number> {
   let states = silently(graph, new Set([0]));
   for (const event of history) {
@@ -122,11 +120,11 @@ function silently({ edges }: LabelledGraph, from: ReadonlySet<number>): Readonly
   return states;
 }
 
-function isStop({ quiescent: atRest = [] }: LabelledGraph, state: number): boolean {
-  return atRest.includes(state);
+function isStop({ quiescent = [] }: LabelledGraph, state: number): boolean {
+  return quiescent.includes(state);
 }
 
-/** A stop, or a place from which nothing is ever shown, no stop is reached, and nothing ends otherwise. */
+/** Tests whether a state is quiescent or livelocked. */
 function isEnd(graph: LabelledGraph, state: number): boolean {
   if (isStop(graph, state)) return true;
   const reached = silently(graph, new Set([state]));

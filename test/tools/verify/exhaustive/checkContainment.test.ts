@@ -3,7 +3,7 @@ import { Specification } from "../../../../tools/verify/exhaustive/specification
 import type { Containment } from "../../../../tools/verify/exhaustive/containmentVerdict.ts";
 import { endingSystem, graphSystem, type LabelledGraph } from "./labelledGraph.ts";
 
-/** Money is put in, and there is coffee or tea: the choice is the machine's, when the money is put in. */
+/** A vending machine that chooses between coffee and tea when the coin is inserted. */
 const EARLY: LabelledGraph = {
   edges: [
     [0, "coin", 1],
@@ -12,7 +12,7 @@ const EARLY: LabelledGraph = {
     [2, "tea", 3],
   ],
 };
-/** The same, and the choice is made when it is asked for. */
+/** A vending machine that chooses when it serves the drink. */
 const LATE: LabelledGraph = {
   edges: [
     [0, "coin", 1],
@@ -27,7 +27,7 @@ describe("histories", () => {
     expect(check(LATE, EARLY).verdict).toBe("refines");
   });
 
-  it("that the original cannot show are counterexamples, with what it could have shown", () => {
+  it("that the original cannot produce are reported with the alternative events", () => {
     const { verdict, counterexample } = check(LATE, {
       edges: [
         [0, "coin", 1],
@@ -47,7 +47,7 @@ describe("histories", () => {
     });
   });
 
-  it("may be shorter than the run that shows them: the fewest steps are told", () => {
+  it("are reported with the fewest steps, not the fewest events", () => {
     const detour: LabelledGraph = {
       edges: [
         [0, undefined, 1],
@@ -62,8 +62,8 @@ describe("histories", () => {
     expect(counterexample?.history).toEqual(["good", "bad"]);
   });
 
-  it("do not tell what happens inside, however the original resolves it", () => {
-    // After one a the original is in two states, one of which can go on; after two, in the other.
+  it("do not reveal how the original resolves nondeterminism", () => {
+    // After each `a`, the original is either still in state 0 or able to produce `b`.
     const original: LabelledGraph = {
       edges: [
         [0, "a", 0],
@@ -89,7 +89,7 @@ describe("histories", () => {
   });
 });
 
-describe("rest", () => {
+describe("quiescence", () => {
   const answers: LabelledGraph = {
     edges: [
       [0, "ask", 1],
@@ -97,18 +97,18 @@ describe("rest", () => {
     ],
   };
 
-  it("must be possible where the rewritten system rests", () => {
+  it("must be possible in the original wherever the rewritten system is quiescent", () => {
     const { counterexample } = check({ edges: [[0, "ask", 1]] }, answers);
     expect(counterexample).toMatchObject({ kind: "lost wake-up", history: ["ask"], instead: ["answer"] });
   });
 
-  it("may follow a choice that nobody sees", () => {
+  it("may follow a silent choice", () => {
     const mayForget: LabelledGraph = { edges: [...answers.edges, [1, undefined, 3]] };
     expect(check({ edges: [[0, "ask", 1]] }, mayForget).verdict).toBe("refines");
   });
 
-  it("is no event: a timer may fire after it where the original did not rest", () => {
-    // The rewritten system rests after the question, and a timer wakes it. The original rests, or answers at once.
+  it("is not an event, so a timer may fire afterwards", () => {
+    // The rewritten system is quiescent after `ask` until a timer fires. The original either stops or must answer.
     const waits: LabelledGraph = { edges: answers.edges, quiescent: [1] };
     const original: LabelledGraph = {
       edges: [
@@ -120,7 +120,7 @@ describe("rest", () => {
     expect(check(waits, original).verdict).toBe("refines");
   });
 
-  it("is the same for those who look as going round in silence", () => {
+  it("is indistinguishable from a livelock", () => {
     const round: LabelledGraph = {
       edges: [
         [0, "ask", 1],
@@ -130,10 +130,10 @@ describe("rest", () => {
     };
     expect(check(round, { edges: [[0, "ask", 1]] }).verdict).toBe("refines");
     expect(check({ edges: [[0, "ask", 1]] }, round).verdict).toBe("refines");
-    expect(check(round, answers).counterexample).toMatchObject({ kind: "never answers", instead: ["answer"] });
+    expect(check(round, answers).counterexample).toMatchObject({ kind: "livelock", instead: ["answer"] });
   });
 
-  it("does not matter where something must be shown in the end", () => {
+  it("is not reached in a silent loop that can still produce an event", () => {
     const slow: LabelledGraph = {
       edges: [
         [0, "ask", 1],
@@ -146,7 +146,7 @@ describe("rest", () => {
   });
 });
 
-it("does not judge what has been cut off", () => {
+it("does not treat a state that a limit cut off as an end", () => {
   const answers = endingSystem({
     edges: [
       [0, "ask", 1],
@@ -165,7 +165,7 @@ describe("coverage", () => {
   /** Counts up to 20, and shows each number. */
   const counter: LabelledGraph = { edges: Array.from({ length: 20 }, (_, n) => [n, String(n), n + 1] as const) };
 
-  it("tells what was looked at", () => {
+  it("counts the explored pairs, states and events", () => {
     const { coverage } = check(counter, counter);
     expect(coverage).toEqual({
       pairs: 21,
@@ -194,11 +194,11 @@ describe("coverage", () => {
     expect(containment.coverage.depth).toBeLessThan(11);
   });
 
-  it("notices that nothing was ever seen", () => {
+  it("reports that no external event occurred", () => {
     expect(check({ edges: [[0, undefined, 1]] }, { edges: [] }).verdict).toBe("nothing exercised");
   });
 
-  it("leaves out pairs that are easier to pass than others", () => {
+  it("skips subsumed pairs", () => {
     // After x the original can be in fewer states than after y.
     const original: LabelledGraph = {
       edges: [
@@ -219,13 +219,13 @@ describe("coverage", () => {
     expect(check(rewritten, original).coverage).toMatchObject({ pairs: 3, subsumed: 1 });
   });
 
-  it("is told on the way", () => {
+  it("is reported as progress during the search", () => {
     const long: LabelledGraph = { edges: Array.from({ length: 2500 }, (_, n) => [n, "tick", n + 1] as const) };
-    const told: number[] = [];
+    const depths: number[] = [];
     const system = endingSystem(long);
-    const onProgress = ({ coverage }: { coverage: { depth: number } }): number => told.push(coverage.depth);
+    const onProgress = ({ coverage }: { coverage: { depth: number } }): number => depths.push(coverage.depth);
     checkContainment({ rewritten: system, original: new Specification(system), onProgress });
-    expect(told).toHaveLength(2);
+    expect(depths).toHaveLength(2);
   });
 });
 

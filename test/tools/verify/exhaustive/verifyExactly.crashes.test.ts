@@ -1,4 +1,4 @@
-/** Where nodes crash only histories are compared: a crash may take a forward along, and then nobody answers. */
+/** With crashes, only histories are compared, because a crash may lose a forward and leave a request unanswered. */
 import { component, On, OnStart, peer, Role, self, type Ref } from "riven";
 import { instances, system, type RewrittenSystem } from "riven/runtime";
 import { verifyExactly } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
@@ -20,7 +20,7 @@ class Desk {
   }
 }
 
-/** Never comes to rest, and nobody sees it. */
+/** Exchanges messages with `Mirror` forever, invisibly to clients. */
 @Role()
 class Beacon {
   private readonly mirror = peer(() => Mirror);
@@ -78,9 +78,9 @@ const rewritten: RewrittenSystem = {
 const restless = [instances(Desk, 1), instances(Beacon, 1), instances(Mirror, 1)];
 
 it.each([
-  ["rests", restless.slice(0, 1)],
-  ["goes round in silence for ever", restless],
-])("holds of a system that %s", (_, roles) => {
+  ["becomes quiescent", restless.slice(0, 1)],
+  ["livelocks", restless],
+])("accepts a forward lost in a crash, in a system that %s", (_, roles) => {
   const asking = system({ name: "asking", roles, clients: { driver: Asking } });
   const { verdict } = verifyExactly({ system: asking, rewritten, clients: 1, operations: 1, salts: 1, crashes: 1 });
   expect(verdict).toBe("refines");

@@ -7,7 +7,7 @@ abstract class Writer {
   abstract written(m: { op: string }): void;
 }
 
-/** Remembers which command has which number. */
+/** Stores the command of each slot. */
 @Role()
 class Log {
   private readonly commands = new Map<number, string>();
@@ -41,18 +41,18 @@ function verify(entryOf: (writer: string, n: number) => { slot: number; command:
 }
 
 describe("@Determines", () => {
-  it("is no more than true when it is kept", () => {
+  it("passes when the messages satisfy it", () => {
     const { verdict, violations } = verify((_writer, n) => ({ slot: n, command: `set ${String(n)}` }));
     expect([verdict, violations]).toEqual(["refines", []]);
   });
 
-  it("names the two messages that falsify it", () => {
+  it("reports the two messages that violate it", () => {
     const { verdict, violations } = verify((writer, n) => ({ slot: n % 2, command: `${writer} ${String(n % 2)}` }));
     expect(verdict).toBe("counterexample");
     const [violation] = violations;
-    expect(violation?.kind).toBe("promise");
+    expect(violation?.kind).toBe("assumption");
     expect(violation?.summary).toBe(
-      '@Determines("entry.slot", "entry.command") on Log.write is a falsified promise: two messages to log have the same entry.slot, and not the same entry.command.',
+      '@Determines("entry.slot", "entry.command") on Log.write is violated: two messages to log have the same entry.slot but a different entry.command.',
     );
     const [first, second] = violation?.trace ?? [];
     expect(violation?.trace).toHaveLength(2);

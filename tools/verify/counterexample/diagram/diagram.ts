@@ -1,24 +1,24 @@
-/** A sequence diagram of a counterexample as plain data: renderers make text or a picture of it. */
+/** The sequence diagram of a counterexample as plain data, independent of any renderer. */
 
-/** Why a row stands out. */
+/** The reason for highlighting a row. */
 export type Mark =
-  /** Here the two runs differ for the first time. */
+  /** The first difference between the two runs. */
   | "difference"
-  /** It would have to come before itself. */
+  /** The activation lies on a cycle. */
   | "cycle"
-  /** A crash, or something lost. */
+  /** A crash or a lost message. */
   | "fault";
 
-/** A node, or a part of one. */
+/** A node, or one instance of a rewritten node. */
 export interface Lifeline {
   readonly node: string;
-  /** `collector.1`; undefined when the node is one piece. */
+  /** For example `collector.1`. Undefined when the node has a single instance. */
   readonly instance: string | undefined;
   readonly external: boolean;
 }
 
 export interface Arrow {
-  /** Where it begins: the index of a lifeline, and of the row in which it left; undefined: not in this diagram. */
+  /** The indexes of the sender's lifeline and row. The row is undefined when the send is not in the diagram. */
   readonly lifeline: number;
   readonly row: number | undefined;
 }
@@ -28,41 +28,41 @@ export interface Detail {
   readonly mark: Mark | undefined;
 }
 
-/** Something that happened at one place. Later rows happened later. */
+/** An event on one lifeline. Rows are in time order. */
 export interface Row {
-  /** Of the activation, the same in both runs. Fragments of one activation have the same. */
+  /** The activation's number, which is the same in both panels and for all of its fragments. */
   readonly number: number | undefined;
-  /** The index of the lifeline where it happened. */
+  /** The index of the lifeline. */
   readonly at: number;
   readonly arrow: Arrow | undefined;
-  /** A message that never comes: its arrow ends before it has reached `at`. */
+  /** True if the message never arrives. Its arrow then ends before `at`. */
   readonly lost: boolean;
-  /** What stands on the arrow: the name of a handler. */
+  /** The arrow's label: a handler name. */
   readonly name: string;
-  /** What happened, with the payload; renderers may cut it short. */
+  /** A description of the event, including the payload. Renderers may truncate it. */
   readonly text: string;
   readonly mark: Mark | undefined;
   readonly details: readonly Detail[];
-  /** Everything that is known of it, for who asks. */
+  /** The untruncated description with all accesses and sends, for tooltips. */
   readonly full: readonly string[];
 }
 
-/** One run. */
+/** The diagram of one run. */
 export interface Panel {
   readonly heading: string;
   readonly lifelines: readonly Lifeline[];
   readonly rows: readonly Row[];
-  /** The steps of the simulated run in which the rows happened; left out where there was none. */
+  /** The simulator step of each row. Absent in the original's panel. */
   readonly steps?: readonly number[];
-  /** What there is to say below the last row. */
+  /** Notes below the last row. */
   readonly remarks: readonly Detail[];
 }
 
 export interface Diagram {
   readonly title: string;
-  /** What is wrong, in a sentence. */
+  /** The violation, in one sentence. */
   readonly summary: string;
   readonly rewritten: Panel;
-  /** Without rows when no run of the original is like this one; its remarks then say why. */
+  /** Has no rows when the activation order has a cycle. Its remarks then explain each edge. */
   readonly original: Panel;
 }

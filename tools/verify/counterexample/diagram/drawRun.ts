@@ -1,4 +1,4 @@
-/** The diagram of a judged run. */
+/** Builds the diagram of a run that has a violation. */
 import type { Deployment } from "../../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import type { Vertex } from "../../refinement/order/activationGraph.ts";
@@ -14,13 +14,13 @@ export interface DrawOptions {
   readonly run: SimulatedRun;
   readonly original: Deployment;
   readonly problem: Problem;
-  /** Undefined when the run was refused before the original was asked. */
+  /** Undefined when the violation was found before the activation order was built. */
   readonly evidence: Evidence | undefined;
 }
 
 export interface DrawnRun {
   readonly diagram: Diagram;
-  /** What the explanation speaks of, by the numbers in the diagram. */
+  /** The activations that the explanation mentions, by their numbers in the diagram. */
   readonly involved: ReadonlyMap<number, Activation>;
 }
 
@@ -38,17 +38,17 @@ export function drawRun({ title, run, original, problem, evidence }: DrawOptions
     },
     involved: new Map([...marks.keys()].map((activation) => [numbers.get(activation) ?? 0, activation])),
   });
-  if (evidence === undefined) return drawn(withoutRows("the original was not asked", problem.trace));
+  if (evidence === undefined) return drawn(withoutRows("the original was not replayed", problem.trace));
   switch (evidence.kind) {
     case "cycle":
-      return drawn(withoutRows("no run of the original is like this one", explainEdges(evidence, numbers)));
+      return drawn(withoutRows("no run of the original has this order", explainEdges(evidence, numbers)));
     case "replay": {
       const difference = differenceAt(evidence);
       const panel = originalPanel({ original, replay: evidence, numbers, marks, unmatched, difference });
-      const inTheEnd: readonly Detail[] = evidence.ended
-        ? [{ text: "Both have come to rest, and are not the same.", mark: "difference" }]
+      const finalRemarks: readonly Detail[] = evidence.ended
+        ? [{ text: "The two systems differ at quiescence.", mark: "difference" }]
         : [];
-      return drawn({ ...panel, remarks: [...panel.remarks, ...inTheEnd] }, difference);
+      return drawn({ ...panel, remarks: [...panel.remarks, ...finalRemarks] }, difference);
     }
   }
 }
@@ -63,18 +63,22 @@ function differenceAt(replay: ReplayEvidence): DifferenceAt | undefined {
 }
 
 function lastActivation(replay: ReplayEvidence): Activation | undefined {
-  const act = completedActions(replay).at(-1);
-  return act?.kind === "activation" || act?.kind === "parked" ? act.activation : undefined;
+  const action = completedActions(replay).at(-1);
+  return action?.kind === "activation" || action?.kind === "parked" ? action.activation : undefined;
 }
 
-/** In the order of the original where there is one, so that the other panel shows what came out of order. */
+/**
+ * Numbers activations in the original's order, if it was replayed, so that reordering is visible in the other panel.
+ */
 function numberActivations(
   { activations, parked }: SimulatedRun,
   evidence: Evidence | undefined,
 ): Map<Activation, number> {
   const inOrder =
     evidence?.kind === "replay"
-      ? evidence.acts.flatMap((act) => (act.kind === "activation" || act.kind === "parked" ? [act.activation] : []))
+      ? evidence.actions.flatMap((action) =>
+          action.kind === "activation" || action.kind === "parked" ? [action.activation] : [],
+        )
       : [...activations, ...parked];
   return new Map(inOrder.map((activation, index) => [activation, index + 1]));
 }
@@ -85,7 +89,7 @@ function marksOf(evidence: Evidence | undefined, unmatched: Unmatched): Readonly
   return new Map(involvedIn(evidence, unmatched).map((activation) => [activation, mark]));
 }
 
-/** The activations that the explanation speaks of. */
+/** Returns the activations that the explanation mentions. */
 function involvedIn(evidence: Evidence, unmatched: Unmatched): readonly Activation[] {
   if (evidence.kind === "cycle") return activationsIn(evidence);
   if (!evidence.ended) return [lastActivation(evidence) ?? []].flat();
@@ -103,10 +107,10 @@ function activationsIn({ edges }: CycleEvidence): readonly Activation[] {
   );
 }
 
-/** Why each comes before the next, in the numbers of the diagram. */
+/** Explains each edge of a cycle, using the diagram's activation numbers. */
 function explainEdges({ edges }: CycleEvidence, numbers: ReadonlyMap<Activation, number>): readonly string[] {
   const printEnd = (vertex: Vertex): string =>
-    vertex.kind === "activation" ? `(${String(numbers.get(vertex.activation))})` : "what is outside";
+    vertex.kind === "activation" ? `(${String(numbers.get(vertex.activation))})` : "an external node";
   return edges.map(({ from, to, text }) => `${printEnd(from)} before ${printEnd(to)}: ${text}.`);
 }
 

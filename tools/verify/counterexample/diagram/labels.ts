@@ -1,5 +1,5 @@
-/** Parts of a run in few words, as they stand in a row. */
-import { coordinationKind, decodePayload } from "../../../../runtime/index.ts";
+/** The text of diagram rows. */
+import { coordinationKind, decodePayload, printInOrder, printPayload } from "../../../../runtime/index.ts";
 import {
   nameOfTimer,
   type Access,
@@ -7,15 +7,14 @@ import {
   type ExternalStep,
   type LogicalMessage,
 } from "../../../simulator/index.ts";
-import { printInOrder, printPayload } from "../../printPayload.ts";
 import type { Sent } from "../../refinement/sealedMessages.ts";
 
-/** `voted({ id: "b1" })`, however long. */
+/** Formats a message without truncation, for example `voted({ id: "b1" })`. */
 export function formatMessage({ handler, payload }: Pick<LogicalMessage, "handler" | "payload">): string {
   return `${handler}(${printPayload(decodePayload(payload))})`;
 }
 
-/** Tests whether a difference names this message. It prints messages to external roles with their order of properties. */
+/** Tests whether a difference names this message. Messages to external roles appear there in iteration order. */
 export function isNamedIn(texts: readonly string[], { to, handler, payload }: Sent): boolean {
   const content = decodePayload(payload);
   return [printPayload, printInOrder].some((print) =>
@@ -23,7 +22,6 @@ export function isNamedIn(texts: readonly string[], { to, handler, payload }: Se
   );
 }
 
-/** What started an activation. */
 export function formatCause({ cause, handler }: Activation): string {
   switch (cause.kind) {
     case "message":
@@ -41,10 +39,10 @@ export function formatStep({ event, message }: ExternalStep): string {
   return `${event.kind === "sent" ? "sends" : "receives"} ${formatMessage(message)}`;
 }
 
-/** What a part ran of an activation that had begun elsewhere. */
+/** Labels a fragment of an activation that began on another instance. */
 export function formatLaterFragment(ran: string, begun: string): string {
   const kind = coordinationKind(ran);
-  if (kind !== undefined) return `${kind}, so that all partitions run ${begun}`;
+  if (kind !== undefined) return `${kind}, coordinating ${begun}`;
   return ran === begun ? `${ran}, replicated` : `${ran}, forwarded`;
 }
 

@@ -1,4 +1,4 @@
-/** The lifelines of a panel: external nodes first, then as the deployment lists them; only those that take part. */
+/** The lifelines of the instances that appear in a panel: external nodes first, then in deployment order. */
 import type { DeployedInstance, Deployment, LogicalAddress } from "../../../../runtime/index.ts";
 import type { Lifeline } from "./diagram.ts";
 
@@ -7,26 +7,26 @@ export class Lifelines {
   readonly #indexes = new Map<DeployedInstance, number>();
   readonly #deployment: Deployment;
 
-  constructor(deployment: Deployment, taking: ReadonlySet<DeployedInstance>) {
+  constructor(deployment: Deployment, participants: ReadonlySet<DeployedInstance>) {
     this.#deployment = deployment;
     const isExternal = ({ role }: DeployedInstance): boolean => deployment.roles.get(role)?.external === true;
-    const parts = deployment.instances.filter((instance) => taking.has(instance));
-    const ordered = [...parts.filter(isExternal), ...parts.filter((instance) => !isExternal(instance))];
+    const instances = deployment.instances.filter((instance) => participants.has(instance));
+    const ordered = [...instances.filter(isExternal), ...instances.filter((instance) => !isExternal(instance))];
     ordered.forEach((instance, index) => this.#indexes.set(instance, index));
     this.lifelines = ordered.map((instance) => ({
       node: instance.id,
-      part: instanceLabel(deployment, instance),
+      instance: instanceLabel(deployment, instance),
       external: isExternal(instance),
     }));
   }
 
   indexOf(instance: DeployedInstance): number {
     const index = this.#indexes.get(instance);
-    if (index === undefined) throw new Error(`${instance.id} takes no part in the diagram.`);
+    if (index === undefined) throw new Error(`${instance.id} has no lifeline in the diagram.`);
     return index;
   }
 
-  /** Some lifeline of a node. */
+  /** Returns the first lifeline of a node. */
   ofNode(node: LogicalAddress): number | undefined {
     const found = this.#deployment.instances.find(
       (instance) => instance.role === node.role && instance.id === node.id && this.#indexes.has(instance),
@@ -35,17 +35,19 @@ export class Lifelines {
   }
 }
 
-/** As much as tells the instances of a node apart. */
-export function instanceLabel({ roles }: Deployment, { role, component, partition }: DeployedInstance): string | undefined {
+/** Returns the shortest label that distinguishes an instance within its node, or undefined if it is the only one. */
+export function instanceLabel(
+  { roles }: Deployment,
+  { role, component, partition }: DeployedInstance,
+): string | undefined {
   const components = roles.get(role)?.components ?? [];
   const partitions = components.find(({ name }) => name === component)?.partitions ?? 1;
   const suffix = partitions > 1 ? `.${String(partition)}` : "";
   return components.length > 1 || suffix !== "" ? `${component}${suffix}` : undefined;
 }
 
-/** The first instance of a node: of one that is as written, the only one. */
 export function firstInstanceOf({ instances }: Deployment, { role, id }: LogicalAddress): DeployedInstance {
   const found = instances.find((instance) => instance.role === role && instance.id === id);
-  if (found === undefined) throw new Error(`There is no ${role} called ${id}.`);
+  if (found === undefined) throw new Error(`There is no ${role} named ${id}.`);
   return found;
 }

@@ -1,4 +1,4 @@
-/** The run of the original on the same messages, as far as it could be like that of the rewritten system. */
+/** The panel for the replay of the original, up to the first difference. */
 import type { Deployment } from "../../../../runtime/index.ts";
 import type { Activation, Step } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
@@ -15,59 +15,59 @@ export interface OriginalPanelOptions {
   readonly replay: ReplayEvidence;
   readonly numbers: ReadonlyMap<Activation, number>;
   readonly marks: ReadonlyMap<Activation, Mark>;
-  /** What it sent and the rewritten system never did, when both had come to the end. */
+  /** Messages that only one system had sent at quiescence. */
   readonly unmatched: Unmatched;
   readonly difference: { readonly activation: Activation; readonly difference: Difference } | undefined;
 }
 
 export function originalPanel(options: OriginalPanelOptions): Panel {
   const { original, replay } = options;
-  const happenings = completedActions(replay).map((act) => happeningOf(act, options));
-  const lifelines = new Lifelines(original, new Set(happenings.map(({ where }) => where)));
+  const events = completedActions(replay).map((action) => eventOf(action, options));
+  const lifelines = new Lifelines(original, new Set(events.map(({ where }) => where)));
   return {
     heading: "the original, in the same order",
     lifelines: lifelines.lifelines,
-    rows: layOutRows(happenings, lifelines),
-    remarks: replay.ended ? [] : [{ text: "From here on the two go different ways.", mark: undefined }],
+    rows: layOutRows(events, lifelines),
+    remarks: replay.ended ? [] : [{ text: "The two runs diverge here.", mark: undefined }],
   };
 }
 
-/** Up to where it stopped. */
-export function completedActions({ acts, steps, ended }: ReplayEvidence): readonly ReplayAction[] {
-  if (ended) return acts;
-  const last = acts.findLastIndex(
-    (act) => (act.kind === "activation" || act.kind === "parked") && steps.has(act.activation),
+/** Returns the actions that the replay performed before it stopped. */
+export function completedActions({ actions, steps, ended }: ReplayEvidence): readonly ReplayAction[] {
+  if (ended) return actions;
+  const last = actions.findLastIndex(
+    (action) => (action.kind === "activation" || action.kind === "parked") && steps.has(action.activation),
   );
-  return acts.slice(0, last + 1);
+  return actions.slice(0, last + 1);
 }
 
-function happeningOf(act: ReplayAction, options: OriginalPanelOptions): PanelEvent {
+function eventOf(action: ReplayAction, options: OriginalPanelOptions): PanelEvent {
   const { original } = options;
-  switch (act.kind) {
+  switch (action.kind) {
     case "activation":
     case "parked":
-      return activated(act.activation, options);
+      return activationEvent(action.activation, options);
     case "external": {
-      const { event, message } = act.step;
+      const { event, message } = action.step;
       return {
         where: firstInstanceOf(original, event.node),
-        ...{ number: undefined, lost: false, name: message.handler, text: formatStep(act.step), mark: undefined },
-        ...{ details: [], full: [`${event.node.id} ${formatStep(act.step)}`] },
-        ...(event.kind === "sent" ? { left: [message] } : { left: [], message }),
+        ...{ number: undefined, lost: false, name: message.handler, text: formatStep(action.step), mark: undefined },
+        ...{ details: [], full: [`${event.node.id} ${formatStep(action.step)}`] },
+        ...(event.kind === "sent" ? { sent: [message] } : { sent: [], message }),
       };
     }
-    case "comeback": {
-      const where = firstInstanceOf(original, act.comeback.node);
-      const text = `${where.id} crashed, and comes back`;
+    case "restart": {
+      const where = firstInstanceOf(original, action.restart.node);
+      const text = `${where.id} crashed and restarted`;
       return {
-        ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", left: [], details: [] },
-        full: [`${text} with what was on stable storage`],
+        ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", sent: [], details: [] },
+        full: [`${text} with its durable state`],
       };
     }
   }
 }
 
-function activated(activation: Activation, options: OriginalPanelOptions): PanelEvent {
+function activationEvent(activation: Activation, options: OriginalPanelOptions): PanelEvent {
   const { original, numbers, marks, replay, difference, unmatched } = options;
   const { cause, node, handler, fragments } = activation;
   const step = replay.steps.get(activation);
@@ -77,7 +77,7 @@ function activated(activation: Activation, options: OriginalPanelOptions): Panel
     ...{ number: numbers.get(activation), lost: false, name: handler, text: formatCause(activation) },
     mark: marks.get(activation),
     message: cause.kind === "message" ? cause.message : undefined,
-    left: fragments.flatMap(({ sent }) => sent),
+    sent: fragments.flatMap(({ sent }) => sent),
     details: [
       ...differing,
       ...(step?.sent ?? []).filter((message) => unmatched.original.has(message)).map(unmatchedSend),
@@ -98,7 +98,7 @@ function formatEffects({ accesses, sent, failure }: Step): readonly string[] {
   ];
 }
 
-/** What of a difference shows in what the original did. */
+/** Describes the original's side of a difference. */
 function differencesIn({ sent, failure }: Step, difference: Difference): readonly Detail[] {
   const mark = "difference";
   switch (difference.kind) {
@@ -111,7 +111,7 @@ function differencesIn({ sent, failure }: Step, difference: Difference): readonl
         .filter(({ destination: to, handler, payload }) => isNamedIn(missing, { to, handler, payload }))
         .map((message) => `sends ${formatMessage(message)} to ${message.destination.id}`);
       if (texts.length < missing.length) return missing.map((text) => ({ text: `sends ${text}`, mark }));
-      return texts.length > 0 ? texts.map((text) => ({ text, mark })) : [{ text: "sends nothing of the kind", mark }];
+      return texts.length > 0 ? texts.map((text) => ({ text, mark })) : [{ text: "sends no such message", mark }];
     }
     case "read":
       return [{ text: `reads ${difference.cell}: ${difference.original}`, mark }];

@@ -1,4 +1,4 @@
-/** The run of the rewritten system, in real time. */
+/** The panel for the run of the rewritten system, in real-time order. */
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Activation, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
@@ -11,17 +11,15 @@ import { isNamedIn, formatLaterFragment, formatAccess, formatCause, formatMessag
 export interface RewrittenPanelOptions {
   readonly run: SimulatedRun;
   readonly numbers: ReadonlyMap<Activation, number>;
-  /** The activations that stand out, and why. */
   readonly marks: ReadonlyMap<Activation, Mark>;
-  /** In what one of them is not like the original. */
-  /** What it sent and the original never did, when both had come to the end. */
+  /** Messages that only one system had sent at quiescence. */
   readonly unmatched: Unmatched;
   readonly difference: { readonly activation: Activation; readonly difference: Difference } | undefined;
 }
 
 interface Timed {
   readonly time: number;
-  readonly happening: PanelEvent;
+  readonly panelEvent: PanelEvent;
 }
 
 export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
@@ -30,13 +28,13 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
   const timed: Timed[] = [
     ...run.restarts.map(({ node, at }): Timed => ({
       time: at,
-      happening: crash(firstInstanceOf(run.deployment, node)),
+      panelEvent: crash(firstInstanceOf(run.deployment, node)),
     })),
     ...run.external.flatMap((step): Timed[] => {
       const { message, at, event } = step;
       const where = firstInstanceOf(run.deployment, event.node);
       const sent = event.kind === "sent";
-      const happening: PanelEvent = {
+      const panelEvent: PanelEvent = {
         ...{
           where,
           number: undefined,
@@ -46,30 +44,30 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
           mark: undefined,
         },
         ...{ details: [], full: [`${event.node.id} ${formatStep(step)}`] },
-        ...(sent ? { left: [message] } : { left: [], message }),
+        ...(sent ? { sent: [message] } : { sent: [], message }),
       };
-      return [{ time: at, happening }, ...(sent ? lostOf([message], arrived, run, at) : [])];
+      return [{ time: at, panelEvent }, ...(sent ? lostMessageEvents([message], arrived, run, at) : [])];
     }),
-    ...run.activations.flatMap((activation) => happeningsOf(activation, options, arrived)),
+    ...run.activations.flatMap((activation) => eventsOf(activation, options, arrived)),
   ];
   const sorted = [
     ...timed.sort((a, b) => a.time - b.time),
-    ...run.parked.map((activation) => ({ time: run.steps, happening: waiting(activation, run, options) })),
+    ...run.parked.map((activation) => ({ time: run.steps, panelEvent: parkedEvent(activation, run, options) })),
   ];
-  const happenings = sorted.map(({ happening }) => happening);
-  const lifelines = new Lifelines(run.deployment, new Set(happenings.map(({ where }) => where)));
+  const events = sorted.map(({ panelEvent }) => panelEvent);
+  const lifelines = new Lifelines(run.deployment, new Set(events.map(({ where }) => where)));
   const stopped = run.stopped.map((instance) => `${instance.id} ${instance.component} waits for its coordinator.`);
   const remarks = [...run.problems, ...stopped].map((text): Detail => ({ text, mark: "difference" }));
   return {
     heading: "the rewritten system",
     lifelines: lifelines.lifelines,
-    rows: layOutRows(happenings, lifelines),
+    rows: layOutRows(events, lifelines),
     steps: sorted.map(({ time }) => time),
     remarks,
   };
 }
 
-function happeningsOf(
+function eventsOf(
   activation: Activation,
   { run, numbers, marks, difference, unmatched }: RewrittenPanelOptions,
   arrived: ReadonlySet<LogicalMessage>,
@@ -83,7 +81,7 @@ function happeningsOf(
     const isUndone = undone.includes(fragment);
     const own = fragment.handler === handler;
     const differing = difference?.activation === activation ? differencesIn(fragment, difference.difference) : [];
-    const happening: PanelEvent = {
+    const panelEvent: PanelEvent = {
       where: instance,
       number: numbers.get(activation),
       lost: false,
@@ -92,7 +90,7 @@ function happeningsOf(
       mark: isUndone ? "fault" : marks.get(activation),
       message: isFirst && cause.kind === "message" ? cause.message : undefined,
       cause: isFirst ? undefined : (earlier.findLast(({ where }) => where !== instance) ?? earlier[0]),
-      left: sent,
+      sent,
       details: [
         ...differing,
         ...sent.filter((message) => unmatched.rewritten.has(message)).map(unmatchedSend),
@@ -106,12 +104,12 @@ function happeningsOf(
         ...(fragment.failure === undefined ? [] : [`throws ${String(fragment.failure.error)}`]),
       ],
     };
-    earlier.push(happening);
-    return [{ time: at, happening }, ...lostOf(sent, arrived, run, at)];
+    earlier.push(panelEvent);
+    return [{ time: at, panelEvent }, ...lostMessageEvents(sent, arrived, run, at)];
   });
 }
 
-/** What of a difference shows in a fragment. */
+/** Describes the rewritten system's side of a difference, as far as it concerns this fragment. */
 function differencesIn({ accesses, sent, failure }: Fragment, difference: Difference): readonly Detail[] {
   const mark = "difference";
   switch (difference.kind) {
@@ -142,8 +140,8 @@ function arrivedMessages({ activations, parked, external }: SimulatedRun): Reado
   return arrived;
 }
 
-/** Messages that nobody ever gets, where they were to go. */
-function lostOf(
+/** Returns an event at the destination of each message that never arrives. */
+function lostMessageEvents(
   sent: readonly LogicalMessage[],
   arrived: ReadonlySet<LogicalMessage>,
   { deployment }: SimulatedRun,
@@ -153,16 +151,16 @@ function lostOf(
     .filter((message) => !arrived.has(message))
     .map((message) => {
       const text = formatMessage(message);
-      const happening: PanelEvent = {
+      const panelEvent: PanelEvent = {
         where: firstInstanceOf(deployment, message.to),
-        ...{ number: undefined, lost: true, name: message.handler, text, mark: "fault", message, left: [] },
+        ...{ number: undefined, lost: true, name: message.handler, text, mark: "fault", message, sent: [] },
         ...{ details: [], full: [`${text} from ${message.from.id} to ${message.to.id} is lost`] },
       };
-      return { time, happening };
+      return { time, panelEvent };
     });
 }
 
-function waiting(
+function parkedEvent(
   activation: Activation,
   { deployment }: SimulatedRun,
   { numbers, marks }: RewrittenPanelOptions,
@@ -172,7 +170,7 @@ function waiting(
   const mark = marks.get(activation);
   return {
     where: firstInstanceOf(deployment, node),
-    ...{ number: numbers.get(activation), lost: true, name: handler, text, mark, left: [] },
+    ...{ number: numbers.get(activation), lost: true, name: handler, text, mark, sent: [] },
     message: cause.kind === "message" ? cause.message : undefined,
     details: [{ text: "still parked at quiescence", mark }],
     full: [`${node.id}: ${text} is still parked when the run ends`],
@@ -182,7 +180,7 @@ function waiting(
 function crash(where: DeployedInstance): PanelEvent {
   const text = `${where.id} crashed and restarted`;
   return {
-    ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", left: [], details: [] },
+    ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", sent: [], details: [] },
     full: [`${text} with its durable state`],
   };
 }

@@ -1,7 +1,6 @@
-/** Messages that one of the two runs has sent and the other has not, at the end of both. */
-import { decodePayload } from "../../../../runtime/index.ts";
+/** Finds the messages that only one of the two systems has sent at quiescence. */
+import { decodePayload, printPayload } from "../../../../runtime/index.ts";
 import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../../simulator/index.ts";
-import { printPayload } from "../../printPayload.ts";
 import { mayHaveLostSends } from "../../refinement/visibleRun.ts";
 
 type Outgoing = Step["sent"][number];
@@ -13,11 +12,11 @@ export interface Unmatched {
 
 export const NOTHING_UNMATCHED: Unmatched = { rewritten: new Set(), original: new Set() };
 
-/** By content: an equal message of the other run, whoever sent it, is a match for the first that was sent. */
+/** Matches messages by content, earliest first, regardless of which activation sent them. */
 export function findUnmatched(run: SimulatedRun, steps: ReadonlyMap<Activation, Step>): Unmatched {
   const sent = run.activations.flatMap(({ fragments }) => fragments.flatMap((fragment) => fragment.sent));
   const expected = [...steps.values()].flatMap((step) => step.sent);
-  // What a crash or a loss kept from leaving, the network of the original has lost.
+  // A message that a fault kept from being sent counts as lost by the original's network.
   const excused = new Set([...steps].flatMap(([activation, step]) => (mayHaveLostSends(activation) ? step.sent : [])));
   const contentOfSent = ({ from, to, handler, payload }: LogicalMessage): string => print(from, to, handler, payload);
   const contentOfExpected = ({ from, destination, handler, payload }: Outgoing): string =>
@@ -30,7 +29,7 @@ export function findUnmatched(run: SimulatedRun, steps: ReadonlyMap<Activation, 
   };
 }
 
-/** The items that are left when each of the others has taken one away. */
+/** Returns the multiset difference of `items` and `others`. */
 function without<T>(items: readonly T[], contentOf: (item: T) => string, others: readonly string[]): readonly T[] {
   const taken = new Map<string, number>();
   for (const content of others) taken.set(content, (taken.get(content) ?? 0) + 1);

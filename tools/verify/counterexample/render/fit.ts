@@ -1,12 +1,10 @@
-/** Text in a given number of characters. */
-
-/** The text, or as much of it as fits, with a sign that there is more. */
+/** Truncates text to `width` characters, ending in an ellipsis if necessary. */
 export function fit(text: string, width: number): string {
   const characters = Array.from(oneLine(text));
   return characters.length <= width ? characters.join("") : `${characters.slice(0, Math.max(width - 1, 0)).join("")}…`;
 }
 
-/** Breaks between words where it can. No line is longer than `width`, which is 1 or more. */
+/** Wraps text to `width` (at least 1), breaking between words where possible. */
 export function fold(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   let line = "";
@@ -24,7 +22,7 @@ export function fold(text: string, width: number): readonly string[] {
   return [...lines, line];
 }
 
-/** What a protocol puts into its messages may contain anything; control characters are none of a diagram's. */
+/** Replaces control characters, which a payload may contain and which would corrupt the layout. */
 function oneLine(text: string): string {
   return text.replace(/[\p{Cc}\u2028\u2029]/gu, "·");
 }

@@ -89,7 +89,7 @@ interface Columns {
 }
 
 function columnsOf(lifelines: readonly Lifeline[]): Columns {
-  const widths = lifelines.map(({ node, instance: part }) => {
+  const widths = lifelines.map(({ node, instance }) => {
     const longest = Math.min(Math.max(node.length, part?.length ?? 0), LONGEST_LABEL);
     return Math.max(longest * CHARACTER + 20, LEAST_COLUMN);
   });
@@ -101,17 +101,17 @@ function columnsOf(lifelines: readonly Lifeline[]): Columns {
   };
 }
 
-function renderLifeline({ node, instance: part, external }: Lifeline, x: number, width: number, end: number): string {
+function renderLifeline({ node, instance, external }: Lifeline, x: number, width: number, end: number): string {
   const top = 26;
   const middle = top + HEADER / 2;
   const kind = external ? "external" : "inside";
   return [
     `<line class="lifeline" x1="${px(x)}" y1="${px(top + HEADER)}" x2="${px(x)}" y2="${px(end)}"/>`,
     `<rect class="node ${kind}" x="${px(x - width / 2)}" y="${String(top)}" width="${px(width)}" height="${String(HEADER)}" rx="7"/>`,
-    part === undefined
+    instance === undefined
       ? label(fit(node, LONGEST_LABEL), x, middle + 4.5, "name centred")
       : label(fit(node, LONGEST_LABEL), x, middle - 4, "name centred") +
-        label(fit(part, LONGEST_LABEL), x, middle + 13, "part centred"),
+        label(fit(instance, LONGEST_LABEL), x, middle + 13, "part centred"),
   ].join("");
 }
 

@@ -1,24 +1,24 @@
-/** A diagram for terminals. */
+/** Renders a diagram for the terminal. */
 import type { Colors as Colours } from "picocolors/types.js";
 import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
 import { fit, fold } from "./fit.ts";
 
 export interface TextOptions {
-  /** Characters in a line. The two runs stand side by side where that leaves room for both. */
+  /** Characters per line. The two panels appear side by side if both fit. */
   readonly width: number;
   readonly colours: Colours;
 }
 
-/** What happened stands to the right of the lifelines; with less room for it, less is understood. */
-const LEAST_TEXT = 30;
-const MOST_TEXT = 76;
-const BETWEEN = "   ";
-/** `(12) ` */
-const NUMBER = 5;
-/** Of a long run the end is shown: that is where it goes wrong. */
-const MOST_ROWS = 60;
+/** Bounds on the width of the text to the right of the lifelines. */
+const MIN_TEXT_WIDTH = 30;
+const MAX_TEXT_WIDTH = 76;
+const PANEL_GAP = "   ";
+/** The width of the activation number column, as in `(12) `. */
+const NUMBER_WIDTH = 5;
+/** A long run is truncated to its last rows, where the violation occurs. */
+const MAX_ROWS = 60;
 
-/** A line, and how many characters of it are seen. */
+/** A line with its visible length, which excludes colour codes. */
 interface Line {
   readonly text: string;
   readonly length: number;
@@ -26,36 +26,36 @@ interface Line {
 
 export function renderDiagramAsText({ rewritten, original }: Diagram, options: TextOptions): string {
   const { colours } = options;
-  // Some terminals say that they have no columns.
-  const width = Math.max(options.width, LEAST_TEXT);
-  const least = [rewritten, original].map((panel) => leastWidth(panel));
-  const room = width - BETWEEN.length - least.reduce((sum, one) => sum + one, 0);
+  // Some terminals report a width of 0.
+  const width = Math.max(options.width, MIN_TEXT_WIDTH);
+  const minWidths = [rewritten, original].map((panel) => minWidth(panel));
+  const room = width - PANEL_GAP.length - minWidths.reduce((sum, one) => sum + one, 0);
   if (room < 0) {
     return [rewritten, original]
       .map((panel) => renderPanel(panel, width, colours).map(({ text }) => text.trimEnd()))
       .map((lines) => lines.join("\n"))
       .join("\n\n");
   }
-  const left = renderPanel(rewritten, (least[0] ?? 0) + Math.floor(room / 2), colours);
-  const right = renderPanel(original, (least[1] ?? 0) + Math.ceil(room / 2), colours);
+  const left = renderPanel(rewritten, (minWidths[0] ?? 0) + Math.floor(room / 2), colours);
+  const right = renderPanel(original, (minWidths[1] ?? 0) + Math.ceil(room / 2), colours);
   const leftWidth = Math.max(...left.map(({ length }) => length));
   return Array.from({ length: Math.max(left.length, right.length) }, (_, i) => {
     const { text, length } = left[i] ?? { text: "", length: 0 };
-    return `${text}${" ".repeat(leftWidth - length)}${BETWEEN}${right[i]?.text ?? ""}`.trimEnd();
+    return `${text}${" ".repeat(leftWidth - length)}${PANEL_GAP}${right[i]?.text ?? ""}`.trimEnd();
   }).join("\n");
 }
 
-function leastWidth({ lifelines }: Panel): number {
-  return lifelines.length === 0 ? LEAST_TEXT : NUMBER + centresOf(lifelines).end + LEAST_TEXT;
+function minWidth({ lifelines }: Panel): number {
+  return lifelines.length === 0 ? MIN_TEXT_WIDTH : NUMBER_WIDTH + centresOf(lifelines).end + MIN_TEXT_WIDTH;
 }
 
 function renderPanel(panel: Panel, width: number, colours: Colours): readonly Line[] {
   const { heading, lifelines, rows, remarks } = panel;
   const centres = centresOf(lifelines);
-  // With many nodes the lines are longer than was asked for: of text cut any shorter nothing is understood.
-  const textWidth = Math.max(Math.min(width - NUMBER - centres.end, MOST_TEXT), LEAST_TEXT);
-  const hidden = Math.max(rows.length - MOST_ROWS, 0);
-  const before = `${String(hidden)} earlier lines are left out`;
+  // With many lifelines, exceed the requested width rather than truncate the text beyond recognition.
+  const textWidth = Math.max(Math.min(width - NUMBER_WIDTH - centres.end, MAX_TEXT_WIDTH), MIN_TEXT_WIDTH);
+  const hidden = Math.max(rows.length - MAX_ROWS, 0);
+  const before = `${String(hidden)} earlier rows omitted`;
   return [
     painted(fit(heading, width), colours.bold),
     plain(""),
@@ -63,20 +63,20 @@ function renderPanel(panel: Panel, width: number, colours: Colours): readonly Li
     ...(hidden === 0 ? [] : [painted(before, colours.dim)]),
     ...rows.slice(hidden).flatMap((row) => renderRow(row, panel, centres, textWidth, colours)),
     ...(rows.length === 0 ? [] : [plain("")]),
-    ...remarks.flatMap((remark) => renderRemark(remark, Math.min(width, MOST_TEXT), colours)),
+    ...remarks.flatMap((remark) => renderRemark(remark, Math.min(width, MAX_TEXT_WIDTH), colours)),
   ];
 }
 
 interface Centres {
-  /** Where each lifeline runs. */
+  /** The column of each lifeline. */
   readonly at: readonly number[];
   readonly widths: readonly number[];
-  /** Where the text begins. */
+  /** The column at which the text begins. */
   readonly end: number;
 }
 
 function centresOf(lifelines: readonly Lifeline[]): Centres {
-  const widths = lifelines.map(({ node, instance: part }) => Math.max(labelWidth(node), labelWidth(part ?? "")) + 2);
+  const widths = lifelines.map(({ node, instance }) => Math.max(labelWidth(node), labelWidth(instance ?? "")) + 2);
   const at = widths.map((width, i) => widths.slice(0, i).reduce((sum, one) => sum + one, 0) + Math.floor(width / 2));
   return { at, widths, end: widths.reduce((sum, one) => sum + one, 0) + 1 };
 }
@@ -89,14 +89,14 @@ function labelWidth(label: string): number {
 
 function headers(lifelines: readonly Lifeline[], { widths }: Centres, colours: Colours): readonly Line[] {
   const line = (labelOf: (lifeline: Lifeline) => string): string =>
-    " ".repeat(NUMBER) + lifelines.map((lifeline, i) => centred(labelOf(lifeline), widths[i] ?? 0)).join("");
-  const hasParts = lifelines.some(({ instance: part }) => part !== undefined);
+    " ".repeat(NUMBER_WIDTH) + lifelines.map((lifeline, i) => centred(labelOf(lifeline), widths[i] ?? 0)).join("");
+  const hasInstances = lifelines.some(({ instance }) => instance !== undefined);
   return [
     painted(
       line(({ node }) => node),
       colours.bold,
     ),
-    ...(hasParts ? [plain(line(({ instance: part }) => part ?? ""))] : []),
+    ...(hasInstances ? [plain(line(({ instance }) => instance ?? ""))] : []),
   ];
 }
 
@@ -122,23 +122,23 @@ function renderRow(
   const blank = drawRow(undefined, centres, lifelines.length);
   return [
     joined([
-      painted(number.padStart(NUMBER - 1), paint),
+      painted(number.padStart(NUMBER_WIDTH - 1), paint),
       plain(" "),
       painted(drawn, row.mark ? paint : asIs),
       painted(text, paint),
     ]),
     ...row.details.flatMap((detail) =>
-      fold(detail.text, width - 2).map((part, i) =>
+      fold(detail.text, width - 2).map((line, i) =>
         joined([
-          plain(" ".repeat(NUMBER) + blank),
-          painted(`${i === 0 ? "→" : " "} ${part}`, paintOf(detail.mark, colours)),
+          plain(" ".repeat(NUMBER_WIDTH) + blank),
+          painted(`${i === 0 ? "→" : " "} ${line}`, paintOf(detail.mark, colours)),
         ]),
       ),
     ),
   ];
 }
 
-/** The lifelines, and the arrow between two of them. */
+/** Draws the lifelines and the row's arrow. */
 function drawRow(row: Row | undefined, { at, end }: Centres, count: number): string {
   const characters = Array.from({ length: end }, () => " ");
   for (let i = 0; i < count; i++) characters[at[i] ?? 0] = "│";
@@ -164,7 +164,7 @@ function dotOf({ mark, number, name }: Row): string {
 }
 
 function renderRemark({ text, mark }: Detail, width: number, colours: Colours): readonly Line[] {
-  return fold(text, width).map((part) => painted(part, paintOf(mark, colours)));
+  return fold(text, width).map((line) => painted(line, paintOf(mark, colours)));
 }
 
 type Paint = (text: string) => string;

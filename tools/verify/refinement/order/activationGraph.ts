@@ -1,7 +1,6 @@
 /**
- * The order of activations that a run of the rewritten system implies, as a graph. Design: "One criterion for every
- * rule" in the correctness page: if this graph has no cycle, the original produces the same history by running the
- * activations in any topological order of it.
+ * The order that a run of the rewritten system imposes on its activations. If this graph is acyclic, the original
+ * produces the same history by running the activations in any topological order.
  */
 import type {
   Access,
@@ -12,57 +11,62 @@ import type {
   SimulatedRun,
 } from "../../../simulator/index.ts";
 
-/** An access together with the activation that made it. */
 export interface ActivationAccess {
   readonly activation: Activation;
   readonly access: Access;
 }
 
-/** Why one activation comes before another. */
+/** The reason for an edge from a first vertex to a second. */
 export type Reason =
-  /** Both touched a cell. Unless `seen`, the second changed another copy, so the first could not have come after it. */
-  | { readonly kind: "conflict"; readonly first: ActivationAccess; readonly second: ActivationAccess; readonly seen: boolean }
-  /** The first sent what the second consumed. */
+  /**
+   * Conflict order. If `seen` is false, the first did not observe the second's write, which went to another instance.
+   */
+  | {
+      readonly kind: "conflict";
+      readonly first: ActivationAccess;
+      readonly second: ActivationAccess;
+      readonly seen: boolean;
+    }
+  /** Causal order: the second consumed a message that the first sent. */
   | { readonly kind: "cause"; readonly message: LogicalMessage }
-  /** The first sent what an external node received. */
+  /** External order: an external node received a message that the first sent. */
   | { readonly kind: "output"; readonly message: LogicalMessage }
-  /** External steps, in real time. */
+  /** External order: consecutive external steps in real time. */
   | { readonly kind: "time" }
-  /** An external node sent what the second consumed. */
+  /** External order: the second consumed a message that an external node sent. */
   | { readonly kind: "input"; readonly message: LogicalMessage }
-  /** A receiver that relies on the order of one sender's messages consumed them in this order. */
+  /** Channel order: `@Fifo` handlers consume one sender's messages in this order. */
   | { readonly kind: "channel"; readonly first: LogicalMessage; readonly second: LogicalMessage }
-  /** A node starts before it does anything else. */
+  /** Start and recovery handlers precede all other activations of their incarnation. */
   | { readonly kind: "start" }
-  /** The second is a timer that fired when the node had come to rest. */
+  /** The second is a timer that fired at quiescence. */
   | { readonly kind: "quiescence" }
-  /** What a node does before it crashes, its crash, and what it does after it has come back. */
+  /** A restart follows the activations of one incarnation and precedes those of the next. */
   | { readonly kind: "restart" }
-  /** What the first wrote down survived a crash that lost what the second did. */
+  /** The first's log record survived a crash that lost the second's. */
   | { readonly kind: "survived" };
 
-/** What a node of the graph stands for. */
 export type Vertex =
   | { readonly kind: "activation"; readonly activation: Activation }
   | { readonly kind: "external"; readonly step: ExternalStep }
-  /** A node loses its volatile state, and comes back with what is stable. */
+  /** A node loses its volatile state and begins a new incarnation from stable storage. */
   | { readonly kind: "restart"; readonly restart: Restart };
 
 export class ActivationGraph {
-  /** The activations, in the order in which they began, then external steps and comebacks in real time. */
+  /** The activations in the order in which they began, then the external steps, then the restarts. */
   readonly vertices: readonly Vertex[];
-  /** For each vertex those that come after it, and why. */
+  /** For each vertex, its successors and the reason for each edge. */
   readonly successors: readonly ReadonlyMap<number, Reason>[];
   readonly #successors: Map<number, Reason>[];
   readonly #numbers = new Map<Activation, number>();
   readonly #firstExternal: number;
   readonly #firstRestart: number;
 
-  constructor({ activations, external, restarts: comebacks }: SimulatedRun) {
+  constructor({ activations, external, restarts }: SimulatedRun) {
     this.vertices = [
       ...activations.map((activation): Vertex => ({ kind: "activation", activation })),
       ...external.map((step): Vertex => ({ kind: "external", step })),
-      ...comebacks.map((restart): Vertex => ({ kind: "restart", restart })),
+      ...restarts.map((restart): Vertex => ({ kind: "restart", restart })),
     ];
     activations.forEach((activation, number) => this.#numbers.set(activation, number));
     this.#firstExternal = activations.length;
@@ -77,17 +81,15 @@ export class ActivationGraph {
     return number;
   }
 
-  /** The vertex of the n-th external step. */
   numberOfExternal(n: number): number {
     return this.#firstExternal + n;
   }
 
-  /** The vertex of the n-th comeback. */
   numberOfRestart(n: number): number {
     return this.#firstRestart + n;
   }
 
-  /** One activation comes before another one. The first reason that is given for a pair is kept. */
+  /** Adds an edge between distinct activations. An existing edge keeps its first reason. */
   order(first: Activation, second: Activation, reason: Reason): void {
     if (first !== second) this.add(this.numberOf(first), this.numberOf(second), reason);
   }

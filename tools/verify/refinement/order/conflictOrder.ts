@@ -1,12 +1,11 @@
 /**
- * The conflict order: on the logical cells of the original, wherever copies or partitions of them live. One activation
- * comes before another when the other observed or overwrote a write of it, or when it accessed a cell without
- * observing a write of the other. Accesses that commute are exempt, and so are changes of an iteration order that
- * nobody reads.
+ * The conflict order, defined on the logical cells of the original wherever their replicas or partitions reside.
+ * Activation a precedes b if b observed or overwrote a write of a, or if a accessed a cell without observing a write of
+ * b. Commuting accesses are exempt, as are changes to an iteration order that is never read.
  *
- * A node that comes back after a crash has new cells: everything that it did before comes before everything that it does
- * afterwards anyway (messageOrder.ts), and what its durable cells hold is for the replay to judge. That includes an order
- * that somebody reads only then: it matters from the beginning.
+ * Each incarnation of a node has its own cells. Restart edges already order the incarnations (messageOrder.ts), and the
+ * replay checks the values of durable cells. An iteration order that is read only in a later incarnation still counts
+ * as read from the beginning.
  */
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
@@ -14,47 +13,51 @@ import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
 import { isPartitionedState, replicationOf } from "../../replication.ts";
 
 /**
- * Adds the edges, and gives the number of activations that conflicted with another one.
+ * Adds the conflict edges, and returns the number of activations that have one.
  *
- * @param isLenient instances whose accesses are not ordered among each other
+ * @param isOrderInsensitive Selects the instances whose accesses are not ordered among each other.
  */
-export function addConflictOrder(graph: ActivationGraph, run: SimulatedRun, isLenient: IsLenient = () => false): number {
+export function addConflictOrder(
+  graph: ActivationGraph,
+  run: SimulatedRun,
+  isOrderInsensitive: IsOrderInsensitive = () => false,
+): number {
   const conflicting = new Set<number>();
   const orders = ordersRead(run);
-  const isPart = (touch: ActivationAccess): boolean =>
+  const isLocalView = (touch: ActivationAccess): boolean =>
     isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined;
   for (const byCell of touchesByCell(run)) {
     for (const cell of byCell.keys()) {
       if (cell.aspect !== "order" || orders.has(cell))
-        addConflictsAt(touchesOf(cell, byCell), graph, conflicting, isLenient, isPart);
+        addConflictsAt(touchesOf(cell, byCell), graph, conflicting, isOrderInsensitive, isLocalView);
     }
   }
   return conflicting.size;
 }
 
-export type IsLenient = (instance: DeployedInstance) => boolean;
+export type IsOrderInsensitive = (instance: DeployedInstance) => boolean;
 
 function addConflictsAt(
   touches: readonly ActivationAccess[] | undefined,
   graph: ActivationGraph,
   conflicting: Set<number>,
-  isLenient: IsLenient,
-  isPart: (touch: ActivationAccess) => boolean,
+  isOrderInsensitive: IsOrderInsensitive,
+  isLocalView: (touch: ActivationAccess) => boolean,
 ): void {
   if (touches === undefined) return;
   const add = (first: ActivationAccess, second: ActivationAccess, seen: boolean): void => {
     if (first.activation === second.activation) return;
-    if (isLenient(first.access.instance) && isLenient(second.access.instance)) return;
+    if (isOrderInsensitive(first.access.instance) && isOrderInsensitive(second.access.instance)) return;
     graph.order(first.activation, second.activation, { kind: "conflict", first, second, seen });
     conflicting.add(first.activation.id).add(second.activation.id);
   };
-  if (isOneCopy(touches)) orderOneCopy(touches, add);
-  else orderCopies(touches, add, isPart);
+  if (isOneInstance(touches)) orderOnOneInstance(touches, add);
+  else orderAcrossInstances(touches, add, isLocalView);
 }
 
 type AddEdge = (first: ActivationAccess, second: ActivationAccess, seen: boolean) => void;
 
-/** The iteration orders that somebody reads at some time. */
+/** Returns the iteration orders that are read anywhere in the run. */
 function ordersRead({ activations }: SimulatedRun): ReadonlySet<Cell> {
   const orders = new Set<Cell>();
   for (const { fragments } of activations) {
@@ -68,8 +71,8 @@ function ordersRead({ activations }: SimulatedRun): ReadonlySet<Cell> {
 type TouchesByCell = ReadonlyMap<Cell, readonly ActivationAccess[]>;
 
 /**
- * For each incarnation of the nodes. What partitions do, after their node came back, because it was decided before, they
- * do as if it had happened then.
+ * Groups the accesses by incarnation and cell. If partitions apply a replicated activation after a restart, it belongs
+ * to the incarnation in which it was decided.
  */
 function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<TouchesByCell> {
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
@@ -89,7 +92,7 @@ function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<Touc
   return incarnations.values();
 }
 
-/** What touched a cell, replacements of what contains it included, in order; undefined when none of it can conflict. */
+/** Returns the accesses to a cell and the writes to its containers, in order, or undefined if all are reads. */
 function touchesOf(cell: Cell, byCell: TouchesByCell): readonly ActivationAccess[] | undefined {
   const own = byCell.get(cell) ?? [];
   const touches = [...own];
@@ -100,7 +103,7 @@ function touchesOf(cell: Cell, byCell: TouchesByCell): readonly ActivationAccess
   return touches.sort((a, b) => a.access.sequence - b.access.sequence);
 }
 
-function isOneCopy(touches: readonly ActivationAccess[]): boolean {
+function isOneInstance(touches: readonly ActivationAccess[]): boolean {
   return touches.every(({ access }) => access.instance === touches[0]?.access.instance);
 }
 
@@ -109,10 +112,10 @@ function conflict(a: Access, b: Access): boolean {
 }
 
 /**
- * One copy: everything happened in one sequence. Neighbours that do not conflict form a block; since each block
- * conflicts with the next as a whole, edges between neighbouring blocks imply all others.
+ * Orders accesses on a single instance, which happened in one sequence. Consecutive accesses that do not conflict form
+ * a block. Each block conflicts with the next as a whole, so edges between adjacent blocks imply all others.
  */
-function orderOneCopy(touches: readonly ActivationAccess[], add: AddEdge): void {
+function orderOnOneInstance(touches: readonly ActivationAccess[], add: AddEdge): void {
   let previous: ActivationAccess[] = [];
   let block: ActivationAccess[] = [];
   for (const touch of touches) {
@@ -127,38 +130,46 @@ function orderOneCopy(touches: readonly ActivationAccess[], add: AddEdge): void 
 }
 
 /**
- * Several copies: what an activation did to one of them is seen at that copy only. Of what is spread over partitions, an
- * activation that runs on all of them meets the part that is there. It says nothing of others that it did not meet
- * elsewhere: where they were, another fragment of it was, or would have been if a crash had not come first.
+ * Orders accesses on several instances, where a write is visible only on its own instance.
  *
- * @param isPart whether a touch is one to such a part
+ * A replicated activation sees only the local keys of partitioned state. It therefore gets no edge for missing a write
+ * on another partition: another of its fragments ran there, or would have run but for a crash.
+ *
+ * @param isLocalView Tests whether an access is by a replicated activation to partitioned state.
  */
-function orderCopies(touches: readonly ActivationAccess[], add: AddEdge, isPart: (touch: ActivationAccess) => boolean): void {
-  for (const mine of touches) {
-    for (const [, writes] of conflictingWrites(mine, touches)) {
-      const here = writes.filter(({ access }) => access.instance === mine.access.instance);
-      const before = here.find(({ access }) => access.sequence < mine.access.sequence);
-      const after = here.find(({ access }) => access.sequence > mine.access.sequence);
-      if (before !== undefined) add(before, mine, true);
-      if (after !== undefined) add(mine, after, true);
-      const elsewhere = writes.find((write) => !areBothInsertions(mine.access, write.access));
-      if (here.length > 0 || elsewhere === undefined || isPart(mine) || isPart(elsewhere)) continue;
-      add(mine, elsewhere, false);
+function orderAcrossInstances(
+  touches: readonly ActivationAccess[],
+  add: AddEdge,
+  isLocalView: (touch: ActivationAccess) => boolean,
+): void {
+  for (const current of touches) {
+    for (const [, writes] of conflictingWrites(current, touches)) {
+      const here = writes.filter(({ access }) => access.instance === current.access.instance);
+      const before = here.find(({ access }) => access.sequence < current.access.sequence);
+      const after = here.find(({ access }) => access.sequence > current.access.sequence);
+      if (before !== undefined) add(before, current, true);
+      if (after !== undefined) add(current, after, true);
+      const elsewhere = writes.find((write) => !areBothInsertions(current.access, write.access));
+      if (here.length > 0 || elsewhere === undefined || isLocalView(current) || isLocalView(elsewhere)) continue;
+      add(current, elsewhere, false);
     }
   }
 }
 
-/** Entries that came to different copies: nobody can have read in which order. */
+/** Tests for insertions on different instances, whose relative order no activation can have read. */
 function areBothInsertions(a: Access, b: Access): boolean {
   return a.kind !== "read" && a.cell.aspect === "order" && b.cell.aspect === "order";
 }
 
-/** The writes of other activations that conflict with an access, by activation. */
-function conflictingWrites(mine: ActivationAccess, touches: readonly ActivationAccess[]): ReadonlyMap<number, readonly ActivationAccess[]> {
+/** Returns the writes of other activations that conflict with an access, by activation. */
+function conflictingWrites(
+  current: ActivationAccess,
+  touches: readonly ActivationAccess[],
+): ReadonlyMap<number, readonly ActivationAccess[]> {
   const byActivation = new Map<number, ActivationAccess[]>();
   for (const touch of touches) {
     const { activation, access } = touch;
-    if (access.kind === "read" || activation === mine.activation || !conflict(mine.access, access)) continue;
+    if (access.kind === "read" || activation === current.activation || !conflict(current.access, access)) continue;
     byActivation.set(activation.id, [...(byActivation.get(activation.id) ?? []), touch]);
   }
   return byActivation;

@@ -1,10 +1,10 @@
 /**
- * Who a message owes its existence to. In a part that is told things in any order, a message that waits for a threshold
- * leaves with whoever comes last there; in the original somebody else may come last. So all that wrote what the sending
- * fragment read count as its senders, and all that these could not have written without.
+ * Finds the activations that contributed to a message. In an order-insensitive instance, the last contributor to arrive
+ * fires a threshold, and in the original a different one may be last. Every activation that wrote a cell that the
+ * sending fragment read therefore counts as a sender, transitively.
  */
 import type { Activation, Cell, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
-import type { IsLenient } from "./conflictOrder.ts";
+import type { IsOrderInsensitive } from "./conflictOrder.ts";
 import { soleSender, type SendersOf } from "./messageOrder.ts";
 
 interface ActivationFragment {
@@ -12,22 +12,22 @@ interface ActivationFragment {
   readonly fragment: Fragment;
 }
 
-export function contributorsOf({ activations }: SimulatedRun, isLenient: IsLenient): SendersOf {
-  const parts = activations
+export function contributorsOf({ activations }: SimulatedRun, isOrderInsensitive: IsOrderInsensitive): SendersOf {
+  const fragments = activations
     .flatMap((activation) => activation.fragments.map((fragment): ActivationFragment => ({ activation, fragment })))
-    .filter(({ fragment }) => isLenient(fragment.instance));
-  const influences = inferInfluences(parts);
+    .filter(({ fragment }) => isOrderInsensitive(fragment.instance));
+  const influences = inferInfluences(fragments);
   const byMessage = new Map<LogicalMessage, ReadonlySet<Activation>>();
-  for (const { fragment } of parts) {
+  for (const { fragment } of fragments) {
     const senders = influences.get(fragment) ?? new Set();
     for (const message of fragment.sent) byMessage.set(message, senders);
   }
   return (message) => byMessage.get(message) ?? soleSender(message);
 }
 
-/** For each fragment the activations that its content may depend on, its own included. */
-function inferInfluences(parts: readonly ActivationFragment[]): ReadonlyMap<Fragment, ReadonlySet<Activation>> {
-  const inOrder = [...parts].sort((a, b) => firstAccess(a) - firstAccess(b));
+/** Maps each fragment to the activations on which its result may depend, including its own. */
+function inferInfluences(fragments: readonly ActivationFragment[]): ReadonlyMap<Fragment, ReadonlySet<Activation>> {
+  const inOrder = [...fragments].sort((a, b) => firstAccess(a) - firstAccess(b));
   const writers = new Map<string, Set<Activation>>();
   const influences = new Map<Fragment, ReadonlySet<Activation>>();
   for (const { activation, fragment } of inOrder) {

@@ -1,25 +1,23 @@
-/** Cycles of a directed graph whose vertices are numbered from 0. */
+/** Cycle detection and topological sorting for directed graphs whose vertices are numbered from 0. */
 
 export type Successors = readonly ReadonlyMap<number, unknown>[];
 
-/** Whether a step from one vertex to another counts towards the length of a cycle. */
+/** Tests whether an edge counts towards the length of a cycle. */
 export type Counts = (from: number, to: number) => boolean;
 
-/**
- * A shortest cycle, as its vertices in order (the first follows the last); undefined when there is none.
- */
+/** Returns the vertices of a shortest cycle in order, or undefined if the graph is acyclic. */
 export function findShortestCycle(successors: Successors, counts: Counts): readonly number[] | undefined {
   let shortest: { readonly path: readonly number[]; readonly length: number } | undefined;
   for (const members of cyclicComponents(successors)) {
     for (const start of members) {
-      const found = shortestWayBack(start, successors, members, counts);
+      const found = shortestCycleThrough(start, successors, members, counts);
       if (found !== undefined && (shortest === undefined || found.length < shortest.length)) shortest = found;
     }
   }
   return shortest?.path;
 }
 
-/** The vertices such that each is before all that it leads to, and otherwise in the order of their times, then numbers. */
+/** Sorts the vertices topologically, breaking ties by time and then by number. */
 export function topologicalOrder(
   successors: Successors,
   timeOf: (vertex: number) => number = () => 0,
@@ -49,7 +47,7 @@ function first(ready: Iterable<number>, timeOf: (vertex: number) => number): num
   return earliest;
 }
 
-/** The strongly connected components that contain a cycle. Tarjan's algorithm, with a stack of our own. */
+/** Returns the strongly connected components that contain a cycle, by an iterative form of Tarjan's algorithm. */
 function cyclicComponents(successors: Successors): ReadonlySet<number>[] {
   const index = new Map<number, number>();
   const low = new Map<number, number>();
@@ -96,8 +94,8 @@ function cyclicComponents(successors: Successors): ReadonlySet<number>[] {
   return components;
 }
 
-/** Breadth-first search in which steps that do not count are taken first. */
-function shortestWayBack(
+/** Finds a shortest cycle through `start` by 0-1 breadth-first search. */
+function shortestCycleThrough(
   start: number,
   successors: Successors,
   within: ReadonlySet<number>,

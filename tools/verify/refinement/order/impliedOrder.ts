@@ -1,11 +1,18 @@
-/** The order of activations that a run implies, from all of its sources. */
+/** Combines all kinds of edges into the activation order of a run. */
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import { ActivationGraph } from "./activationGraph.ts";
 import { addConflictOrder } from "./conflictOrder.ts";
 import { contributorsOf } from "./contributors.ts";
 import { topologicalOrder, type Successors } from "./findCycle.ts";
-import { addCausalOrder, addChannelOrder, addRestartOrder, addExternalOrder, addQuiescenceOrder, addStartOrder } from "./messageOrder.ts";
+import {
+  addCausalOrder,
+  addChannelOrder,
+  addRestartOrder,
+  addExternalOrder,
+  addQuiescenceOrder,
+  addStartOrder,
+} from "./messageOrder.ts";
 import type { ReplayAction } from "../replayOriginal.ts";
 import { replicationOf } from "../../replication.ts";
 
@@ -14,12 +21,15 @@ export interface ImpliedOrder {
   readonly conflictingActivations: number;
 }
 
-/** @param lenient parts whose accesses are not ordered among each other; what one of them sends, all that led to it sent */
-export function impliedOrder(run: SimulatedRun, lenient?: ReadonlySet<DeployedInstance>): ImpliedOrder {
+/**
+ * @param insensitive Instances whose accesses are not ordered among each other. Every contributor to one of their
+ *   messages counts as its sender.
+ */
+export function impliedOrder(run: SimulatedRun, insensitive?: ReadonlySet<DeployedInstance>): ImpliedOrder {
   const graph = new ActivationGraph(run);
-  const isLenient = (instance: DeployedInstance): boolean => lenient?.has(instance) === true;
-  const conflictingActivations = addConflictOrder(graph, run, isLenient);
-  const sendersOf = lenient && contributorsOf(run, isLenient);
+  const isOrderInsensitive = (instance: DeployedInstance): boolean => insensitive?.has(instance) === true;
+  const conflictingActivations = addConflictOrder(graph, run, isOrderInsensitive);
+  const sendersOf = insensitive && contributorsOf(run, isOrderInsensitive);
   addCausalOrder(graph, run, sendersOf);
   addExternalOrder(graph, run, sendersOf);
   addChannelOrder(graph, run);
@@ -29,24 +39,27 @@ export function impliedOrder(run: SimulatedRun, lenient?: ReadonlySet<DeployedIn
   return { graph, conflictingActivations };
 }
 
-/** The moment of a run at which an activation counts as having happened, where the order leaves it open. */
+/** Selects the fragment whose time breaks ties in the topological order. */
 export type Moment = "first fragment" | "last fragment";
 
 /**
- * When an activation counts as having happened, where the order leaves that open. One that a crash cut short before a
- * forward with state was applied happened last: who handled something at the place that it never reached did so without
- * it, whatever it would have touched there. Where the order has somebody wait for it, that is a contradiction, and shows.
- * One that all partitions of a component take part in happened when the first of them had applied it, for then all of them
- * stood still; and before its node came back, if it was decided before.
+ * Returns the time that breaks ties for an activation.
+ *
+ * An activation whose stateful forward was lost in a crash takes effect at the crash, because activations on the
+ * instance that it never reached ran without its writes. If an edge forces it earlier, the replay reports the
+ * difference.
+ *
+ * A replicated activation takes effect when the first partition applies it, because all partitions are then frozen. If
+ * it was decided before a restart, it takes effect before that restart.
  */
 function timeOfActivation(
-  { incarnation, fragments, isInterrupted: isCutShort, node, handler }: Activation,
+  { incarnation, fragments, isInterrupted, node, handler }: Activation,
   run: SimulatedRun,
   moment: Moment,
 ): number {
   const isReplicated = replicationOf(run.deployment, { node, handler }) !== undefined;
   const crash =
-    (isCutShort || isReplicated) &&
+    (isInterrupted || isReplicated) &&
     run.restarts.find((restart) => restart.node === node && restart.ended === incarnation);
   if (isReplicated) {
     const applied = fragments.find(({ accesses, sent }) => accesses.length > 0 || sent.length > 0) ?? fragments.at(-1);
@@ -56,7 +69,9 @@ function timeOfActivation(
   return fragments.at(moment === "first fragment" ? 0 : -1)?.at ?? 0;
 }
 
-/** What the original is to do, in a topological order of the graph; in the end what waits to the end. */
+/**
+ * Returns the actions of the replay: a topological order of the graph, followed by the messages that are still parked.
+ */
 export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment: Moment): readonly ReplayAction[] {
   const times = graph.vertices.map((vertex) => {
     switch (vertex.kind) {
@@ -68,18 +83,18 @@ export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment
         return vertex.restart.at;
     }
   });
-  const order = topologicalOrder(withLastOnes(run, graph), (number) => times[number] ?? 0);
+  const order = topologicalOrder(withInterruptedLast(run, graph), (number) => times[number] ?? 0);
   const vertices = order.flatMap((number) => graph.vertices[number] ?? []);
   return [...vertices, ...run.parked.map((activation): ReplayAction => ({ kind: "parked", activation }))];
 }
 
 /**
- * The order, and besides: what a crash cut short comes after all that happened where it never got to, unless something that comes before
- * one of these has waited for it.
+ * Extends the graph so that an activation that a crash interrupted follows all activations on the instances that it
+ * never reached, except where that would create a cycle.
  */
-function withLastOnes({ activations }: SimulatedRun, graph: ActivationGraph): Successors {
+function withInterruptedLast({ activations }: SimulatedRun, graph: ActivationGraph): Successors {
   const successors = graph.successors.map((next) => new Map<number, unknown>(next));
-  for (const last of activations.filter(({ isInterrupted: isCutShort }) => isCutShort)) {
+  for (const last of activations.filter(({ isInterrupted }) => isInterrupted)) {
     const number = graph.numberOf(last);
     const later = reachedFrom(number, successors);
     for (const other of activations) {

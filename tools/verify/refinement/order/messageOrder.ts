@@ -1,16 +1,16 @@
-/** The orders that messages imply: causes before effects, real time between external nodes, and ordered channels. */
+/** The causal, external and channel orders, and the edges for starts, restarts and quiescence. */
 import { triggersOf } from "../../../../runtime/index.ts";
 import type { Activation, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph } from "./activationGraph.ts";
 
-/** The activations that a message could not have been sent without. */
+/** Returns the activations that count as senders of a message. */
 export type SendersOf = (message: LogicalMessage) => Iterable<Activation>;
 
 export function soleSender({ sender }: LogicalMessage): readonly Activation[] {
   return sender === undefined ? [] : [sender];
 }
 
-/** An activation comes before those that consume what it sent. */
+/** Orders each activation before the consumers of its messages. */
 export function addCausalOrder(
   graph: ActivationGraph,
   { activations }: SimulatedRun,
@@ -22,9 +22,9 @@ export function addCausalOrder(
 }
 
 /**
- * An activation whose output some external node received comes before those that consume what any external node
- * sent afterwards: external nodes may talk to each other. The external steps form a chain, so that this takes as many
- * edges as there are steps.
+ * Orders an activation whose output an external node received before the consumers of all later external sends, because
+ * external nodes may communicate with each other. The external steps form a chain, which keeps the number of edges
+ * linear.
  */
 export function addExternalOrder(
   graph: ActivationGraph,
@@ -44,10 +44,10 @@ export function addExternalOrder(
 }
 
 /**
- * `@Fifo` handlers of one node consume the messages of one sender in the order in which they were sent. Where one
- * instance sent them all, this is the order in which it did. Where several parts of a node sent them there is no such
- * order: then the senders have to come in the order in which their messages were consumed, and an activation that sent
- * two messages in the other order contradicts itself.
+ * Orders the messages from one sender to the `@Fifo` handlers of one node. If a single instance sent them all, they
+ * must be consumed in its sending order. If several instances sent them, no sending order exists, so the senders must
+ * follow the order of consumption. An activation whose two messages were consumed in reverse then gets an edge to
+ * itself.
  */
 export function addChannelOrder(graph: ActivationGraph, run: SimulatedRun): void {
   for (const consumed of fifoChannels(run)) {
@@ -71,7 +71,7 @@ function addChannelEdges(graph: ActivationGraph, first: Consumption, second: Con
   if (earlier !== later || isReversed) graph.add(graph.numberOf(earlier), graph.numberOf(later), reason);
 }
 
-/** What `@Fifo` handlers of one node consumed from one sender, in the order in which they did. */
+/** Returns, for each sender and receiver, the messages that `@Fifo` handlers consumed, in order. */
 function fifoChannels(run: SimulatedRun): Iterable<readonly Consumption[]> {
   const channels = new Map<string, Consumption[]>();
   for (const consumption of consumptions(run.activations)) {
@@ -83,18 +83,18 @@ function fifoChannels(run: SimulatedRun): Iterable<readonly Consumption[]> {
   return channels.values();
 }
 
-/** A node starts, or recovers, before it does anything else. */
+/** Orders start and recovery handlers before all other activations of their incarnation. */
 export function addStartOrder(graph: ActivationGraph, { activations }: SimulatedRun): void {
   for (const start of activations.filter(isStart)) {
     for (const other of activations) {
-      if (!isStart(other) && isOneLife(other, start)) graph.order(start, other, { kind: "start" });
+      if (!isStart(other) && isSameIncarnation(other, start)) graph.order(start, other, { kind: "start" });
     }
   }
 }
 
-/** A node that comes back has done everything that it did before its crash, and does everything else afterwards. */
-export function addRestartOrder(graph: ActivationGraph, { activations, restarts: comebacks }: SimulatedRun): void {
-  comebacks.forEach(({ node, ended }, index) => {
+/** Orders each restart after the incarnation that it ends and before the next. */
+export function addRestartOrder(graph: ActivationGraph, { activations, restarts }: SimulatedRun): void {
+  restarts.forEach(({ node, ended }, index) => {
     const restart = graph.numberOfRestart(index);
     for (const activation of activations) {
       if (activation.node !== node) continue;
@@ -102,7 +102,7 @@ export function addRestartOrder(graph: ActivationGraph, { activations, restarts:
       if (activation.incarnation === ended) graph.add(number, restart, { kind: "restart" });
       if (activation.incarnation === ended + 1) graph.add(restart, number, { kind: "restart" });
     }
-    const next = comebacks.findIndex((other) => other.node === node && other.ended === ended + 1);
+    const next = restarts.findIndex((other) => other.node === node && other.ended === ended + 1);
     if (next >= 0) graph.add(restart, graph.numberOfRestart(next), { kind: "restart" });
     addSurvivors(
       graph,
@@ -112,13 +112,13 @@ export function addRestartOrder(graph: ActivationGraph, { activations, restarts:
 }
 
 /**
- * The original has one log, and a crash leaves the beginning of it: what wrote a record that survived comes before what
- * wrote one that did not. Components have logs of their own, and lose the ends of these independently.
+ * Orders activations whose log records survived a crash before those whose records were lost. The original has one log,
+ * of which a crash preserves a prefix, whereas components lose the tails of their logs independently.
  */
-function addSurvivors(graph: ActivationGraph, lived: readonly Activation[]): void {
-  const writers = lived.filter(({ fragments }) => fragments.some(wroteDown));
+function addSurvivors(graph: ActivationGraph, activations: readonly Activation[]): void {
+  const writers = activations.filter(({ fragments }) => fragments.some(loggedState));
   const isLost = ({ fragments }: Activation): boolean =>
-    fragments.some((fragment) => wroteDown(fragment) && fragment.durability.lost);
+    fragments.some((fragment) => loggedState(fragment) && fragment.durability.lost);
   const lost = writers.filter(isLost);
   if (lost.length === 0) return;
   for (const survivor of writers) {
@@ -127,8 +127,8 @@ function addSurvivors(graph: ActivationGraph, lived: readonly Activation[]): voi
   }
 }
 
-/** Whether it wrote a record of what the original writes down; the machinery writes records of its own. */
-function wroteDown({ accesses, durability: { wroteRecord, appended } }: Fragment): boolean {
+/** Tests whether a fragment logged protocol state, as opposed to the runtime's own records. */
+function loggedState({ accesses, durability: { wroteRecord, appended } }: Fragment): boolean {
   return wroteRecord && (appended.length > 0 || accesses.some(({ kind }) => kind !== "read"));
 }
 
@@ -136,21 +136,20 @@ function isStart({ cause }: Activation): boolean {
   return cause.kind === "start" || cause.kind === "recover";
 }
 
-/** Whether no crash of their node came between them. */
-function isOneLife(a: Activation, b: Activation): boolean {
+function isSameIncarnation(a: Activation, b: Activation): boolean {
   return a.node === b.node && a.incarnation === b.incarnation;
 }
 
 /**
- * A timer that fires when everything has come to rest sees everything: what it has not seen by then it will never see.
- * This is the part of quiescence that timers need; without it a rewrite that never answers would pass, as its timers
- * could always be thought to have fired too early.
+ * Orders a timer that fired at quiescence after all earlier activations of its incarnation, because nothing was in
+ * flight for it to miss. Without these edges, a rewrite that never replies would pass: its timers could always be
+ * explained as having fired early.
  */
 export function addQuiescenceOrder(graph: ActivationGraph, { activations }: SimulatedRun): void {
   activations.forEach((timer, index) => {
     if (timer.cause.kind !== "timer" || !timer.cause.atQuiescence) return;
     for (const earlier of activations.slice(0, index)) {
-      if (isOneLife(earlier, timer)) graph.order(earlier, timer, { kind: "quiescence" });
+      if (isSameIncarnation(earlier, timer)) graph.order(earlier, timer, { kind: "quiescence" });
     }
   });
 }

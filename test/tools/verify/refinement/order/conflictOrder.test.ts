@@ -14,10 +14,10 @@ import { NO_FAULTS } from "../../../../../tools/simulator/trace/run.ts";
 import { rewrittenVoting, voting } from "../../../../fixtures/verify/voting.ts";
 
 const deployment = deploy(voting, { rewritten: rewrittenVoting });
-const copies = deployment.instances.filter(({ component }) => component === "collector");
+const partitions = deployment.instances.filter(({ component }) => component === "collector");
 const node = deployment.nodes.find(({ role }) => role === "Leader");
 
-/** `votes["b1"]` in `votes`, and the size and order of each. */
+/** `votes`, its entry `votes["b1"]`, and that entry's size and order. */
 const cells = cellsOf();
 function cellsOf(): readonly Cell[] {
   if (node === undefined) throw new Error("The fixture has changed.");
@@ -31,17 +31,17 @@ function cellsOf(): readonly Cell[] {
 interface Sketch {
   readonly activation: number;
   readonly cell: number;
-  readonly copy: number;
+  readonly partition: number;
   readonly kind: AccessKind;
 }
 
 const ACTIVATIONS = 4;
-const sketches = (numberOfCopies: number): fc.Arbitrary<readonly Sketch[]> =>
+const sketches = (partitionCount: number): fc.Arbitrary<readonly Sketch[]> =>
   fc.array(
     fc.record({
       activation: fc.nat({ max: ACTIVATIONS - 1 }),
       cell: fc.nat({ max: cells.length - 1 }),
-      copy: fc.nat({ max: numberOfCopies - 1 }),
+      partition: fc.nat({ max: partitionCount - 1 }),
       kind: fc.constantFrom<AccessKind>("read", "write", "commute"),
     }),
     { maxLength: 12 },
@@ -63,10 +63,10 @@ interface Scene {
   readonly accesses: readonly (Access & { readonly activation: number })[];
 }
 
-function stage(list: readonly Sketch[]): Scene {
-  const accesses = list.flatMap(({ activation, cell: index, copy, kind }, sequence) => {
+function buildGraph(list: readonly Sketch[]): Scene {
+  const accesses = list.flatMap(({ activation, cell: index, partition, kind }, sequence) => {
     const cell = cells[index];
-    const instance = copies[copy];
+    const instance = partitions[partition];
     if (cell === undefined || instance === undefined) return [];
     // Only changes of a size commute.
     const possible: AccessKind = kind === "commute" && cell.aspect !== "size" ? "write" : kind;
@@ -127,7 +127,6 @@ function fail(): never {
   throw new Error("The fixture has changed.");
 }
 
-/** Whether a path leads from one activation to another one. */
 function reaches(graph: ActivationGraph, from: number, to: number): boolean {
   const seen = new Set<number>();
   const queue = [from];
@@ -141,12 +140,12 @@ function reaches(graph: ActivationGraph, from: number, to: number): boolean {
   return false;
 }
 
-/** Whether two accesses conflict, directly from the definition. */
+/** Tests whether two accesses conflict, directly from the definition. */
 function conflict(a: Access, b: Access, all: readonly Access[]): boolean {
   const within = (inner: Access, outer: Access): boolean =>
     outer.kind === "write" && ancestors(inner.cell).includes(outer.cell);
   if (a.cell !== b.cell) {
-    // A replacement of the container is a write of the cell; whether anybody reads an order decides about it too.
+    // Replacing a container writes its cells. An iteration order conflicts only if it is ever read.
     const [inner] = within(a, b) ? [a] : within(b, a) ? [b] : [];
     return inner !== undefined && isObservable(inner.cell, all);
   }
@@ -163,10 +162,10 @@ function ancestors(cell: Cell): Cell[] {
   return cell.parent === undefined ? [] : [cell.parent, ...ancestors(cell.parent)];
 }
 
-it("orders conflicting accesses of one copy as they happened, and nothing else", () => {
+it("orders exactly the conflicting accesses on one instance, in execution order", () => {
   fc.assert(
     fc.property(sketches(1), (list) => {
-      const { graph, accesses } = stage(list);
+      const { graph, accesses } = buildGraph(list);
       const direct = new Set<string>();
       for (const a of accesses) {
         for (const b of accesses) {
@@ -184,64 +183,64 @@ it("orders conflicting accesses of one copy as they happened, and nothing else",
   );
 });
 
-it("puts who has not seen a change before it, and two who have not seen each other into a circle", () => {
+it("orders a stale read before the write, and forms a cycle from writes on different instances", () => {
   const read = { cell: 2, kind: "read" } as const;
   const insert = { cell: 2, kind: "commute" } as const;
-  const stale = stage([
-    { activation: 0, copy: 0, ...insert },
-    { activation: 1, copy: 1, ...read },
+  const stale = buildGraph([
+    { activation: 0, partition: 0, ...insert },
+    { activation: 1, partition: 1, ...read },
   ]).graph;
   expect([...(stale.successors[1]?.keys() ?? [])]).toEqual([0]);
   expect(stale.successors[0]?.size).toBe(0);
 
-  const apart = stage([
-    { activation: 0, copy: 0, cell: 0, kind: "write" },
-    { activation: 1, copy: 1, cell: 0, kind: "write" },
+  const split = buildGraph([
+    { activation: 0, partition: 0, cell: 0, kind: "write" },
+    { activation: 1, partition: 1, cell: 0, kind: "write" },
   ]).graph;
-  expect([reaches(apart, 0, 1), reaches(apart, 1, 0)]).toEqual([true, true]);
+  expect([reaches(split, 0, 1), reaches(split, 1, 0)]).toEqual([true, true]);
 
-  const commuting = stage([
-    { activation: 0, copy: 0, ...insert },
-    { activation: 1, copy: 1, ...insert },
+  const commuting = buildGraph([
+    { activation: 0, partition: 0, ...insert },
+    { activation: 1, partition: 1, ...insert },
   ]).graph;
   expect([reaches(commuting, 0, 1), reaches(commuting, 1, 0)]).toEqual([false, false]);
 
-  const replicated = stage([
-    { activation: 0, copy: 0, cell: 0, kind: "write" },
-    { activation: 0, copy: 1, cell: 0, kind: "write" },
-    { activation: 1, copy: 0, cell: 0, kind: "write" },
-    { activation: 1, copy: 1, cell: 0, kind: "write" },
+  const replicated = buildGraph([
+    { activation: 0, partition: 0, cell: 0, kind: "write" },
+    { activation: 0, partition: 1, cell: 0, kind: "write" },
+    { activation: 1, partition: 0, cell: 0, kind: "write" },
+    { activation: 1, partition: 1, cell: 0, kind: "write" },
   ]).graph;
   expect([reaches(replicated, 0, 1), reaches(replicated, 1, 0)]).toEqual([true, false]);
 });
 
-it("takes the parts of an activation for one", () => {
-  const between = stage([
-    { activation: 0, copy: 0, cell: 0, kind: "read" },
-    { activation: 1, copy: 0, cell: 0, kind: "write" },
-    { activation: 0, copy: 0, cell: 0, kind: "write" },
+it("treats the fragments of an activation as one vertex", () => {
+  const between = buildGraph([
+    { activation: 0, partition: 0, cell: 0, kind: "read" },
+    { activation: 1, partition: 0, cell: 0, kind: "write" },
+    { activation: 0, partition: 0, cell: 0, kind: "write" },
   ]).graph;
   expect([reaches(between, 0, 1), reaches(between, 1, 0)]).toEqual([true, true]);
 
-  const harmless = stage([
-    { activation: 0, copy: 0, cell: 2, kind: "commute" },
-    { activation: 1, copy: 0, cell: 2, kind: "commute" },
-    { activation: 0, copy: 0, cell: 2, kind: "commute" },
+  const harmless = buildGraph([
+    { activation: 0, partition: 0, cell: 2, kind: "commute" },
+    { activation: 1, partition: 0, cell: 2, kind: "commute" },
+    { activation: 0, partition: 0, cell: 2, kind: "commute" },
   ]).graph;
   expect([reaches(harmless, 0, 1), reaches(harmless, 1, 0)]).toEqual([false, false]);
 
-  const seenAtOneOfTwo = stage([
-    { activation: 0, copy: 0, cell: 0, kind: "write" },
-    { activation: 0, copy: 1, cell: 0, kind: "write" },
-    { activation: 1, copy: 1, cell: 0, kind: "read" },
+  const seenAtOneOfTwo = buildGraph([
+    { activation: 0, partition: 0, cell: 0, kind: "write" },
+    { activation: 0, partition: 1, cell: 0, kind: "write" },
+    { activation: 1, partition: 1, cell: 0, kind: "read" },
   ]).graph;
   expect([reaches(seenAtOneOfTwo, 0, 1), reaches(seenAtOneOfTwo, 1, 0)]).toEqual([true, false]);
 
-  const seenBetweenTheTwo = stage([
-    { activation: 0, copy: 0, cell: 0, kind: "write" },
-    { activation: 1, copy: 0, cell: 0, kind: "read" },
-    { activation: 1, copy: 1, cell: 0, kind: "read" },
-    { activation: 0, copy: 1, cell: 0, kind: "write" },
+  const seenBetweenTheTwo = buildGraph([
+    { activation: 0, partition: 0, cell: 0, kind: "write" },
+    { activation: 1, partition: 0, cell: 0, kind: "read" },
+    { activation: 1, partition: 1, cell: 0, kind: "read" },
+    { activation: 0, partition: 1, cell: 0, kind: "write" },
   ]).graph;
   expect([reaches(seenBetweenTheTwo, 0, 1), reaches(seenBetweenTheTwo, 1, 0)]).toEqual([true, true]);
 });

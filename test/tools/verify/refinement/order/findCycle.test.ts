@@ -14,7 +14,7 @@ function graphOf(list: readonly Edge[]): ReadonlyMap<number, unknown>[] {
   return graph;
 }
 
-/** The length of a shortest cycle, by distances between all pairs. */
+/** Computes the length of a shortest cycle with the Floyd-Warshall algorithm. */
 function lengthByBruteForce(list: readonly Edge[], weight: (edge: Edge) => number): number {
   const distance = Array.from({ length: SIZE }, () => Array.from({ length: SIZE }, () => Infinity));
   for (const edge of list) (distance[edge[0]] ?? [])[edge[1]] = weight(edge);
@@ -25,7 +25,7 @@ function lengthByBruteForce(list: readonly Edge[], weight: (edge: Edge) => numbe
   return Math.min(...distance.map((_, i) => at(i, i)));
 }
 
-/** Some edges are free, as steps in time are; the same pair of vertices always has the same weight. */
+/** Some edges have weight 0, like time edges. The weight depends only on the two vertices. */
 const counts = (from: number, to: number): boolean => (from + 2 * to) % 3 !== 0;
 
 it("finds a shortest cycle exactly when there is one", () => {
@@ -41,7 +41,7 @@ it("finds a shortest cycle exactly when there is one", () => {
   );
 });
 
-it("orders an acyclic graph, and otherwise by number", () => {
+it("sorts an acyclic graph topologically, breaking ties by number", () => {
   fc.assert(
     fc.property(edges, (list) => {
       const forward = list.filter(([from, to]) => from % 3 < to % 3);

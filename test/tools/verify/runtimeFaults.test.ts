@@ -1,6 +1,7 @@
-/** What a runtime could do wrong under the faults that it is there for, and the rewrite is right. The judge notices. */
+/** The verifier catches bugs in the runtime's fault handling, even when the rewrite is correct. */
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
-import type { Flaws } from "../../../tools/simulator/index.ts";
+import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
+import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { bank, relayed } from "../../fixtures/verify/bank.ts";
 import { counters, countersByName } from "../../fixtures/verify/counters.ts";
@@ -13,12 +14,12 @@ import { replica } from "../../fixtures/verify/replica.ts";
 import { boxesByBox, vault } from "../../fixtures/verify/vault.ts";
 import { voter, votersByQuestion } from "../../fixtures/verify/voter.ts";
 
-interface Wrong {
-  readonly what: string;
-  readonly flaws: Flaws;
+interface UnsafeCase {
+  readonly title: string;
+  readonly interceptor: InterceptorFactory;
   readonly systems: readonly (readonly [SystemDefinition, RewrittenSystem | undefined])[];
-  /** One of these is said. */
-  readonly said: RegExp;
+  /** Matches the expected report. */
+  readonly report: RegExp;
 }
 
 const inVault = [vault, boxesByBox] as const;
@@ -27,70 +28,70 @@ const inLeases = [leases, leasesByLock] as const;
 const inCounters = [counters, countersByName] as const;
 const inKeeper = [durableKeeper, slotsOnDisk] as const;
 
-const wrong: readonly Wrong[] = [
+const wrong: readonly UnsafeCase[] = [
   {
-    what: "a reader of logs that trusts a torn record",
-    flaws: { trustsTornRecords: true },
+    title: "a log reader that trusts a torn record",
+    interceptor: mutants.trustsTornRecords,
     systems: [inVault, [vault, undefined], inVoter, inLeases, inCounters, inKeeper],
-    said: /lost wake-up|replay mismatch|durability|cycle/,
+    report: /lost wake-up|replay mismatch|durability|cycle/,
   },
   {
-    what: "messages that leave before the sync, where the disk is slow",
-    flaws: { hastyWhenSlow: true },
+    title: "messages that are released before a slow sync",
+    interceptor: mutants.sendsBeforeSlowSync,
     systems: [inVault, inVoter],
-    said: /left before what|had already left/,
+    report: /released a message before|had already been sent/,
   },
   {
-    what: "channels that give up",
-    flaws: { neverResends: true },
+    title: "channels that never retransmit",
+    interceptor: mutants.neverRetransmits,
     systems: [
       [petition, countedInSets],
       [bank, relayed],
       [registry, keptOnShelves],
     ],
-    said: /the rewritten system never did|has stored nothing/,
+    report: /the rewritten system never did|has stored nothing/,
   },
   {
-    what: "messages that are delivered twice",
-    flaws: { repeatsMessages: true },
+    title: "messages that are delivered twice",
+    interceptor: mutants.duplicatesMessages,
     systems: [[lockServer, locksByLock], inVault, inCounters],
-    said: /once, and it was delivered twice/,
+    report: /once, and it was delivered twice/,
   },
   {
-    what: "messages that overtake each other where that matters",
-    flaws: { overtakes: true },
+    title: "reordered FIFO messages",
+    interceptor: mutants.reordersFifoMessages,
     systems: [[replica, undefined]],
-    said: /cycle/,
+    report: /cycle/,
   },
   {
-    what: "timers that survive a crash",
-    flaws: { keepsTimers: true },
+    title: "timers that survive a crash",
+    interceptor: mutants.keepsTimers,
     systems: [inLeases, [leases, undefined]],
-    said: /the original reads not set/,
+    report: /the original reads not set/,
   },
   {
-    what: "recovery that is done twice",
-    flaws: { startsTwice: true },
+    title: "recovery that runs twice",
+    interceptor: mutants.startsTwice,
     systems: [inVault, inVoter],
-    said: /as it came back and sent something else/,
+    report: /during recovery and sent something else/,
   },
   {
-    what: "recovery that is not done",
-    flaws: { recoversNothing: true },
+    title: "recovery that is skipped",
+    interceptor: mutants.skipsRecovery,
     systems: [inVault, inVoter, inLeases],
-    said: /has never run/,
+    report: /has never run/,
   },
   {
-    what: "partitions that come back with each other's logs",
-    flaws: { swapsLogs: true },
+    title: "partitions that restart with each other's logs",
+    interceptor: mutants.swapsLogs,
     systems: [inVault, inKeeper],
-    said: /replay mismatch|lost wake-up|cycle|durability/,
+    report: /replay mismatch|lost wake-up|cycle|durability/,
   },
   {
-    what: "a disk that loses what it said was stable",
-    flaws: { losesStable: true },
+    title: "a disk that loses synced data",
+    interceptor: mutants.losesStableRecord,
     systems: [[vault, undefined], inCounters, [archive, notedWhenKept]],
-    said: /lost wake-up|replay mismatch|durability/,
+    report: /lost wake-up|replay mismatch|durability/,
   },
 ];
 
@@ -99,18 +100,18 @@ function print({ verdict, violations, coverage }: Verification): string {
   return [verdict, ...found, JSON.stringify(coverage)].join("\n");
 }
 
-describe.each(wrong)("$what", ({ flaws, systems, said }) => {
+describe.each(wrong)("$title", ({ interceptor, systems, report }) => {
   it.each(systems.map(([system, rewritten]) => [system.name, system, rewritten] as const))(
     "in %s",
     (_name, system, rewritten) => {
-      const text = print(verifySystem({ system, rewritten, flaws, clients: 3, seeds: 300, faults: true }));
+      const text = print(verifySystem({ system, rewritten, interceptor, clients: 3, seeds: 300, faults: true }));
       expect(text).toMatch(/^counterexample/);
-      expect(text).toMatch(said);
+      expect(text).toMatch(report);
     },
   );
 });
 
-it("faults of all kinds happen, and what is right stays right", () => {
+it("injects every kind of fault and still accepts a correct rewrite", () => {
   const result = verifySystem({ system: vault, rewritten: boxesByBox, clients: 3, seeds: 200, faults: true });
   expect(print(result)).toMatch(/^refines/);
   const { crashes, losses, tornWrites, slowSyncs, networkPartitions: partitions, omissions } = result.coverage;

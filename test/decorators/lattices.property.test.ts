@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../decorators/index.ts";
 import { compareOrdered, type Ordered } from "../../decorators/maxReg.ts";
-import { contentsOf, latticeSteps, Ledger, take, type Step } from "../support/latticeSteps.ts";
+import { contentsOf, latticeSteps, Ledger, applyStep, type Step } from "../support/latticeSteps.ts";
 
 function ledgerAfter(steps: readonly Step[]): Ledger {
   const ledger = new Ledger();
-  for (const step of steps) take(ledger, step);
+  for (const step of steps) applyStep(ledger, step);
   return ledger;
 }
 
@@ -59,7 +59,7 @@ describe("merging", () => {
       fc.property(ledgers, ledgers, latticeSteps, (a, b, later) => {
         const before = contentsOf(a);
         const both = joined(a, b);
-        for (const step of later) take(both, step);
+        for (const step of later) applyStep(both, step);
         expect(contentsOf(a)).toEqual(before);
       }),
     );

@@ -21,7 +21,7 @@ import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { verifySystem, type Coverage, type Verification } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
-import { answersByPartitions, type AnswersByPartitions } from "../support/answersByPartitions.ts";
+import { answersByPartitions, type AnswersByPartitions } from "../verdicts/answersByPartitions.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { printPlan, type FuzzedPlan } from "./plans.ts";
 import { printProtocol } from "./printProtocol.ts";

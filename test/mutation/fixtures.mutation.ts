@@ -1,6 +1,6 @@
 /** The static judge over all fixtures: what kills most mutants of the analysis and of the rules. */
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
-import { surprises } from "../support/surprises.ts";
+import { findMismatches } from "../support/expectedDiagnostics.ts";
 import type { Made } from "./differences.ts";
 import { injected } from "./injected.ts";
 
@@ -11,6 +11,6 @@ it.each(judges)("%s", (name, { protocol, plans, expected }) => {
   const apply = (): Made => applyPlans({ ...protocol }, plans);
   const applied = apply();
   const errors = applied.diagnostics.filter(({ severity }) => severity === "error");
-  expect(surprises({ protocol, errors }, expected)).toEqual([]);
+  expect(findMismatches({ protocol, errors }, expected)).toEqual([]);
   injected.judged({ name, protocol, made: applied, apply });
 });

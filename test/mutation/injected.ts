@@ -1,5 +1,5 @@
 /** What the tests of mutants are given by whoever loads them, see `loadTests`. */
-import type { Read } from "../support/readSource.ts";
+import type { SourceModel } from "../support/readSource.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import type { Made } from "./differences.ts";
 import type { Recordings } from "./recordings.ts";
@@ -16,7 +16,7 @@ export interface Judged {
 export interface Injected {
   readonly recordings: Recordings;
   /** Reads the protocol in a unit test. */
-  readonly readSource: (source: string, plan: string | undefined) => Read;
+  readonly readSource: (source: string, plan: string | undefined) => SourceModel;
   /** Is told of each fixture that is judged as it should be, to see what else a mutant has changed. */
   readonly judged: (fixture: Judged) => void;
   /** Is told of the values of expressions that are mutated, and gives them back; see `watchValues`. */

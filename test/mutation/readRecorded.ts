@@ -1,8 +1,8 @@
 /** Takes the place of `readSource` in unit tests while mutants are judged. */
-import type { Read } from "../support/readSource.ts";
+import type { SourceModel } from "../support/readSource.ts";
 import { injected } from "./injected.ts";
 
-export function readSource(source: string, plan?: string): Read {
+export function readSource(source: string, plan?: string): SourceModel {
   const { protocol, plans } = injected.readSource(source, plan);
   // What is known of a protocol is kept with it: a copy has nothing of the last mutant.
   return { protocol: { ...protocol }, plans };

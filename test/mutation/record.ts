@@ -11,15 +11,14 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclara
 import { validateLanguage } from "../../plugin/frontend/validate/validateLanguage.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
-import { catalog } from "../../plugin/diagnostics/catalog.ts";
-import type { DiagnosticEntry } from "../../plugin/diagnostics/catalog.ts";
-import { TERMINAL, type ExampleFiles } from "../../plugin/diagnostics/examples/example.ts";
+import { catalog, isCode } from "../../plugin/diagnostics/catalog.ts";
+import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { readRefusedSamples } from "../samples/refused/refusedSamples.ts";
 import { SAMPLES } from "../samples/sampleNames.ts";
 import { readFixtures, type Fixture as Folder } from "../support/fixtures.ts";
-import { readSource, type Read } from "../support/readSource.ts";
-import { surprises } from "../support/surprises.ts";
+import { readSource, type SourceModel } from "../support/readSource.ts";
+import { findMismatches } from "../support/expectedDiagnostics.ts";
 import { bundleTests, testFiles } from "./loadTests.ts";
 import { sourceKey, type Example, type Fixture, type Recordings, type Sample } from "./recordings.ts";
 
@@ -39,7 +38,7 @@ export async function record(known: Recordings | undefined, tell: (line: string)
   const tests = testFiles()
     .map((file) => readFileSync(file, "utf8"))
     .join("\n");
-  const before = { fixtures, examples, samples, sources: known?.sources ?? new Map<string, Read>(), tests };
+  const before = { fixtures, examples, samples, sources: known?.sources ?? new Map<string, SourceModel>(), tests };
   const sources = known?.tests === tests ? known.sources : await recordSources(before);
   tell(`${String(samples.size)} samples and ${String(sources.size)} protocols of unit tests as well.`);
   return { fixtures, examples, samples, sources, tests };
@@ -56,26 +55,21 @@ function recordFixture({ name, files, expectation }: Folder, known: Recordings |
   const before = [...validateLanguage(open), ...diagnostics].filter(isError);
   const expected = expectation.kind === "accepted" ? [] : expectation.diagnostics;
   const errors = applyPlans(protocol, plans).diagnostics.filter(isError);
-  const judges = before.length === 0 && surprises({ protocol, errors }, expected).length === 0;
+  const judges = before.length === 0 && findMismatches({ protocol, errors }, expected).length === 0;
   return { text, protocol, plans, expected, judges };
 }
 
 /** Several have one right side: it is taken once. */
 function recordExamples(known: Recordings | undefined): ReadonlyMap<string, Example> {
-  const entries: readonly (readonly [string, DiagnosticEntry])[] = Object.entries(catalog);
-  const sides = entries.flatMap(([code, { example }]) => [
-    [`${code}, right`, example.right] as const,
-    [`${code}, wrong`, example.wrong] as const,
-  ]);
-  const names = new Map(sides.map(([name, files]) => [JSON.stringify(files), { name, files }]));
-  return new Map(
-    [...names]
-      .filter(([, { files }]) => files[TERMINAL] === undefined)
-      .map(([text, { name, files }]) => [name, recordExample(text, files, known?.examples.get(name))]),
-  );
+  const sides = Object.keys(catalog).filter(isCode).flatMap((code) => {
+    const { right, wrong } = readPage(code);
+    return [{ name: `${code}, right`, ...right }, { name: `${code}, wrong`, ...wrong }];
+  });
+  const byText = new Map(sides.filter(({ command }) => command === undefined).map((side) => [JSON.stringify(side.files), side]));
+  return new Map([...byText].map(([text, { name, files }]) => [name, recordExample(text, files, known?.examples.get(name))]));
 }
 
-function recordExample(text: string, files: ExampleFiles, same: Example | undefined): Example {
+function recordExample(text: string, files: Readonly<Record<string, string>>, same: Example | undefined): Example {
   if (same?.text === text) return same;
   const open = openInMemory(files);
   const protocol = readProtocol(open);
@@ -100,8 +94,8 @@ function recordSample(name: string): Sample {
 }
 
 /** What unit tests read is known when they have run. */
-async function recordSources(recordings: Recordings): Promise<ReadonlyMap<string, Read>> {
-  const sources = new Map<string, Read>();
+async function recordSources(recordings: Recordings): Promise<ReadonlyMap<string, SourceModel>> {
+  const sources = new Map<string, SourceModel>();
   const evaluate = await bundleTests();
   const tests = evaluate({
     recordings,

@@ -8,10 +8,10 @@ import { dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
-import type { Read } from "../support/readSource.ts";
-import type { ExpectedDiagnostic } from "../support/surprises.ts";
+import type { SourceModel } from "../support/readSource.ts";
+import type { ExpectedDiagnostic } from "../support/expectedDiagnostics.ts";
 
-export interface Fixture extends Read {
+export interface Fixture extends SourceModel {
   /** What was read. */
   readonly text: string;
   /** Of the rules; none when it is to be accepted. */
@@ -21,14 +21,14 @@ export interface Fixture extends Read {
 }
 
 /** One side of the example of a diagnostic. */
-export interface Example extends Read {
+export interface Example extends SourceModel {
   /** What was read. */
   readonly text: string;
   /** The rules' diagnostics, as the pages have them; undefined: somebody else had something to say before. */
   readonly diagnostics: readonly Diagnostic[] | undefined;
 }
 
-export interface Sample extends Read {
+export interface Sample extends SourceModel {
   readonly folder: string;
   /** Digest of the types of all messages, which only TypeScript can tell. */
   readonly messages: string;
@@ -42,7 +42,7 @@ export interface Recordings {
   readonly examples: ReadonlyMap<string, Example>;
   readonly samples: ReadonlyMap<string, Sample>;
   /** In unit tests, by `sourceKey`. */
-  readonly sources: ReadonlyMap<string, Read>;
+  readonly sources: ReadonlyMap<string, SourceModel>;
   /** The unit tests that these are from. */
   readonly tests: string;
 }
@@ -59,7 +59,7 @@ export function writeRecordings({ fixtures, samples, sources, tests, examples }:
   writeFileSync(FILE, serialize([pack(fixtures), pack(samples), pack(sources), tests, pack(examples)]));
 }
 
-/** @throws Error when nobody has written them: `npm run mutate` does. */
+/** @throws Error when nobody has written them: `npm run test:long -- mutation` does. */
 export function readRecordings(): Recordings {
   const [fixtures, samples, sources, tests, examples = new Map()] = deserialize(readFileSync(FILE)) as readonly [
     Packed,

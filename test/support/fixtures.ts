@@ -6,7 +6,7 @@
  *     // expect: accepted
  *
  *     // expect: refused RVN301 at "this.seq++"     (one such line for each diagnostic that is an error, no others)
- *     // class: the reason why it is wrong, if it is one of REFUSED_FOR
+ *     // class: the reason why it is wrong, if it is one of REFUSAL_CLASSES
  *     // not shown: why no schedule gives the forced rewrite away, or why it cannot be built
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -19,15 +19,15 @@ import type { Protocol } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
-import type { ExpectedDiagnostic } from "./surprises.ts";
+import type { ExpectedDiagnostic } from "./expectedDiagnostics.ts";
 import { fixtureFolder, fixtureNames } from "fixtureFolders.ts";
 
 const PLAN = "riven.plan.ts";
 
-export { describeDiagnostic, surprises } from "./surprises.ts";
+export { describeDiagnostic, findMismatches } from "./expectedDiagnostics.ts";
 
 /** Why rewrites that look fine are wrong; there are several protocols for each. */
-export const REFUSED_FOR = [
+export const REFUSAL_CLASSES = [
   "state without a key",
   "key of another message",
   "two keys in one handler",
@@ -51,7 +51,7 @@ export const REFUSED_FOR = [
   "garbage collection",
 ] as const;
 
-type Reason = (typeof REFUSED_FOR)[number];
+type Reason = (typeof REFUSAL_CLASSES)[number];
 
 export type Expectation =
   | { readonly kind: "accepted" }
@@ -106,15 +106,15 @@ function readExpectation(name: string, protocol: string): Expectation {
 }
 
 function readReason(name: string, text: string | undefined): Reason | undefined {
-  const reason = REFUSED_FOR.find((one) => one === text);
+  const reason = REFUSAL_CLASSES.find((one) => one === text);
   if (text !== undefined && reason === undefined) {
-    throw new Error(`${name}/protocol.ts names a class that is not in REFUSED_FOR: // class: ${text}`);
+    throw new Error(`${name}/protocol.ts names a class that is not in REFUSAL_CLASSES: // class: ${text}`);
   }
   return reason;
 }
 
 /** What the compiler makes of a fixture. */
-export interface Judged {
+export interface CheckedFixture {
   readonly protocol: Protocol;
   readonly errors: readonly Diagnostic[];
   readonly files: readonly EmittedFile[];
@@ -122,7 +122,7 @@ export interface Judged {
 }
 
 /** The first judge. `force`: what is refused is built all the same. */
-export function checkFixture({ files }: Pick<Fixture, "files">, force = false): Judged {
+export function checkFixture({ files }: Pick<Fixture, "files">, force = false): CheckedFixture {
   const sources = Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
   const {
     protocol,
@@ -136,14 +136,14 @@ export function checkFixture({ files }: Pick<Fixture, "files">, force = false): 
 /** Where rewritten systems are written while they are judged, so that they can be loaded; ignored by git. */
 const WORKSHOP = join(process.cwd(), "test/.tmp", `judges-${String(process.pid)}`);
 
-export function clearWorkshop(): void {
+export function removeScratchFolder(): void {
   rmSync(WORKSHOP, { recursive: true, force: true });
 }
 
 /** The second judge: runs what was emitted beside what was written. */
 export async function verifyFixture(
   fixture: Fixture,
-  judged: Judged,
+  judged: CheckedFixture,
   seeds: number,
   scheduler?: VerifyOptions["scheduler"],
 ): Promise<Verification> {
@@ -153,18 +153,18 @@ export async function verifyFixture(
 /** What was written, and what was made of it, to be run. */
 export async function loadBoth(
   fixture: Pick<Fixture, "name" | "files">,
-  judged: Pick<Judged, "files">,
+  judged: Pick<CheckedFixture, "files">,
 ): Promise<{ readonly system: SystemDefinition; readonly rewritten: RewrittenSystem }> {
-  const folder = writeToWorkshop(fixture, judged);
+  const folder = writeToScratchFolder(fixture, judged);
   const system = await load<SystemDefinition>(join(folder, "run.ts"));
   const rewritten = await load<RewrittenSystem>(join(folder, "rewritten/index.ts"));
   return { system, rewritten };
 }
 
 /** Writes a fixture and its output where they can be imported, and returns the folder. */
-export function writeToWorkshop(
+export function writeToScratchFolder(
   { name, files }: Pick<Fixture, "name" | "files">,
-  { files: emitted }: Pick<Judged, "files">,
+  { files: emitted }: Pick<CheckedFixture, "files">,
 ): string {
   const folder = join(WORKSHOP, name);
   rmSync(folder, { recursive: true, force: true });

@@ -5,18 +5,18 @@ import type { VerificationReport } from "../../tools/verify/worker/job.ts";
 import { verifyWithinBudget } from "../../tools/verify/worker/verifyWithinBudget.ts";
 import { workloadsOf, type Workload } from "../../tools/verify/index.ts";
 import type { RewrittenSystem } from "../../runtime/system/system.ts";
-import { writeToWorkshop, type Fixture, type Judged } from "./fixtures.ts";
+import { writeToScratchFolder, type Fixture, type CheckedFixture } from "./fixtures.ts";
 
 type Sources = Pick<Fixture, "name" | "files">;
 
 /** Loads the generated workloads of a compiled fixture, and its rewritten system. */
 export async function loadGenerated(
   fixture: Sources,
-  judged: Judged,
+  judged: CheckedFixture,
 ): Promise<{ readonly workloads: readonly Workload[]; readonly rewritten: RewrittenSystem }> {
   const { protocol, schema } = judged;
   if (schema === undefined) throw new Error(judged.errors.map(({ message }) => message).join("\n"));
-  const folder = writeToWorkshop(fixture, judged);
+  const folder = writeToScratchFolder(fixture, judged);
   const files = [...new Set(protocol.roles.map(({ file }) => file))];
   const modules = await Promise.all(files.map((file) => import(join(folder, file)) as Promise<object>));
   const output = (await import(join(folder, "rewritten/index.ts"))) as { readonly default: RewrittenSystem };
@@ -28,7 +28,7 @@ export async function loadGenerated(
 
 export async function verifyGenerated(
   fixture: Sources,
-  judged: Judged,
+  judged: CheckedFixture,
   budget: number,
 ): Promise<Omit<VerificationReport, "inputs">> {
   const { workloads, rewritten } = await loadGenerated(fixture, judged);

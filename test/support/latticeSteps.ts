@@ -26,7 +26,7 @@ export const latticeSteps = fc.array(step, { maxLength: 12 });
 export const latticeActivations = fc.array(fc.record({ steps: latticeSteps, fails: fc.boolean() }), { maxLength: 8 });
 
 /** Everything but `fired` only grows, in any order. */
-export function take(ledger: Ledger, [operation, key, other, amount]: Step): void {
+export function applyStep(ledger: Ledger, [operation, key, other, amount]: Step): void {
   switch (operation) {
     case "seen":
       ledger.seen.add(key);

@@ -7,7 +7,7 @@ import type { Aspect, Cell, Term } from "../../plugin/model/term.ts";
 let places = 0;
 
 /** A place that no other value has. */
-export function somewhere(): Span {
+export function freshSpan(): Span {
   places += 1;
   const start = places * 10;
   return { file: "protocol.ts", start, end: start + 9, line: places, column: 1, endLine: places, endColumn: 10 };
@@ -24,7 +24,7 @@ export function cell(field: string, keys: readonly Term[], aspect: Aspect = "val
 }
 
 export function read(field: string, ...keys: readonly Term[]): Access {
-  return { cell: cell(field, keys), span: somewhere() };
+  return { cell: cell(field, keys), span: freshSpan() };
 }
 
 export interface Write {
@@ -42,7 +42,7 @@ export interface HandlerSketch {
   /** Columns of the message, all of them required strings unless given whole. */
   readonly columns?: readonly (string | Column)[];
   readonly trigger?: HandlerTrigger;
-  readonly notUnderstood?: string;
+  readonly opaque?: string;
 }
 
 export function handler(name: string, sketch: HandlerSketch): Handler {
@@ -55,19 +55,19 @@ export function handler(name: string, sketch: HandlerSketch): Handler {
     role: "Node",
     name,
     trigger,
-    span: somewhere(),
-    nameSpan: somewhere(),
-    payload: isMessage ? { name: "m", type: "Message", span: somewhere(), columns } : undefined,
-    from: isMessage ? { name: "from", type: "Ref<Client>", span: somewhere(), roles: ["Client"] } : undefined,
+    span: freshSpan(),
+    nameSpan: freshSpan(),
+    payload: isMessage ? { name: "m", type: "Message", span: freshSpan(), columns } : undefined,
+    from: isMessage ? { name: "from", type: "Ref<Client>", span: freshSpan(), roles: ["Client"] } : undefined,
     body: body(sketch),
   };
 }
 
-function body({ reads = [], writes = [], notUnderstood }: HandlerSketch): HandlerBody {
+function body({ reads = [], writes = [], opaque }: HandlerSketch): HandlerBody {
   const effects = writes.map(({ operation, cell: written }, id): Effect => ({
     kind: "write",
     id,
-    span: somewhere(),
+    span: freshSpan(),
     guard: [],
     reads: [],
     operation,
@@ -77,7 +77,7 @@ function body({ reads = [], writes = [], notUnderstood }: HandlerSketch): Handle
   return {
     effects,
     reads,
-    opaque: notUnderstood === undefined ? [] : [{ why: notUnderstood, span: somewhere() }],
+    opaque: opaque === undefined ? [] : [{ why: opaque, span: freshSpan() }],
     throws: [],
     root: region(
       "block",
@@ -90,7 +90,7 @@ function body({ reads = [], writes = [], notUnderstood }: HandlerSketch): Handle
 export function region(kind: Region["kind"], effects: readonly number[], more: Partial<Region> = {}): Region {
   return {
     kind,
-    span: somewhere(),
+    span: freshSpan(),
     helper: undefined,
     effects,
     children: [],
@@ -119,8 +119,8 @@ export function mapField(name: string, depth: number): Field {
     durable: false,
     initial: { kind: "record", spreads: [], fields: {} },
     type,
-    span: somewhere(),
-    nameSpan: somewhere(),
+    span: freshSpan(),
+    nameSpan: freshSpan(),
   };
 }
 
@@ -130,8 +130,8 @@ export function role(fields: readonly Field[], handlers: readonly Handler[]): Ro
     external: false,
     exported: true,
     file: "protocol.ts",
-    span: somewhere(),
-    nameSpan: somewhere(),
+    span: freshSpan(),
+    nameSpan: freshSpan(),
     fields,
     handlers,
     members: [],

@@ -3,19 +3,19 @@ import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../../plugin/model/component.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../plugin/model/protocol.ts";
 import { applyPlans, type ApplyOptions } from "../../plugin/planner/applyPlans.ts";
-import { readSource, type Read } from "./readSource.ts";
+import { readSource, type SourceModel } from "./readSource.ts";
 import { textAt } from "./textAt.ts";
 
 export { textAt } from "./textAt.ts";
 
-export { readSource, type Read } from "./readSource.ts";
+export { readSource, type SourceModel } from "./readSource.ts";
 
-export interface Applied extends Read {
+export interface PlannedModel extends SourceModel {
   readonly rewrite: Rewrite;
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export function applySource(source: string, plan: string, options: ApplyOptions = {}): Applied {
+export function applySource(source: string, plan: string, options: ApplyOptions = {}): PlannedModel {
   const read = readSource(source, plan);
   return { ...read, ...applyPlans(read.protocol, read.plans, options) };
 }

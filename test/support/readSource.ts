@@ -8,13 +8,13 @@ import type { RequestedPlan } from "../../plugin/model/requestedPlan.ts";
 
 const IMPORTS = `import { After, Durable, Every, Fifo, Invariant, On, OnRecover, OnStart, Role, journal, peer, peers, pure, self, timers, type Ref } from "riven";\n`;
 
-export interface Read {
+export interface SourceModel {
   readonly protocol: Protocol;
   readonly plans: readonly RequestedPlan[];
 }
 
 /** Reads the classes of a protocol; the imports from "riven" are added. `plan` is the array of a plan file. */
-export function readSource(source: string, plan?: string): Read {
+export function readSource(source: string, plan?: string): SourceModel {
   const imported = [...source.matchAll(/export (?:abstract )?class (\w+)/g)].map(([, name]) => name).join(", ");
   const open = openInMemory({
     "protocol.ts": `${IMPORTS}${source}`,

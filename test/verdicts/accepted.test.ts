@@ -2,10 +2,10 @@
  * Right rewrites: the rules accept them, TypeScript accepts what is emitted, no schedule tells it from the original, and clients are told
  * the same by one, two and three partitions.
  */
-import { answersByPartitions } from "../support/answersByPartitions.ts";
+import { answersByPartitions } from "./answersByPartitions.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
 import {
-  clearWorkshop,
+  removeScratchFolder,
   describeDiagnostic,
   verifyFixture,
   checkFixture,
@@ -25,7 +25,7 @@ const accepted = readFixtures().filter(({ expectation }) => expectation.kind ===
 const DETERMINED = 0.9;
 let determined = 0;
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 it.each(accepted.map((fixture) => [fixture.name, fixture] as const))("%s", async (_name, fixture) => {
   const judged = checkFixture(fixture);

@@ -1,7 +1,7 @@
 /**
  * The third judge, for longer than a test may take: exact containment of the fixtures, accepted and forced ones.
  *
- *     npm run verify:exact -- --only '^locks' --seconds 20 --clients 2 --operations 3 --crashes 1
+ *     npm run test:long -- exact --only '^locks' --seconds 20 --clients 2 --operations 3 --crashes 1
  *
  * Prints what it decides, and what it needed; `--show` prints counterexamples as well. Ends with exit code 1 when an accepted
  * fixture, or one that is said not to show that it is wrong, has a counterexample.
@@ -9,7 +9,7 @@
 import { parseArgs } from "node:util";
 import type { ContainmentCounterexample } from "../../tools/verify/exhaustive/containmentVerdict.ts";
 import { verifyExactly, type ExactVerification } from "../../tools/verify/exhaustive/verifyExactly.ts";
-import { clearWorkshop, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
+import { removeScratchFolder, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
 
 const { values } = parseArgs({
   options: {
@@ -17,7 +17,7 @@ const { values } = parseArgs({
     kind: { type: "string", multiple: true, default: ["accepted", "refused", "not shown"] },
     clients: { type: "string", default: "2" },
     operations: { type: "string", default: "2" },
-    spreads: { type: "string", default: "3" },
+    salts: { type: "string", default: "3" },
     crashes: { type: "string", default: "0" },
     seconds: { type: "string", default: "10" },
     show: { type: "boolean", default: false },
@@ -38,7 +38,7 @@ for (const fixture of readFixtures()) {
   tally.set(`${kind}: ${verdict}`, (tally.get(`${kind}: ${verdict}`) ?? 0) + 1);
   if (verdict === "counterexample" && kind !== "refused") process.exitCode = 1;
 }
-clearWorkshop();
+removeScratchFolder();
 process.stdout.write([...tally].map(([what, count]) => `${what}: ${count}\n`).join(""));
 
 function kindOf({ expectation }: Fixture): Kind {
@@ -54,7 +54,7 @@ async function judge(fixture: Fixture, kind: Kind): Promise<{ readonly verdict: 
       ...(await loadBoth(fixture, judged)),
       clients: Number(values.clients),
       operations: Number(values.operations),
-      salts: Number(values.spreads),
+      salts: Number(values.salts),
       crashes: Number(values.crashes),
       bounds: { milliseconds: 1000 * Number(values.seconds) },
     });
@@ -74,7 +74,7 @@ function tell({ checks }: ExactVerification): string {
   const { pairs, subsumed, rewrittenStates, originalStates, sets, largestSet, depth } = coverage;
   return [
     `${complete.length} of ${checks.length} complete`,
-    `${configuration.clients} x ${configuration.operations} spread ${configuration.salt}`,
+    `${configuration.clients} x ${configuration.operations} salt ${configuration.salt}`,
     `${pairs} pairs (${subsumed} subsumed)`,
     `${rewrittenStates} and ${originalStates} states`,
     `${sets} sets up to ${largestSet}`,

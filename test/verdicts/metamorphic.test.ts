@@ -1,7 +1,7 @@
 /** What must not make a difference: to build again, and a plan that asks for nothing. */
 import { deploy } from "../../runtime/system/deployment.ts";
 import { randomScheduler, simulate } from "../../tools/simulator/index.ts";
-import { clearWorkshop, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
+import { removeScratchFolder, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
 
 /** One fixture in so many: both judges look at all of them elsewhere. */
 const SHARE = 60;
@@ -12,7 +12,7 @@ const chosen = readFixtures()
   .filter((_, index) => index % SHARE === 0)
   .map((fixture) => [fixture.name, fixture] as const);
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 it.each(chosen)("%s: two builds are the same, byte by byte", (_, fixture) => {
   const { files } = checkFixture(fixture);

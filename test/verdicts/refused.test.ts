@@ -1,12 +1,12 @@
 /** Wrong rewrites: the rules refuse them at the right place, and the verifier shows what would have gone wrong. */
-import { changedInEditors } from "../support/inEditors.ts";
+import { findAlteredByLsp } from "./lspConversion.ts";
 import {
-  clearWorkshop,
+  removeScratchFolder,
   verifyFixture,
   checkFixture,
   printVerification,
   readFixtures,
-  surprises,
+  findMismatches,
   type Expectation,
   type Fixture,
 } from "../support/fixtures.ts";
@@ -21,12 +21,12 @@ const refused = readFixtures().flatMap((fixture) =>
   fixture.expectation.kind === "refused" ? [[fixture.name, fixture, fixture.expectation] as const] : [],
 );
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 it.each(refused)("%s", async (_name, fixture, expectation) => {
   const judged = checkFixture(fixture);
-  expect(surprises(judged, expectation.diagnostics)).toEqual([]);
-  expect(changedInEditors(judged.errors, fixture.files)).toEqual([]);
+  expect(findMismatches(judged, expectation.diagnostics)).toEqual([]);
+  expect(findAlteredByLsp(judged.errors, fixture.files)).toEqual([]);
   const verdict = await verdictWhenForced(fixture, expectation);
   if (expectation.notShown === undefined) expect(verdict).toMatch(/^counterexample/);
   else expect(verdict).toMatch(/^(refines|nothing exercised|cannot be built)/);

@@ -5,7 +5,7 @@ import { MOST_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import {
-  clearWorkshop,
+  removeScratchFolder,
   verifyFixture,
   checkFixture,
   printVerification,
@@ -17,7 +17,7 @@ const SEEDS = 40;
 /** Until voters have broken their promise. */
 const SEEDS_UNTIL_BROKEN = 150;
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 function sourcesOf({ files }: Pick<Fixture, "files">): Fixture["files"] {
   return Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
@@ -194,7 +194,7 @@ describe("a promise", () => {
   it("is left to the author, and tested by the verifier", async () => {
     const fix = diagnosticsOf(fixture)
       .flatMap(({ fixes }) => fixes)
-      .find(({ promises }) => promises === true);
+      .find(({ addsAssumption }) => addsAssumption === true);
     expect(fix?.title).toBe("Promise that all messages with one `poll` have one `name`, if their senders agree on it");
     if (fix === undefined) return;
     const after = { ...fixed(fixture, fix), name: "promised" };

@@ -1,7 +1,7 @@
 /** A role with a decorator from outside Riven is never rewritten, and no emitted code loses such a decorator. */
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
-import { describeDiagnostic } from "../../support/surprises.ts";
+import { describeDiagnostic } from "../../support/expectedDiagnostics.ts";
 
 const PARTITIONED = '{ main: { by: "id", into: 2 } }';
 

@@ -5,7 +5,7 @@ import {
   componentOf,
   printDiagnostic,
   textAt,
-  type Applied,
+  type PlannedModel,
 } from "../../support/protocolInMemory.ts";
 
 const store = (body: string): string => `
@@ -34,15 +34,15 @@ const PUT = `@On() put(m: { id: string; other: string }, from: Ref<Client>): voi
   }
   @After("tick") tick(): void {}`;
 
-function partitioned(body: string, by = '"id"'): Applied {
+function partitioned(body: string, by = '"id"'): PlannedModel {
   return applySource(store(`${PUT}\n${body}`), `plan(Store, { main: { by: ${by}, into: 3 } })`);
 }
 
-function decoupled(body: string, moves: readonly string[]): Applied {
+function decoupled(body: string, moves: readonly string[]): PlannedModel {
   return applySource(store(body), `plan(Store, { part: { moves: ${JSON.stringify(moves)} } })`);
 }
 
-function refused(applied: Applied): readonly string[] {
+function refused(applied: PlannedModel): readonly string[] {
   for (const diagnostic of applied.diagnostics) {
     expect(printDiagnostic(applied.protocol, diagnostic)).not.toMatch(/undefined|\[object/);
     expect(diagnostic.scenario.length).toBeGreaterThan(0);
@@ -149,7 +149,7 @@ describe("a durable field in a component of its own", () => {
   const GET = `@On() get(m: { id: string }, from: Ref<Client>): void { from.ok({ id: this.marks.get(m.id) ?? "" }); }`;
   const KEEP = `@On() keep(m: { id: string }): void { this.kept.set(m.id, { client: "", tries: 0 }); }`;
   const ASK = `@On() ask(m: { id: string }, from: Ref<Client>): void { this.asked += 1; from.count({ n: this.seen }); }`;
-  const applied = (body: string, plan: string): Applied =>
+  const applied = (body: string, plan: string): PlannedModel =>
     applySource(
       store(`${body} @After("due") due(): void {} @After("tick") tick(): void {}`).replace(
         "private readonly clients",

@@ -5,7 +5,7 @@ import { DurableState } from "../../../runtime/durability/durableState.ts";
 import { FieldDependencies } from "../../../runtime/state/fieldDependencies.ts";
 import { createMembrane } from "../../../runtime/host/createMembrane.ts";
 import type { Membrane } from "../../../runtime/state/membrane.ts";
-import { contentsOf, latticeActivations, Ledger, take } from "../../support/latticeSteps.ts";
+import { contentsOf, latticeActivations, Ledger, applyStep } from "../../support/latticeSteps.ts";
 
 const NAMES = Object.keys(new Ledger()) as readonly (keyof Ledger)[];
 
@@ -20,12 +20,12 @@ describe("the state of lattices", () => {
         const plain = new Ledger();
         for (const { steps, fails } of activations) {
           membrane.begin();
-          for (const step of steps) take(view, step);
+          for (const step of steps) applyStep(view, step);
           if (fails) {
             membrane.rollback();
           } else {
             membrane.commit();
-            for (const step of steps) take(plain, step);
+            for (const step of steps) applyStep(plain, step);
           }
           expect(contentsOf(view)).toEqual(contentsOf(plain));
           expect(view.fired).toBe(plain.fired);
@@ -42,7 +42,7 @@ describe("the state of lattices", () => {
         const plain = new Ledger();
         for (const [index, { steps, fails }] of activations.entries()) {
           life.membrane.begin();
-          for (const step of steps) take(life.membrane.view as Ledger, step);
+          for (const step of steps) applyStep(life.membrane.view as Ledger, step);
           if (fails) {
             life.membrane.rollback();
           } else {
@@ -50,7 +50,7 @@ describe("the state of lattices", () => {
             const record = life.state.encodeChanges([]);
             life.membrane.commit();
             if (record !== undefined) life.log.push(record);
-            for (const step of steps) take(plain, step);
+            for (const step of steps) applyStep(plain, step);
           }
           if (after[index] === "snapshot") life.log.splice(0, life.log.length, life.state.encodeSnapshot());
           if (after[index] === "crash") life = begin(life.log);

@@ -2,11 +2,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
-  clearWorkshop,
+  removeScratchFolder,
   verifyFixture,
   checkFixture,
   printVerification,
-  surprises,
+  findMismatches,
   type Fixture,
 } from "../../support/fixtures.ts";
 import { readRefusedSamples } from "./refusedSamples.ts";
@@ -15,11 +15,11 @@ const SEEDS = 300;
 
 const refused = readRefusedSamples().map((fixture) => [fixture.folder, fixture] as const);
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 describe.each(refused)("samples/%s", (folder, fixture) => {
   it("is refused there", () => {
-    expect(surprises(checkFixture(fixture), [fixture.diagnostic])).toEqual([]);
+    expect(findMismatches(checkFixture(fixture), [fixture.diagnostic])).toEqual([]);
   });
 
   it("is rightly refused", async () => {
@@ -54,6 +54,6 @@ it("lets items be counted apart, in any order, where nothing is removed by order
   expect(onlyAdds).not.toBe(files["protocol.ts"]);
   const fixture: Fixture = { ...removal, name: "only-additions", files: { ...files, "protocol.ts": onlyAdds } };
   const judged = checkFixture(fixture);
-  expect(surprises(judged, [])).toEqual([]);
+  expect(findMismatches(judged, [])).toEqual([]);
   expect(printVerification(await verifyFixture(fixture, judged, SEEDS))).toMatch(/^refines/);
 });

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Fixture } from "../../support/fixtures.ts";
-import type { ExpectedDiagnostic } from "../../support/surprises.ts";
+import type { ExpectedDiagnostic } from "../../support/expectedDiagnostics.ts";
 
 /** By folder: the code, and how the text at the diagnostic's place begins; nothing where the place is in the plan. */
 const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] } = {

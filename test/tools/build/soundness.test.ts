@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { buildBudget, verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";
-import { clearWorkshop, checkFixture } from "../../support/fixtures.ts";
+import { removeScratchFolder, checkFixture } from "../../support/fixtures.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
 const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
@@ -29,7 +29,7 @@ const ON_DISK = new Set([
   "key-salted-when-the-module-loads",
 ]);
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 async function errorsOf(name: string): Promise<readonly string[]> {
   const folder = join(FIXTURES, name);

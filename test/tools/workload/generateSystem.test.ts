@@ -4,7 +4,7 @@ import { findMismatch } from "../../../runtime/schema/findMismatch.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import type { ExternalEvent, RewrittenSystem } from "../../../runtime/system/system.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
-import { clearWorkshop, checkFixture } from "../../support/fixtures.ts";
+import { removeScratchFolder, checkFixture } from "../../support/fixtures.ts";
 
 const PROTOCOL = `
 import { Determines, On, peer, peers, Role, type Ref } from "riven";
@@ -80,7 +80,7 @@ beforeAll(async () => {
     );
   }
 });
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 function sent(workload: string, handler?: string): readonly ExternalEvent[] {
   const events = histories.get(workload)?.flat() ?? [];

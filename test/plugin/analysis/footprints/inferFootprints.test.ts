@@ -7,7 +7,7 @@ import {
 import type { Effect } from "../../../../plugin/model/effect.ts";
 import { printCell, type Term } from "../../../../plugin/model/term.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
-import { cell, column, handler, mapField, role, somewhere, write } from "../../../support/model.ts";
+import { cell, column, handler, mapField, role, freshSpan, write } from "../../../support/model.ts";
 
 const { protocol } = readSource(`
 @Role({ external: true }) export abstract class Client { abstract ok(m: { id: string }): void; }
@@ -34,13 +34,13 @@ const node = roleOf(protocol, "Node");
 
 describe("inferFootprints", () => {
   it("lists reads and writes, including those in helpers", () => {
-    const { accesses, uses, opaque: everything } = inferFootprint(node, handlerOf(node, "put"));
+    const { accesses, uses, opaque } = inferFootprint(node, handlerOf(node, "put"));
     expect(accesses.map(({ cell, write: operation }) => `${operation ?? "read"} ${printCell(cell)}`)).toEqual([
       "read has store[m.id]",
       "set store[m.id]",
     ]);
     expect(uses).toEqual(["store"]);
-    expect(everything).toEqual([]);
+    expect(opaque).toEqual([]);
   });
 
   it("counts configuration as used, but not as state", () => {
@@ -65,10 +65,10 @@ describe("inferFootprints", () => {
 
   it("treats an opaque role and a handler without a body as opaque", () => {
     const h = handler("h", {});
-    const opaque = { ...role([], [h]), opaque: [{ why: "a base class", span: somewhere() }] };
+    const opaque = { ...role([], [h]), opaque: [{ why: "a base class", span: freshSpan() }] };
     expect(inferFootprint(opaque, h).opaque).toMatchObject([{ why: "a base class" }]);
     const unseen = inferFootprint(role([mapField("f", 1)], []), { ...h, body: undefined });
-    expect(unseen).toMatchObject({ uses: ["f"], everything: [{}] });
+    expect(unseen).toMatchObject({ uses: ["f"], opaque: [{}] });
   });
 
   it("counts reads in an effect's terms that have no recorded access", () => {
@@ -80,9 +80,9 @@ describe("inferFootprints", () => {
   });
 
   const read: Term = { kind: "read", cell: cell("g", []) };
-  const base = { id: 0, span: somewhere(), reads: [] };
+  const base = { id: 0, span: freshSpan(), reads: [] };
   const append = { ...base, kind: "append", journal: "journal" } as const;
-  const condition = { term: read, negated: false, span: somewhere() };
+  const condition = { term: read, negated: false, span: freshSpan() };
 
   it.each<[what: string, effect: Effect]>([
     ["what is recorded", { ...append, guard: [], value: read }],
@@ -92,8 +92,8 @@ describe("inferFootprints", () => {
   });
 
   it("lists each read once", () => {
-    const access = { cell: cell("f", [column("id")]), span: somewhere() };
-    const h = handler("h", { reads: [access, { ...access }, { ...access, span: somewhere() }] });
+    const access = { cell: cell("f", [column("id")]), span: freshSpan() };
+    const h = handler("h", { reads: [access, { ...access }, { ...access, span: freshSpan() }] });
     expect(inferFootprint(role([mapField("f", 1)], [h]), h).accesses).toHaveLength(2);
   });
 

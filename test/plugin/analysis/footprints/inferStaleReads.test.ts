@@ -1,14 +1,14 @@
 import type { FlowEdge } from "../../../../plugin/analysis/footprints/inferMessageFlow.ts";
 import { findPath } from "../../../../plugin/analysis/footprints/inferStaleReads.ts";
-import { role, somewhere } from "../../../support/model.ts";
+import { role, freshSpan } from "../../../support/model.ts";
 
-/** `Node.ask -> Other.told` */
+/** Parses an edge such as `Node.ask -> Other.told`. */
 function edge(text: string): FlowEdge {
   const [from = [], to = []] = text.split(" -> ").map((end) => end.split("."));
   const [sender = "", handler = ""] = from;
   const [receiver = "", message = ""] = to;
   return {
-    from: { kind: "send", role: sender, handler, effect: 0, span: somewhere() },
+    from: { kind: "send", role: sender, handler, effect: 0, span: freshSpan() },
     to: { role: receiver, handler: message },
   };
 }
@@ -17,7 +17,7 @@ it.each<[what: string, edges: readonly string[], length: number | undefined]>([
   ["through another node", ["Node.ask -> Other.told", "Other.told -> Node.late"], 2],
   ["not from another role's handler of that name", ["Node.ask -> Sink.told", "Other.ask -> Node.late"], undefined],
   ["not to another role's handler of that name", ["Node.ask -> Other.late"], undefined],
-])("what `ask` sends leads to `late` %s", (_, edges, length) => {
+])("searches for a path from `ask` to `late`: %s", (_, edges, length) => {
   const flow = { edges: edges.map(edge), externals: [] };
   expect(findPath(flow, role([], []), [{ handler: "ask", effects: undefined }], ["late"])?.length).toBe(length);
 });

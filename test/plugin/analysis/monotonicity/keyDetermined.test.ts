@@ -2,7 +2,7 @@
 import { isOfKey } from "../../../../plugin/analysis/monotonicity/keyDetermined.ts";
 import type { Column } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
-import { cell, column, handler, sender, somewhere } from "../../../support/model.ts";
+import { cell, column, handler, sender, freshSpan } from "../../../support/model.ts";
 
 function part(path: string, more: Partial<Column> = {}): Column {
   return { path: path.split("."), type: "string", keyable: true, optional: false, ...more };
@@ -76,7 +76,7 @@ const DIFFERENT: typeof SAME = {
   "the key of a timer": [{ kind: "timerKey" }, column("id")],
   "the state": [entry, column("id")],
   "a function of more than the key": [call("pair", true, column("id"), column("region")), column("id")],
-  "a value that is not followed": [{ kind: "mixed", inputs: [], why: "", span: somewhere() }, column("id")],
+  "a value that is not followed": [{ kind: "mixed", inputs: [], why: "", span: freshSpan() }, column("id")],
   "what was forwarded": [call("the names that was forwarded", false, column("id")), column("id")],
 };
 

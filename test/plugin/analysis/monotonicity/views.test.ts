@@ -2,11 +2,11 @@
 import { viewHandler } from "../../../../plugin/analysis/monotonicity/views.ts";
 import type { Access } from "../../../../plugin/model/effect.ts";
 import type { Aspect, Cell } from "../../../../plugin/model/term.ts";
-import { cell, handler, somewhere } from "../../../support/model.ts";
+import { cell, handler, freshSpan } from "../../../support/model.ts";
 
 const seen = (field: string, aspect: Aspect, after: number): Access => ({
   cell: cell(field, [], aspect),
-  span: somewhere(),
+  span: freshSpan(),
   after,
 });
 

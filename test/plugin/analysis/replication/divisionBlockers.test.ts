@@ -1,10 +1,10 @@
 import type { Division } from "../../../../plugin/analysis/replication/divideState.ts";
 import { findStartingEntries, findDivisionBlockers } from "../../../../plugin/analysis/replication/divisionBlockers.ts";
 import type { Partitioning } from "../../../../plugin/model/component.ts";
-import { handlerOf, readSource, roleOf, type Read } from "../../../support/protocolInMemory.ts";
+import { handlerOf, readSource, roleOf, type SourceModel } from "../../../support/protocolInMemory.ts";
 
 /** `epoch` is copied, the rest is spread. */
-const store = (recovery: string): Read =>
+const store = (recovery: string): SourceModel =>
   readSource(`
 @Role({ external: true }) export abstract class Client { abstract told(m: { value: number }): void; }
 
@@ -26,7 +26,7 @@ export class Store {
   @OnRecover() back(): void { ${recovery} }
 }`);
 
-function divisionOf({ protocol }: Read, replicated: readonly string[], others: readonly string[]): Division {
+function divisionOf({ protocol }: SourceModel, replicated: readonly string[], others: readonly string[]): Division {
   const role = roleOf(protocol, "Store");
   return {
     replicas: new Set(["epoch"]),

@@ -1,6 +1,6 @@
 import { forwardName, operandName, visibleNames } from "../../../../plugin/analysis/slicing/freshNames.ts";
 import type { ModuleSource } from "../../../../plugin/model/protocol.ts";
-import { handler, protocolOf, read, region, role, somewhere } from "../../../support/model.ts";
+import { handler, protocolOf, read, region, role, freshSpan } from "../../../support/model.ts";
 
 it.each([
   ["votes", "votes"],
@@ -26,7 +26,7 @@ it("takes no name that the handler, or its own module, has already", () => {
   const module = (file: string, name: string): ModuleSource => ({
     file,
     text: "",
-    declarations: [{ name, kind: "constant", exported: false, span: somewhere(), uses: [], imported: undefined }],
+    declarations: [{ name, kind: "constant", exported: false, span: freshSpan(), uses: [], imported: undefined }],
   });
   const inner = region("statement", [], { declares: ["declared"], uses: [{ ...use, name: "used" }], assigns: ["set"] });
   const plain = handler("go", {});

@@ -3,7 +3,7 @@ import type { Channel, Component, Forward } from "../../../../plugin/model/compo
 import type { SendEffect } from "../../../../plugin/model/effect.ts";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
 import { checkSequenceChains } from "../../../../plugin/rules/composition/sequenceChains.ts";
-import { handler, protocolOf, role, somewhere } from "../../../support/model.ts";
+import { handler, protocolOf, role, freshSpan } from "../../../support/model.ts";
 
 type Told = readonly [from: string, channel: Channel, to: string];
 
@@ -11,7 +11,7 @@ const COMPONENTS = ["sender", "receiver", "second", "third", "fourth"];
 
 /** Whoever hears this can send anything to the receiver. */
 function answer(): SendEffect {
-  const place = { span: somewhere(), guard: [], reads: [] };
+  const place = { span: freshSpan(), guard: [], reads: [] };
   const to = { destination: { kind: "reply" }, roles: ["Client"], message: "done", ordinal: 1 } as const;
   return { kind: "send", id: 0, ...place, ...to, payload: undefined };
 }
@@ -30,7 +30,7 @@ function refusalsOf(told: readonly Told[], talking: string): readonly string[] {
     const forwards = told
       .filter(([, , to]) => to === name)
       .map(([from, channel]): Forward => ({
-        ...{ name: `${from}Told`, handler: from, from, region: somewhere(), live: [], hoisted: [], channel },
+        ...{ name: `${from}Told`, handler: from, from, region: freshSpan(), live: [], hoisted: [], channel },
         // What reads no state may send from elsewhere.
         effects: channel === "once" ? [0] : [],
       }));

@@ -5,10 +5,10 @@ import {
   componentOf,
   printDiagnostic,
   textAt,
-  type Applied,
+  type PlannedModel,
 } from "../../../support/protocolInMemory.ts";
 
-function only({ diagnostics, protocol }: Applied): {
+function only({ diagnostics, protocol }: PlannedModel): {
   readonly code: string;
   readonly at: string;
   readonly also: readonly string[];

@@ -6,7 +6,7 @@ import {
   componentOf,
   printDiagnostic,
   textAt,
-  type Applied,
+  type PlannedModel,
 } from "../../../support/protocolInMemory.ts";
 
 const CLIENT = `
@@ -17,10 +17,10 @@ const CLIENT = `
 }
 `;
 
-const split = (source: string, plan: string): Applied => applySource(CLIENT + source, plan);
+const split = (source: string, plan: string): PlannedModel => applySource(CLIENT + source, plan);
 
 function accepted(
-  applied: Applied,
+  applied: PlannedModel,
   role: string,
   component: string,
 ): { readonly rules: readonly string[]; readonly forwards: readonly Forward[] } {
@@ -29,7 +29,7 @@ function accepted(
   return { rules: made.proofs.map(({ rule }) => rule), forwards: made.forwards };
 }
 
-function refused(applied: Applied): { readonly code: string; readonly at: string } {
+function refused(applied: PlannedModel): { readonly code: string; readonly at: string } {
   const [diagnostic, ...others] = applied.diagnostics;
   expect(others).toEqual([]);
   if (diagnostic === undefined) throw new Error("It is accepted.");

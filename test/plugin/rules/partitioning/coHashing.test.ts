@@ -1,9 +1,9 @@
 /** Every reason for which state may not be spread, on protocols in TypeScript, and what looks risky and may. */
 import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
-import { applySource, componentOf, printDiagnostic, textAt, type Applied } from "../../../support/protocolInMemory.ts";
+import { applySource, componentOf, printDiagnostic, textAt, type PlannedModel } from "../../../support/protocolInMemory.ts";
 import type { Component } from "../../../../plugin/model/component.ts";
 
-function refusedBy(applied: Applied): readonly string[] {
+function refusedBy(applied: PlannedModel): readonly string[] {
   for (const diagnostic of applied.diagnostics) {
     expect(diagnostic.message).not.toMatch(/undefined|\[object/);
     expect(diagnostic.help).toBeDefined();
@@ -28,7 +28,7 @@ const node = (body: string): string => `${CLIENT}
   ${body}
 }`;
 
-function apply(body: string, by: string | undefined): Applied {
+function apply(body: string, by: string | undefined): PlannedModel {
   return applySource(node(body), `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3 } })`);
 }
 

@@ -1,6 +1,6 @@
 /** Copies beside what is spread: what is accepted, in what form, and why the rest is refused. */
 import type { Component } from "../../../../plugin/model/component.ts";
-import { applySource, componentOf, printDiagnostic, textAt, type Applied } from "../../../support/protocolInMemory.ts";
+import { applySource, componentOf, printDiagnostic, textAt, type PlannedModel } from "../../../support/protocolInMemory.ts";
 
 const CLIENT = `
 @Role({ external: true }) export abstract class Client {
@@ -28,7 +28,7 @@ const acceptor = (prepare: string, more = ""): string => `${CLIENT}
   ${more}
 }`;
 
-function apply(source: string): Applied {
+function apply(source: string): PlannedModel {
   return applySource(source, 'plan(Acceptor, { main: { by: "slot", into: 2 } })');
 }
 

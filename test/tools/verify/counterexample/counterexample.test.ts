@@ -8,10 +8,10 @@ import { renderDiagramAsSvg } from "../../../../tools/verify/counterexample/rend
 import { renderDiagramAsText } from "../../../../tools/verify/counterexample/render/renderText.ts";
 import { replay, explainCounterexample, shrinkViolation, verifySystem } from "../../../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
-import { clearWorkshop, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
+import { removeScratchFolder, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
 import { golden } from "./golden.ts";
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 interface Systems {
   readonly system: SystemDefinition;

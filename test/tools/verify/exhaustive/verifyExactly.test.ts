@@ -1,9 +1,9 @@
 /** Model checks small configurations of a few protocol fixtures. */
 import type { ContainmentBounds } from "../../../../tools/verify/exhaustive/bounds.ts";
 import { verifyExactly, type ExactVerification } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
-import { clearWorkshop, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
+import { removeScratchFolder, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
 
-afterAll(clearWorkshop);
+afterAll(removeScratchFolder);
 
 it.each(["accounts-spread-behind-a-deduplicator", "broker-with-held-subscriptions"])(
   "proves that %s refines the original",

@@ -2,13 +2,13 @@
 import type { OrderBlocker } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { SendEffect } from "../../../../../plugin/model/effect.ts";
 import { refuseOrders } from "../../../../../plugin/rules/decoupling/refusals/orderRefusals.ts";
-import { cell, column, handler, role, somewhere } from "../../../../support/model.ts";
+import { cell, column, handler, role, freshSpan } from "../../../../support/model.ts";
 import { decoupling } from "../../refusals/steps.ts";
 
 const SENT: SendEffect = {
   kind: "send",
   id: 0,
-  span: somewhere(),
+  span: freshSpan(),
   guard: [],
   reads: [],
   destination: { kind: "reply" },
@@ -18,7 +18,7 @@ const SENT: SendEffect = {
   payload: undefined,
 };
 
-const at = { handler: "put", span: somewhere(), other: somewhere() };
+const at = { handler: "put", span: freshSpan(), other: freshSpan() };
 const votes = cell("votes", [column("id")]);
 const once: OrderBlocker = { ...at, kind: "not-once" };
 const ofKey: OrderBlocker = { ...at, kind: "not-of-key", key: [column("id")], term: column("by"), in: "payload" };

@@ -1,13 +1,13 @@
 /** What is said of state that partitions do not have when they come back. */
 import { recoveryReason } from "../../../../../plugin/rules/partitioning/refusals/recoveryRefusals.ts";
-import { cell, handler, mapField, role, somewhere } from "../../../../support/model.ts";
+import { cell, handler, mapField, role, freshSpan } from "../../../../support/model.ts";
 import { spreading } from "../../refusals/steps.ts";
 
 it.each([
   ["not-partitioned", "`epoch` reads `epoch`, which is not spread by the key."],
   ["other-entry", "`epoch` reads more of `epoch` than the entry that a turn of a loop is about."],
 ] as const)("%s", (kind, text) => {
-  const span = somewhere();
+  const span = freshSpan();
   const access = { handler: "back", cell: cell("epoch", []), write: undefined, span };
   const node = role([mapField("epoch", 0)], [handler("back", { trigger: { kind: "recover" } })]);
   const { because } = recoveryReason(spreading(node), {

@@ -7,10 +7,10 @@ import {
   refuseDivision,
   refuseReplication,
 } from "../../../../../plugin/rules/partitioning/refusals/replicationRefusals.ts";
-import { handler, mapField, read, role, somewhere, write } from "../../../../support/model.ts";
+import { handler, mapField, read, role, freshSpan, write } from "../../../../support/model.ts";
 import { spreading } from "../../refusals/steps.ts";
 
-const span = somewhere();
+const span = freshSpan();
 const raise = handler("raise", { writes: [write("epoch")] });
 const trim = handler("trim", { reads: [read("epoch"), read("rows")] });
 const node = role([mapField("epoch", 0), mapField("rows", 1)], [raise, trim]);

@@ -2,7 +2,7 @@
  * What clients are told must not depend on the number of partitions. Where one operation ends before the next one begins, the workload
  * alone determines most answers; then they are compared, word by word, and the verifier is not asked.
  */
-import { printInOrder } from "../../tools/verify/printPayload.ts";
+import { printInOrder } from "../../runtime/index.ts";
 import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
 import {
   randomScheduler,

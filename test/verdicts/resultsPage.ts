@@ -1,11 +1,11 @@
-/** The page that shows both judges at work on every wrong rewrite; made from what `npm run table:judges` has seen. */
+/** The page that shows both judges at work on every wrong rewrite; made from what `npm run generate -- fixture-results` has seen. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Fixture } from "../support/fixtures.ts";
 
 /** Where what was seen is kept, and the page that is made from it. */
 export const CAUGHT = "test/verdicts/caught.json";
-export const PAGE = "docs/reference/judges.md";
+export const PAGE = "docs/internals/fixture-results.md";
 
 /** The strategies that the page compares: schedulers of the verifier. */
 export const STRATEGIES = ["portfolio", "random", "swarm", "pct", "pos"] as const;
@@ -32,7 +32,7 @@ export function readCaught(): CaughtByFixture {
 export function renderJudges(refused: readonly Fixture[], caught: CaughtByFixture): string {
   const rows = refused.flatMap((fixture) => rowOf(fixture, caught[fixture.name]));
   const argued = refused.filter(({ expectation }) => expectation.kind === "refused" && expectation.notShown);
-  return `<!-- Made by \`npm run table:judges\`. -->
+  return `<!-- Made by \`npm run generate -- fixture-results\`. -->
 
 # Both judges on every wrong rewrite
 
@@ -41,7 +41,7 @@ the compiler, refuses it with the codes that are named. The second judge is give
 first, and knows nothing of it: the numbers say which simulated run was the first to give the rewrite away, for each
 strategy of exploration, and for the portfolio of them that \`riven verify\` uses; a dash says that none of 1,000 runs did.
 
-\`npm run table:judges\` makes the page again. \`npm test\` has every row refused and caught once more, but for those under
+\`npm run generate -- fixture-results\` makes the page again. \`npm test\` has every row refused and caught once more, but for those under
 the table, whose arguments say why no schedule can show them.
 
 ${String(refused.length)} wrong rewrites; ${String(refused.length - argued.length)} are caught by the second judge.

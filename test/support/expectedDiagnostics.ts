@@ -15,7 +15,7 @@ export function describeDiagnostic(protocol: Protocol, { code, span }: Diagnosti
 }
 
 /** The errors that were not expected, and the expected ones that are missing. */
-export function surprises(
+export function findMismatches(
   { protocol, errors }: { readonly protocol: Protocol; readonly errors: readonly Diagnostic[] },
   expected: readonly ExpectedDiagnostic[],
 ): readonly string[] {

@@ -1,5 +1,5 @@
 /** No reason why a tempting rewrite is wrong rests on one protocol alone. */
-import { readFixtures, REFUSED_FOR } from "../support/fixtures.ts";
+import { readFixtures, REFUSAL_CLASSES } from "../support/fixtures.ts";
 
 const ENOUGH = 3;
 
@@ -7,6 +7,6 @@ const reasons = readFixtures().flatMap(({ expectation }) =>
   expectation.kind === "refused" && expectation.reason !== undefined ? [expectation.reason] : [],
 );
 
-it.each(REFUSED_FOR)("%s", (reason) => {
+it.each(REFUSAL_CLASSES)("%s", (reason) => {
   expect(reasons.filter((one) => one === reason).length).toBeGreaterThanOrEqual(ENOUGH);
 });

@@ -2,14 +2,14 @@
  * Writes down, for every wrong rewrite, which rule refuses it and which strategy of exploration catches it when it is
  * forced, after how many runs:
  *
- *     npm run table:judges                     every protocol, up to 1,000 runs of each strategy
- *     npm run table:judges -- --only NAME      those whose name contains NAME; the rows of others stay
+ *     npm run generate -- fixture-results                     every protocol, up to 1,000 runs of each strategy
+ *     npm run generate -- fixture-results --only NAME      those whose name contains NAME; the rows of others stay
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { clearWorkshop, verifyFixture, checkFixture, readFixtures, type Fixture } from "../support/fixtures.ts";
-import { CAUGHT, PAGE, readCaught, renderJudges, STRATEGIES, type Catches } from "./renderJudges.ts";
+import { removeScratchFolder, verifyFixture, checkFixture, readFixtures, type Fixture } from "../support/fixtures.ts";
+import { CAUGHT, PAGE, readCaught, renderJudges, STRATEGIES, type Catches } from "./resultsPage.ts";
 
 const RUNS = 1000;
 
@@ -27,7 +27,7 @@ async function main(): Promise<void> {
     process.stderr.write(`\r${String(index + 1)} of ${String(chosen.length)}: ${fixture.name.padEnd(60)}`);
   }
   process.stderr.write("\n");
-  clearWorkshop();
+  removeScratchFolder();
   const sorted = Object.fromEntries(Object.entries(caught).sort(([a], [b]) => (a < b ? -1 : 1)));
   writeFileSync(join(process.cwd(), CAUGHT), `${JSON.stringify(sorted, null, 2)}\n`);
   writeFileSync(join(process.cwd(), PAGE), renderJudges(refused, sorted));

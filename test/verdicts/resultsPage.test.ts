@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readFixtures } from "../support/fixtures.ts";
-import { PAGE, readCaught, renderJudges } from "./renderJudges.ts";
+import { PAGE, readCaught, renderJudges } from "./resultsPage.ts";
 
 const refused = readFixtures().filter(({ expectation }) => expectation.kind === "refused");
 

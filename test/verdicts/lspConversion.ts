@@ -4,7 +4,7 @@ import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { convertDiagnostic } from "../../plugin/editor/lsp/convert.ts";
 
 /** Diagnostics that the language server would show elsewhere than the command line, or as something else. */
-export function changedInEditors(
+export function findAlteredByLsp(
   diagnostics: readonly Diagnostic[],
   files: { readonly [path: string]: string },
 ): readonly Diagnostic[] {

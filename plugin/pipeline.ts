@@ -1,16 +1,13 @@
 /**
- * The compiler, as a straight line. Each pass is a plain function from plain data to plain data, in a file of its own
- * name; each can be looked at with `riven explain --after <pass>`. Nothing here throws for what a user wrote.
+ * The compiler's passes, in order. Each pass is a function from data to data, in a file of the same name, and
+ * `riven explain --after <pass>` prints its result. Errors in the user's code become diagnostics, never exceptions.
  */
 import type { ProtocolSchema } from "../decorators/schema.ts";
-import { join } from "node:path";
-import { inferFootprints } from "./analysis/footprints/inferFootprints.ts";
-import { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
-import { inferMessageFlow } from "./analysis/footprints/inferMessageFlow.ts";
+import { basename, join } from "node:path";
 import { inferRewrites, type RoleRewrites } from "./planner/inferRewrites.ts";
 import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
-import { obeyComments } from "./diagnostics/disabling/obeyComments.ts";
+import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
 import { checkEmitted } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
@@ -40,67 +37,81 @@ import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers } from "./rules/warnOfLostTimers.ts";
 
-/** The passes, in order. */
+/** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
 export const PASSES = [
   "openProject",
   "readProtocol",
   "validateLanguage",
   "readPlans",
-  "inferFootprints",
-  "inferKeys",
-  "inferMessageFlow",
   "inferRewrites",
   "applyPlans",
   "emitComponents",
   "checkEmitted",
 ] as const;
 
+/** The name of a compiler pass. */
 export type Pass = (typeof PASSES)[number];
 
-/** Is told what each pass made, and how long it took, in milliseconds. */
-export type Trace = (pass: Pass, made: unknown, milliseconds: number) => void;
+/** Receives the result of each pass and its duration in milliseconds. The shape of `result` is not a stable interface. */
+export type Trace = (pass: Pass, result: unknown, milliseconds: number) => void;
 
+/** Options of {@link compile}. */
 export interface CompileOptions {
+  /** Runs after each pass. */
   readonly trace?: Trace;
-  /** Is called before each pass; what it throws ends the compilation. For editors, where an edit makes it obsolete. */
+  /** Runs before each pass. An editor throws from it to cancel a compilation that an edit has made obsolete. */
   readonly beforePass?: (pass: Pass) => void;
-  /** Emit the components and have TypeScript check them. Left out: true. */
+  /**
+   * Generates the components in memory and type-checks them.
+   *
+   * @defaultValue true
+   */
   readonly emit?: boolean;
-  /** Has TypeScript check the emitted components. @defaultValue true */
-  readonly typeCheckOutput?: boolean;
-  /** Find out what could be rewritten, plan or no plan. Left out: only when the passes are traced. */
+  /**
+   * Searches for possible rewrites, independently of the plan, and fills {@link CompileResult.exploration}.
+   *
+   * @defaultValue false
+   */
   readonly explore?: boolean;
   /**
-   * Look for changes that mend what is found, and attach those that do: each that is tried is compiled. Left out: only the
-   * fixes that need no trying are there. Syntax trees of the opened project are rebuilt.
+   * Searches for fixes and attaches those that work. Each candidate costs one compilation and rebuilds the project's syntax
+   * trees. Without this option, diagnostics carry only the fixes that need no validation.
+   *
+   * @defaultValue false
    */
   readonly fixes?: boolean;
   /**
-   * For tests of the verifier only: build what the plan asks for in spite of refusals. No command offers this.
+   * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it.
+   *
+   * @defaultValue false
    */
   readonly forceUnsafe?: boolean;
 }
 
+/** The result of {@link compile}. */
 export interface CompileResult {
-  /** Absolute path of the project's root, which the files of diagnostics are relative to. */
+  /** Absolute path of the project's root. The paths in spans are relative to it. */
   readonly root: string;
   /** Absolute path of the protocol's folder. */
   readonly folder: string;
+  /** The model of the roles, their state and their handlers. */
   readonly protocol: Protocol;
+  /** The requests in the plan file, one per role. */
   readonly plans: readonly RequestedPlan[];
+  /** The components and their proofs. A role whose plan is refused has one unchanged component. */
   readonly rewrite: Rewrite;
-  /** What could be rewritten, plan or no plan, and what could not and why; empty when nobody asked. */
+  /** The possible and the refused rewrites of each role. Empty without {@link CompileOptions.explore}. */
   readonly exploration: readonly RoleRewrites[];
   readonly diagnostics: readonly Diagnostic[];
-  /** The code does not parse or resolve. Then the diagnostics are TypeScript's errors, and nothing else here is reliable. */
+  /** True if the code does not parse or resolve. The diagnostics are then TypeScript's errors, and the other fields are unreliable. */
   readonly isUnreadable: boolean;
-  /** What `riven build` would write; empty when a diagnostic is an error. */
+  /** The files that `riven build` would write. Empty if a diagnostic is an error. */
   readonly files: readonly EmittedFile[];
   /** The types at the protocol's boundaries. Absent when a diagnostic is an error or emission is off. */
   readonly schema?: ProtocolSchema;
 }
 
-/** Where the components of a protocol are written, beside it. */
+/** The subfolder of a protocol's folder that receives the generated components. */
 export const OUTPUT_FOLDER = "rewritten";
 
 /** Finds the module that exports the rewritten system of the protocol in a folder, or the path that it would have. */
@@ -109,15 +120,28 @@ export function outputIndex(folder: string, exists?: (path: string) => boolean):
   return findModule(output, "index.ts", exists) ?? join(output, "index.ts");
 }
 
-/** Compiles the protocol in a folder. */
+/**
+ * Compiles the protocol in a folder, without writing any file. Problems in the protocol or its plan are returned as
+ * diagnostics.
+ *
+ * @param folder The folder that contains the protocol and its optional `riven.plan.ts`.
+ * @example
+ * ```ts
+ * import { compile } from "riven/compiler";
+ *
+ * const { diagnostics, files } = compile("protocols/voting");
+ * for (const { code, message } of diagnostics) console.log(code, message);
+ * console.log(files.map(({ path }) => path));
+ * ```
+ */
 export function compile(folder: string, options: CompileOptions = {}): CompileResult {
   const timed = timer(options);
   const opened = timed("openProject", () => openProject(folder));
-  if (opened.diagnostics !== undefined) return nothing(folder, opened.diagnostics);
+  if (opened.diagnostics !== undefined) return emptyResult(folder, opened.diagnostics);
   return compileProject(opened.project, options);
 }
 
-/** Compiles a protocol that is open already. */
+/** Compiles a project that is already open. */
 export function compileProject(open: OpenProject, options: CompileOptions = {}): CompileResult {
   const result = runPasses(open, options);
   if (options.fixes !== true || result.diagnostics.length === 0) return result;
@@ -130,14 +154,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const protocol = timed("readProtocol", () => readProtocol(open));
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
-  if (options.trace !== undefined) {
-    // The rules ask for these as they need them; here they are only made to be looked at.
-    timed("inferFootprints", () => inferFootprints(protocol));
-    timed("inferKeys", () => inferKeysOfRoles(protocol));
-    timed("inferMessageFlow", () => inferMessageFlow(protocol));
-  }
-  const explore = options.explore ?? options.trace !== undefined;
-  const exploration = explore ? timed("inferRewrites", () => inferRewrites(protocol)) : [];
+  const exploration = options.explore === true ? timed("inferRewrites", () => inferRewrites(protocol)) : [];
   const applied = timed("applyPlans", () =>
     applyPlans(protocol, requested.plans, { force: options.forceUnsafe === true }),
   );
@@ -145,12 +162,12 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const isUnreadable = unreadable.length > 0;
   const diagnostics = isUnreadable
     ? unreadable
-    : controlledBySource(open, [
+    : applySuppressions(open, [
         ...language,
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
         ...requested.diagnostics,
-        ...applied.diagnostics.filter((one) => !isSaidAlready(one, language) && !isGuessed(one, requested)),
+        ...applied.diagnostics.filter((one) => !repeatsLanguageError(one, language) && !concernsUnreadablePlan(one, requested)),
       ]);
   const result: CompileResult = {
     root: open.root,
@@ -166,7 +183,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   return options.emit === false ? result : withOutput(open, result, options);
 }
 
-/** Adds what `riven build` would write, or what is in its way. There is nothing to add to errors. */
+/** Adds the generated files, or the errors from generating them, to a result that has no errors. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   const { protocol, plans, rewrite, diagnostics } = result;
   const refused = diagnostics.some((diagnostic) => diagnostic.severity === "error") && options.forceUnsafe !== true;
@@ -177,27 +194,27 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
 }
 
-/** Without what comments disable, and with the offer to disable what is no error. Emission only ever reports errors. */
-function controlledBySource(open: OpenProject, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+/** Applies suppression comments, and offers one for each warning and hint. Emission reports only errors, so it can run later. */
+function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const offered = diagnostics.map((diagnostic) => offerDisabling(open, diagnostic));
   const texts = textsOf(open);
-  return obeyComments(offered, readDisablingComments(open, diagnostics)).map((diagnostic) => ({
+  return applyDisablingComments(offered, readDisablingComments(open, diagnostics)).map((diagnostic) => ({
     ...diagnostic,
     fixes: diagnostic.fixes.map((fix) => withLineEndings(fix, texts)),
   }));
 }
 
-/** What the language forbids is not followed either; saying so once, with the better reason, is enough. */
-function isSaidAlready({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
-  const isNotFollowed = code === "RVN212" || code === "RVN315";
+/** Tests whether an opaque-code refusal merely repeats a language error, which gives the better reason. */
+function repeatsLanguageError({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
+  const isOpaque = code === "RVN212" || code === "RVN315";
   return (
-    isNotFollowed &&
+    isOpaque &&
     language.some((one) => one.severity === "error" && (contains(span, one.span) || contains(one.span, span)))
   );
 }
 
-/** Of a component whose plan could not be read as a whole it is not known what it asks for. */
-function isGuessed({ span, related }: Diagnostic, { plans, diagnostics }: PlansRead): boolean {
+/** Tests whether a diagnostic concerns a component whose request could not be read completely. */
+function concernsUnreadablePlan({ span, related }: Diagnostic, { plans, diagnostics }: PlansRead): boolean {
   const places = [span, ...related.map((one) => one.span)];
   const components = plans.flatMap((plan) => plan.components.flatMap((component) => component.span ?? []));
   return components
@@ -228,7 +245,7 @@ function emit(
     const diagnostics = errors.map((error) =>
       createDiagnostic(
         "RVN430",
-        `the generated file \`${posix.basename(error.emitted.file)}\` would not type-check`,
+        `the generated file \`${basename(error.emitted.file)}\` would not type-check`,
         error.original ?? error.emitted,
         { label: `${error.message} (TS${String(error.code)})` },
       ),
@@ -245,14 +262,14 @@ function timer({ trace, beforePass }: CompileOptions): Timed {
     beforePass?.(pass);
     if (trace === undefined) return run();
     const start = performance.now();
-    const made = run();
-    trace(pass, made, performance.now() - start);
-    return made;
+    const result = run();
+    trace(pass, result, performance.now() - start);
+    return result;
   };
 }
 
-/** The result for what could not be opened. */
-export function nothing(folder: string, diagnostics: readonly Diagnostic[]): CompileResult {
+/** Returns the result for a project that could not be opened. */
+export function emptyResult(folder: string, diagnostics: readonly Diagnostic[]): CompileResult {
   return {
     root: folder,
     folder,

@@ -1,8 +1,8 @@
 /**
- * Leaves out the diagnostics that comments in the source disable, and says what is wrong with such comments. Errors cannot be
- * disabled: a rewrite that is not safe does not become so by being asked for.
+ * Applies `riven-disable-*` comments, and reports malformed or unused ones. Errors cannot be disabled, because a comment
+ * does not make an unsafe rewrite safe.
  */
-import { catalog, type Code } from "../catalog.ts";
+import { catalog, isCode, type Code } from "../catalog.ts";
 import { createDiagnostic } from "../createDiagnostic.ts";
 import type { Diagnostic, Fix } from "../diagnostic.ts";
 import { nearestName } from "../nearestName.ts";
@@ -12,32 +12,33 @@ const NEXT_LINE = "riven-disable-next-line";
 const SAME_LINE = "riven-disable-line";
 const WHOLE_FILE = "riven-disable-file";
 
-export function obeyComments(
+/** Returns the diagnostics that no comment disables, followed by the diagnostics about the comments themselves. */
+export function applyDisablingComments(
   diagnostics: readonly Diagnostic[],
   comments: readonly DisablingComment[],
 ): readonly Diagnostic[] {
   const disabled = new Set<Diagnostic>();
-  const complaints = comments.flatMap((comment) => {
-    const isMeant = scopeOf(comment);
-    if (isMeant === undefined) return [unknownComment(comment)];
+  const commentDiagnostics = comments.flatMap((comment) => {
+    const isInScope = scopeOf(comment);
+    if (isInScope === undefined) return [unknownComment(comment)];
     const words = codesIn(comment);
     return [
       ...(words.length === 0 ? [withoutCodes(comment)] : []),
       ...words.flatMap((word) => {
-        const code = codeNamed(word.text);
-        if (code === undefined) return [unknownCode(comment, word)];
+        const code = word.text;
+        if (!isCode(code)) return [unknownCode(comment, word)];
         if (isError(code)) return [errorDisabled(comment, word, code)];
-        const hidden = diagnostics.filter((diagnostic) => diagnostic.code === code && isMeant(diagnostic));
+        const hidden = diagnostics.filter((diagnostic) => diagnostic.code === code && isInScope(diagnostic));
         for (const diagnostic of hidden) disabled.add(diagnostic);
-        return hidden.length === 0 && comment.own ? [nothingToDisable(comment, word, code)] : [];
+        return hidden.length === 0 && comment.own ? [unusedCode(comment, word, code)] : [];
       }),
       ...(comment.reason === "" && words.length > 0 ? [withoutReason(comment, words.length)] : []),
     ];
   });
-  return [...diagnostics.filter((diagnostic) => !disabled.has(diagnostic)), ...complaints];
+  return [...diagnostics.filter((diagnostic) => !disabled.has(diagnostic)), ...commentDiagnostics];
 }
 
-/** Which diagnostics a comment is about, by their places; undefined when its name says nothing. */
+/** Returns a predicate for the diagnostics in the scope of a comment, or undefined if its directive is unknown. */
 function scopeOf({ name, span, nextLine }: DisablingComment): ((diagnostic: Diagnostic) => boolean) | undefined {
   const inFile = (diagnostic: Diagnostic): boolean => diagnostic.span.file === span.file;
   switch (name.text) {
@@ -52,57 +53,49 @@ function scopeOf({ name, span, nextLine }: DisablingComment): ((diagnostic: Diag
   }
 }
 
-/** The words that are meant as codes. Without dashes a reason may follow, which is no list of codes. */
+/** Returns the words to treat as codes. If the dashes are missing, the words after the leading codes are the reason. */
 function codesIn({ words, reason }: DisablingComment): readonly Word[] {
-  const end = words.findIndex(({ text }) => codeNamed(text) === undefined);
+  const end = words.findIndex(({ text }) => !isCode(text));
   return reason !== "" || end <= 0 ? words : words.slice(0, end);
-}
-
-function codeNamed(text: string): Code | undefined {
-  return Object.hasOwn(catalog, text) ? (text as Code) : undefined;
 }
 
 function isError(code: Code): boolean {
   return catalog[code].severity === "error";
 }
 
-function printCode(code: Code): string {
-  return `${code} (${catalog[code].name})`;
-}
-
 function unknownComment({ name, removal }: DisablingComment): Diagnostic {
   const names = [NEXT_LINE, SAME_LINE, WHOLE_FILE];
-  const meant = nearestName(name.text, names);
-  return createDiagnostic("RVN152", `\`${name.text}\` is no comment that Riven knows.`, name.span, {
-    help: `Write ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
-    fixes: [...(meant === undefined ? [] : [replace(name, meant)]), { title: "Remove the comment", edits: [removal] }],
+  const suggestion = nearestName(name.text, names);
+  return createDiagnostic("RVN152", `unknown directive \`${name.text}\``, name.span, {
+    help: `write one of ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
+    fixes: [...(suggestion === undefined ? [] : [replace(name, suggestion)]), { title: "Remove the comment", edits: [removal] }],
   });
 }
 
 function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
-  return createDiagnostic("RVN152", "The comment does not say which diagnostics it disables.", span, {
-    help: "Name their codes: `// riven-disable-next-line RVN104 -- the reason`.",
+  return createDiagnostic("RVN152", "the comment names no diagnostic to disable", span, {
+    help: "name the codes, as in `// riven-disable-next-line RVN104 -- reason`, or remove the comment.",
     fixes: [{ title: "Remove the comment", edits: [removal] }],
   });
 }
 
 function unknownCode(comment: DisablingComment, word: Word): Diagnostic {
-  const codes = (Object.keys(catalog) as Code[]).filter((code) => !isError(code));
-  const meant =
+  const codes = Object.keys(catalog).filter(isCode).filter((code) => !isError(code));
+  const suggestion =
     codes.find((code) => code === word.text.toUpperCase() || catalog[code].name === word.text) ??
     nearestName(word.text, codes);
-  return createDiagnostic("RVN152", `\`${word.text}\` is not the code of a diagnostic.`, word.span, {
-    fixes: [...(meant === undefined ? [] : [replace(word, meant)]), remove(comment, word)],
+  return createDiagnostic("RVN152", `\`${word.text}\` is not a diagnostic code`, word.span, {
+    fixes: [...(suggestion === undefined ? [] : [replace(word, suggestion)]), remove(comment, word)],
   });
 }
 
 function errorDisabled(comment: DisablingComment, word: Word, code: Code): Diagnostic {
-  return createDiagnostic("RVN150", `${printCode(code)} is an error, and errors cannot be disabled.`, word.span, {
+  return createDiagnostic("RVN150", `cannot disable \`${code}\`, which is an error`, word.span, {
     fixes: [remove(comment, word)],
   });
 }
 
-function nothingToDisable(comment: DisablingComment, word: Word, code: Code): Diagnostic {
+function unusedCode(comment: DisablingComment, word: Word, code: Code): Diagnostic {
   const { name, nextLine } = comment;
   const where =
     name.text === WHOLE_FILE
@@ -110,7 +103,7 @@ function nothingToDisable(comment: DisablingComment, word: Word, code: Code): Di
       : name.text === SAME_LINE
         ? "on this line"
         : `on line ${String(nextLine)}`;
-  return createDiagnostic("RVN153", `There is no ${printCode(code)} ${where} that could be disabled.`, word.span, {
+  return createDiagnostic("RVN153", `there is no \`${code}\` ${where} to disable`, word.span, {
     fixes: [remove(comment, word)],
   });
 }
@@ -128,8 +121,8 @@ function withoutReason({ span, words, removal }: DisablingComment, codes: number
         ];
   const message =
     reason === undefined
-      ? "The comment does not say why the diagnostic does not matter here."
-      : "The reason has to stand behind two dashes.";
+      ? "the comment gives no reason for disabling the diagnostic"
+      : "the reason must follow `--`";
   return createDiagnostic("RVN151", message, span, { fixes });
 }
 
@@ -137,11 +130,11 @@ function startOf({ span }: Word): Pick<Word["span"], "end" | "endLine" | "endCol
   return { end: span.start, endLine: span.line, endColumn: span.column };
 }
 
-function replace({ text, span }: Word, meant: string): Fix {
-  return { title: `Write \`${meant}\` instead of \`${text}\``, edits: [{ span, newText: meant }] };
+function replace({ text, span }: Word, suggestion: string): Fix {
+  return { title: `Write \`${suggestion}\` instead of \`${text}\``, edits: [{ span, newText: suggestion }] };
 }
 
-/** A comment without codes is none. */
+/** Removes a code from a comment, or the whole comment if it has no other code. */
 function remove({ words, removal }: DisablingComment, word: Word): Fix {
   return words.length === 1
     ? { title: "Remove the comment", edits: [removal] }

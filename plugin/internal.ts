@@ -1,6 +1,8 @@
 /** The entry file through which tools use the passes of the compiler. Users import `index.ts` instead. */
+export { inferFootprints } from "./analysis/footprints/inferFootprints.ts";
+export { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
-export { type Fixed, applyFixes } from "./applyFixes.ts";
+export { type FixResult, applyFixes } from "./applyFixes.ts";
 export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
 export {
   type RoutingOptions,

@@ -12,7 +12,7 @@ export type RewriteOptions = {
     readonly rule: string | null;
     readonly keys: RoutingOptions;
     /** Why its handlers cannot be told apart from each other. */
-    readonly together: readonly Refusal[];
+    readonly inseparable: readonly Refusal[];
   }[];
   /** Handlers that share state with others, and can be a component of their own by forwarding what concerns the rest. */
   readonly handlers: readonly {
@@ -50,7 +50,7 @@ export type RoutingOptions = {
     /** Fields of which every partition would have a copy. */
     readonly replicatedFields: readonly string[];
     /** What every partition would run, in the order that a coordinator decides. */
-    readonly together: readonly string[];
+    readonly replicatedHandlers: readonly string[];
   }[];
   readonly refused: readonly { readonly by: string; readonly why: readonly Refusal[] }[];
 };
@@ -73,8 +73,8 @@ export function describeRewrites(
       by,
       rule: proof.rule,
       chosen,
-      copies: replication?.fields ?? [],
-      together: Object.keys(replication?.handlers ?? {}),
+      replicatedFields: replication?.fields ?? [],
+      replicatedHandlers: Object.keys(replication?.handlers ?? {}),
     })),
     refused: refused.map((option) => ({ by: option.by, why: refusals(option.refusals) })),
   });
@@ -85,7 +85,7 @@ export function describeRewrites(
       fields: group.fields,
       rule: group.proof?.rule ?? null,
       keys: keys(group.keys),
-      together: refusals(group.apart.flatMap((option) => option.refusals)),
+      inseparable: refusals(group.singleMoves.flatMap((option) => option.refusals)),
     })),
     handlers: role.handlers.map(({ handler, split, returned, proof }) => ({
       name: handler,

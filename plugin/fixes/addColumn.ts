@@ -1,6 +1,6 @@
 /**
- * A message that cannot be routed carries one column more, and so do those that lead to it, from where the value is known;
- * and what it is about is kept under that column.
+ * Proposes to add a missing key column to a message, to pass it along from the handler that knows its value, and to
+ * nest the handler's state under it.
  */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
@@ -11,18 +11,18 @@ import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts
 import type { Span } from "../model/span.ts";
 import { subterms, type Term } from "../model/term.ts";
 import { componentsConcerned, indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
-import { keepUnder } from "./storeUnderKey.ts";
+import { storeUnderKey } from "./storeUnderKey.ts";
 
-/** Through so many messages a column is passed on; what comes from farther away is not what one fix should change. */
-const MOST_HOPS = 5;
+/** A longer chain of messages would be too large a change for one fix. */
+const MAX_HOPS = 5;
 
 export function addColumn(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component }) => {
     const handler = role.handlers.find(({ payload, nameSpan }) => [payload?.span, nameSpan].includes(diagnostic.span));
     const key = handler === undefined ? undefined : keyOf(component, handler.name);
     if (handler?.payload === undefined || key === undefined) return [];
-    const missing = key.flatMap((part, position) =>
-      columnsIn(part).flatMap((path) => (hasColumn(handler, path.join(".")) ? [] : [{ path, position }])),
+    const missing = key.flatMap((segment, position) =>
+      columnsIn(segment).flatMap((path) => (hasColumn(handler, path.join(".")) ? [] : [{ path, position }])),
     );
     const [column, ...more] = missing;
     const name = column?.path[0];
@@ -30,14 +30,14 @@ export function addColumn(diagnostic: Diagnostic, context: FixContext): readonly
     if (column === undefined || name === undefined || column.path.length > 1 || !isOne) return [];
     const carried = carry(context, { component, role, position: column.position, name }, handler, []);
     if (carried === undefined) return [];
-    // Without the column its state was kept under something else.
+    // The state was keyed without the column, so it must be nested under it.
     const fields = fieldsOf(role, handler);
-    const kept = fields.map((field) => keepUnder(context, role, field, { name, type: carried.type }));
-    if (fields.length === 0 || !kept.every((edits) => edits !== undefined)) return [];
+    const nested = fields.map((field) => storeUnderKey(context, role, field, { name, type: carried.type }));
+    if (fields.length === 0 || !nested.every((edits) => edits !== undefined)) return [];
     const title =
-      `Let messages to \`${handler.name}\` carry \`${name}\`, and keep ${names(fields.map((field) => field.name))} under it ` +
-      `(all who name one entry have to agree on it)`;
-    return [{ title, edits: [...carried.edits, ...kept.flat()] }];
+      `Add \`${name}\` to \`${handler.name}\` messages and nest ${names(fields.map((field) => field.name))} under it ` +
+      `(messages for one entry must agree on it)`;
+    return [{ title, edits: [...carried.edits, ...nested.flat()] }];
   });
 }
 
@@ -46,16 +46,15 @@ function fieldsOf(role: Role, handler: Handler): readonly Field[] {
   return role.fields.filter(({ name, is }) => is.kind === "state" && used.has(name));
 }
 
-/** The columns that a part of a key reads. */
-function columnsIn(part: Term): readonly (readonly string[])[] {
-  return part.kind === "payload" ? [part.path] : subterms(part).flatMap(columnsIn);
+/** Returns the columns that a key segment reads. */
+function columnsIn(segment: Term): readonly (readonly string[])[] {
+  return segment.kind === "payload" ? [segment.path] : subterms(segment).flatMap(columnsIn);
 }
 
-interface Wanted {
+interface MissingColumn {
   readonly component: RequestedComponent;
-  /** The role that the component is part of. */
   readonly role: Role;
-  /** Which part of the key the column is. */
+  /** The index of the column's segment in the key. */
   readonly position: number;
   readonly name: string;
 }
@@ -82,22 +81,22 @@ function hasColumn({ payload }: Handler, name: string): boolean {
 }
 
 /**
- * What it takes that all messages to a handler have the column; undefined when somebody cannot provide it.
+ * Returns the edits that add the column to every message for `handler`, or undefined if a sender cannot provide it.
  *
- * @param way The handlers that pass it on from there, the last one first: a message that leads to itself brings nothing new.
+ * @param chain The downstream handlers visited so far. A cycle cannot supply the value.
  */
-function carry(context: FixContext, wanted: Wanted, handler: Handler, way: readonly Handler[]): Carried | undefined {
-  if (way.includes(handler) || way.length === MOST_HOPS) return undefined;
+function carry(context: FixContext, missing: MissingColumn, handler: Handler, chain: readonly Handler[]): Carried | undefined {
+  if (chain.includes(handler) || chain.length === MAX_HOPS) return undefined;
   const senders = sendersOf(inferMessageFlow(context.protocol), handler.role, handler.name);
   const provided = senders
     .filter((sender) => sender.kind !== "external")
     .map((sender) => {
       const from = sender.kind === "send" ? findSender(context, sender.role, sender.handler) : undefined;
-      return from === undefined ? undefined : provide(context, wanted, from, sender.span, [...way, handler]);
+      return from === undefined ? undefined : provide(context, missing, from, sender.span, [...chain, handler]);
     });
   const [first] = provided;
   if (first === undefined || !provided.every((one) => one?.type === first.type)) return undefined;
-  const declared = declare(context, handler, `${wanted.name}: ${first.type}`);
+  const declared = declare(context, handler, `${missing.name}: ${first.type}`);
   if (declared === undefined) return undefined;
   const edits = [declared, ...provided.flatMap((one) => one?.edits ?? [])];
   return { type: first.type, edits: edits.filter((edit, i) => edits.findIndex((other) => isSame(edit, other)) === i) };
@@ -112,30 +111,30 @@ function findSender({ protocol }: FixContext, role: string, handler: string): Ha
   return found === undefined ? undefined : findHandler(found, handler);
 }
 
-/** What it takes that one send statement has the column. */
+/** Returns the edits that add the column to one send statement. */
 function provide(
   context: FixContext,
-  wanted: Wanted,
+  missing: MissingColumn,
   from: Handler,
   send: Span,
-  way: readonly Handler[],
+  chain: readonly Handler[],
 ): Carried | undefined {
-  // What the plan routes the sending handler by.
-  const own = from.role === wanted.role.name ? keyOf(wanted.component, from.name)?.[wanted.position] : undefined;
+  // The key by which the plan routes the sending handler.
+  const own = from.role === missing.role.name ? keyOf(missing.component, from.name)?.[missing.position] : undefined;
   if (own?.kind === "sender" && from.from !== undefined) {
-    return { type: "string", edits: pass(context, from, send, wanted.name, `${from.from.name}.id`) };
+    return { type: "string", edits: pass(context, from, send, missing.name, `${from.from.name}.id`) };
   }
   const { payload } = from;
   if (payload === undefined) return undefined;
-  const known = payload.columns.find((column) => column.path.join(".") === wanted.name);
-  const before = known === undefined ? carry(context, wanted, from, way) : { type: known.type, edits: [] };
+  const known = payload.columns.find((column) => column.path.join(".") === missing.name);
+  const before = known === undefined ? carry(context, missing, from, chain) : { type: known.type, edits: [] };
   const isDestructured = payload.name.startsWith("{");
   if (before === undefined || known?.optional === true || (isDestructured && known === undefined)) return undefined;
-  const value = isDestructured ? wanted.name : `${payload.name}.${wanted.name}`;
-  return { type: before.type, edits: [...before.edits, ...pass(context, from, send, wanted.name, value)] };
+  const value = isDestructured ? missing.name : `${payload.name}.${missing.name}`;
+  return { type: before.type, edits: [...before.edits, ...pass(context, from, send, missing.name, value)] };
 }
 
-/** The column in the object of a send; a message that is passed on as a whole has it already. */
+/** Adds the column to the object literal of a send. A message that is passed on whole already has it. */
 function pass(context: FixContext, { payload }: Handler, send: Span, name: string, value: string): readonly Edit[] {
   const text = textOf(context, send);
   const brace = /\s*,?\s*\}\s*\)$/.exec(text);
@@ -143,7 +142,7 @@ function pass(context: FixContext, { payload }: Handler, send: Span, name: strin
   return [insertAt(context, send.file, send.start + brace.index, `, ${name === value ? name : `${name}: ${value}`}`)];
 }
 
-/** The column in the type of a payload: one that is written there, or an interface for it alone. */
+/** Adds the column to a payload type that is inline, or is an interface with no other use. */
 function declare(context: FixContext, { payload }: Handler, column: string): Edit | undefined {
   if (payload === undefined) return undefined;
   if (textOf(context, payload.span).endsWith("}")) return declareIn(context, payload.span, column);

@@ -1,28 +1,25 @@
-/** Whether a change mends a diagnostic: the changed protocol is compiled, and what that says is all that counts. */
+/** Validates a candidate fix by compiling the edited protocol. */
 import { applyEdits, overlap, placeAfter } from "../diagnostics/applyEdits.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
 
-/** What there is to say about an opened protocol, without fixes. */
+/** Compiles a project and returns its diagnostics, without searching for fixes. */
 export type Compile = (open: OpenProject) => readonly Diagnostic[];
 
-/** A protocol as it is. */
-export interface Before {
+/** The diagnostics and type errors of the unedited protocol. */
+export interface Baseline {
   readonly diagnostics: readonly Diagnostic[];
-  /** See {@link typeErrorsOf}: they take as long as compiling, so they are asked for once. */
+  /** The result of {@link typeErrorsOf}, computed once because it costs as much as a compilation. */
   readonly typeErrors: ReadonlySet<string>;
 }
 
-/**
- * A fix mends a diagnostic when the diagnostic is gone from its place, no error is there that was not there before, and
- * TypeScript has nothing against the new text that it had not against the old one.
- */
+/** Tests whether a fix removes the diagnostic without adding a Riven error or a type error. */
 export function checkFix(
   open: OpenProject,
   diagnostic: Diagnostic,
   { edits }: Fix,
-  before: Before,
+  before: Baseline,
   compile: Compile,
 ): boolean {
   if (overlap(edits) || !changesSomething(open, edits)) return false;
@@ -34,7 +31,7 @@ export function checkFix(
   });
 }
 
-/** Tells whether every error after some edits was there before them, with its code and at its place. */
+/** Tests whether every error after the edits existed before them, with the same code and position. */
 export function addsNoError(
   before: readonly Diagnostic[],
   after: readonly Diagnostic[],
@@ -48,7 +45,7 @@ function isError({ severity }: Diagnostic): boolean {
   return severity === "error";
 }
 
-/** Whether a diagnostic of the changed protocol is one that was there before, at the place where that now stands. */
+/** Tests whether two diagnostics have the same code and, allowing for the edits, the same position. */
 function isSame(before: Diagnostic, after: Diagnostic, edits: readonly Edit[]): boolean {
   if (before.code !== after.code || before.span.file !== after.span.file) return false;
   const { from, to } = placeAfter(before.span, edits);
@@ -59,7 +56,7 @@ function changesSomething(open: OpenProject, edits: readonly Edit[]): boolean {
   const texts = textsOf(open);
   return edits.some(({ span }) => {
     const text = texts.get(span.file);
-    const mine = edits.filter((edit) => edit.span.file === span.file);
-    return text !== undefined && applyEdits(text, mine) !== text;
+    const inFile = edits.filter((edit) => edit.span.file === span.file);
+    return text !== undefined && applyEdits(text, inFile) !== text;
   });
 }

@@ -1,4 +1,4 @@
-/** What happens again each time that a condition is tested, happens once for each key: with a mark of what is done. */
+/** Proposes a done marker, so that a send fires once per key instead of each time its condition is tested. */
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Condition, Region, SendEffect } from "../model/effect.ts";
@@ -7,14 +7,14 @@ import type { Span } from "../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../model/term.ts";
 import { indentAt, insertAt, textOf, componentsConcerned, type FixContext } from "./candidate.ts";
 
-/** A send, and the condition on the state that it is sent under. */
+/** A send's guard, and the cell that the guard reads. */
 interface Firing {
   readonly handler: Handler;
   readonly condition: Condition;
   readonly cell: Cell;
 }
 
-export function doOnce(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+export function deduplicate(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     const last = moves?.at(-1)?.span;
     const send = role.handlers.flatMap(sendsOf).find(({ span }) => isSamePlace(span, diagnostic.span));
@@ -37,13 +37,13 @@ export function doOnce(diagnostic: Diagnostic, context: FixContext): readonly Fi
       send.message,
       new Set([...role.members.map(({ name }) => name), ...role.handlers.map(({ name }) => name)]),
     );
-    if (!places.every(decidesAboutSendsOnly)) return [];
+    if (!places.every(guardsOnlySends)) return [];
     const guards = places.map((firing) => guardOf(context, firing, mark));
     if (!guards.every((edits) => edits !== undefined)) return [];
     const indent = indentAt(context, field.nameSpan);
     return [
       {
-        title: `Send \`${send.message}\` once for each \`${nameOfKey(first.handler, key) ?? ""}\``,
+        title: `Send \`${send.message}\` once per \`${nameOfKey(first.handler, key) ?? ""}\``,
         edits: [
           insertAt(
             context,
@@ -73,14 +73,14 @@ function firingOf(handler: Handler, send: SendEffect): readonly Firing[] {
   return condition === undefined || cell === undefined ? [] : [{ handler, condition, cell }];
 }
 
-/** What else the condition decides would happen once only too, and nobody asked for that. */
-function decidesAboutSendsOnly({ handler, condition }: Firing): boolean {
+/** Tests whether the condition guards only sends. The marker would also suppress any other effect under it. */
+function guardsOnlySends({ handler, condition }: Firing): boolean {
   return (handler.body?.effects ?? [])
     .filter(({ guard }) => guard.some(({ span }) => isSamePlace(span, condition.span)))
     .every(({ kind }) => kind === "send");
 }
 
-/** Sets of these can be asked for a key by its value. */
+/** Returns the type of a key, if a `Set` compares it by value. */
 function typeOf(handler: Handler, key: Term): string | undefined {
   switch (key.kind) {
     case "sender":
@@ -130,7 +130,7 @@ function guardOf(
   ];
 }
 
-/** What follows an early return is under its condition, and so is a second one. */
+/** Adds a second early return after the one that guards the send. */
 function guardAfterReturn(
   context: FixContext,
   span: Span,

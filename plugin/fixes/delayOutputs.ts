@@ -1,14 +1,14 @@
-/** Nobody hears of anything before the component that was split off knows of it too. */
+/** Proposes `hold: true`, which delays outputs until the new component has applied the preceding forwards. */
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import { componentsConcerned, insertAt, type FixContext } from "./candidate.ts";
 
-export function holdBack(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+export function delayOutputs(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(
     ({ component: { name, span, moves, hold } }): readonly Fix[] => {
       if (span === undefined || moves === undefined || hold !== undefined) return [];
       return [
         {
-          title: `Hold messages back until \`${name}\` has applied what it was forwarded`,
+          title: `Add \`hold: true\` to \`${name}\` in the plan`,
           edits: [insertAt(context, span.file, span.start + 1, " hold: true,")],
         },
       ];

@@ -1,4 +1,3 @@
-/** Which changes may mend which diagnostic. */
 import type { Code } from "../diagnostics/catalog.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { FixContext, Proposer } from "./candidate.ts";
@@ -6,12 +5,12 @@ import { addColumn } from "./addColumn.ts";
 import { changeMoves } from "./changeMoves.ts";
 import { computeBefore } from "./computeBefore.ts";
 import { countSenders } from "./countSenders.ts";
-import { doOnce } from "./deduplicate.ts";
-import { holdBack } from "./delayOutputs.ts";
+import { deduplicate } from "./deduplicate.ts";
+import { delayOutputs } from "./delayOutputs.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
 
-/** By the code of the diagnostic: what leaves the protocol as it is comes before what changes what it does. */
+/** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN201: [changeMoves],
   RVN202: [changeMoves],
@@ -22,21 +21,21 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN211: [changeMoves],
   RVN213: [changeMoves],
   RVN214: [changeMoves],
-  RVN215: [holdBack, changeMoves],
+  RVN215: [delayOutputs, changeMoves],
   RVN216: [changeMoves],
-  RVN217: [holdBack, changeMoves],
-  RVN218: [holdBack, countSenders],
-  RVN219: [holdBack, changeMoves],
-  RVN220: [holdBack, changeMoves],
-  RVN221: [holdBack, changeMoves],
-  RVN222: [holdBack, doOnce],
-  RVN223: [holdBack],
-  RVN224: [holdBack, assumeDependency],
-  RVN225: [holdBack],
+  RVN217: [delayOutputs, changeMoves],
+  RVN218: [delayOutputs, countSenders],
+  RVN219: [delayOutputs, changeMoves],
+  RVN220: [delayOutputs, changeMoves],
+  RVN221: [delayOutputs, changeMoves],
+  RVN222: [delayOutputs, deduplicate],
+  RVN223: [delayOutputs],
+  RVN224: [delayOutputs, assumeDependency],
+  RVN225: [delayOutputs],
   RVN226: [changeMoves],
-  RVN227: [holdBack, changeMoves],
+  RVN227: [delayOutputs, changeMoves],
   RVN228: [changeMoves],
-  RVN240: [holdBack],
+  RVN240: [delayOutputs],
   RVN305: [nameKeys, addColumn],
 };
 

@@ -1,4 +1,4 @@
-/** A map that is kept under a column first: one map for each of its values, so that each can be kept elsewhere. */
+/** Nests a map under a column, so that the inner maps can live in different partitions. */
 import type { Edit } from "../diagnostics/diagnostic.ts";
 import type { Field, Role } from "../model/protocol.ts";
 import { textOf, type FixContext } from "./candidate.ts";
@@ -6,12 +6,12 @@ import { usesOfField } from "./usesOfField.ts";
 
 interface Access {
   readonly pattern: RegExp;
-  /** The same, in the map that is kept under `key`. */
+  /** Rewrites the access to use the inner map at `key`. */
   readonly nested: (match: RegExpExecArray, key: string) => string;
 }
 
-/** Undefined when the field is no map of its own, or is used in a way that has no counterpart. */
-export function keepUnder(
+/** Returns the edits, or undefined if the field is not a plain `Map` or has an unsupported use. */
+export function storeUnderKey(
   context: FixContext,
   role: Role,
   field: Field,
@@ -23,7 +23,7 @@ export function keepUnder(
   if (uses === undefined || declared.includes(":")) return undefined;
   const edits = uses.map(({ pattern, match, span, handler }): Edit | undefined => {
     const name = handler?.payload?.name;
-    // The check says whether the message of a handler has the column.
+    // `checkFix` rejects the fix if this handler's message lacks the column.
     if (name === undefined) return undefined;
     const key = name.startsWith("{") ? column.name : `${name}.${column.name}`;
     return { span, newText: pattern.nested(match, key) };
@@ -32,7 +32,7 @@ export function keepUnder(
   return edits.every((edit) => edit !== undefined) ? [{ span: field.span, newText: declaration }, ...edits] : undefined;
 }
 
-/** Calls whose arguments have no more than one call in them. */
+/** Matches an argument list with at most one level of nested parentheses. */
 const ARGUMENTS = String.raw`\(((?:[^()]|\([^()]*\))*)\)`;
 
 function accessesTo(field: string, types: string): readonly Access[] {

@@ -1,19 +1,19 @@
-/** Lets the rules decide a step: each thing that has to be proved of it, by the first rule that can. */
+/** Decides a decoupling step. Each obligation is discharged by the first rule that proves it. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Proof } from "../model/component.ts";
-import type { Decoupling, Obligation, Separation, Verdict } from "../rules/rule.ts";
+import type { DecouplingStep, Obligation, Separation, Verdict } from "../rules/rule.ts";
 import { decouplingRules } from "../rules/rules.ts";
 
 export interface Decided extends Separation {
   readonly proofs: readonly Proof[];
-  /** Not empty: the step is refused. */
+  /** Empty if the step is proved. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export function decideStep(step: Decoupling): Decided {
+export function decideStep(step: DecouplingStep): Decided {
   const concerned = decouplingRules.filter((rule) => rule.concerns(step));
-  const obligations = [...new Set(concerned.map(({ about }) => about))];
-  const decided = obligations.map((about) => decide(step, about));
+  const obligations = [...new Set(concerned.map(({ obligation }) => obligation))];
+  const decided = obligations.map((obligation) => decide(step, obligation));
   return {
     slices: decided.flatMap(({ slices }) => slices),
     parks: Object.assign({}, ...decided.map(({ parks }) => parks)) as Separation["parks"],
@@ -22,9 +22,9 @@ export function decideStep(step: Decoupling): Decided {
   };
 }
 
-function decide(step: Decoupling, about: Obligation): Decided {
+function decide(step: DecouplingStep, obligation: Obligation): Decided {
   const refused: Refused[] = [];
-  for (const rule of decouplingRules.filter((one) => one.about === about && one.concerns(step))) {
+  for (const rule of decouplingRules.filter((one) => one.obligation === obligation && one.concerns(step))) {
     const verdict = rule.decide(step);
     switch (verdict.kind) {
       case "proved":
@@ -33,22 +33,22 @@ function decide(step: Decoupling, about: Obligation): Decided {
         refused.push(verdict);
     }
   }
-  return { slices: [], parks: {}, proofs: [], diagnostics: mostTelling(refused) };
+  return { slices: [], parks: {}, proofs: [], diagnostics: selectRefusals(refused) };
 }
 
 type Refused = Extract<Verdict<Separation>, { readonly kind: "refused" }>;
 
 /**
- * A rule that lacks little says what; otherwise the last one, which asks for least, says what is wrong. What the others found
- * is told beside it.
+ * Selects the refusal to show: that of a rule that nearly holds, or else that of the last and most permissive rule. The
+ * first refusal of each other rule goes into `otherRefusals`.
  */
-function mostTelling(refused: readonly Refused[]): readonly Diagnostic[] {
-  const telling = refused.find(({ almost }) => almost === true) ?? refused.at(-1);
-  const [main, ...more] = telling?.refusals ?? [];
+function selectRefusals(refused: readonly Refused[]): readonly Diagnostic[] {
+  const selected = refused.find(({ nearMiss }) => nearMiss === true) ?? refused.at(-1);
+  const [main, ...more] = selected?.refusals ?? [];
   if (main === undefined) return [];
-  const beside = refused.flatMap(({ refusals: [first] }) =>
+  const others = refused.flatMap(({ refusals: [first] }) =>
     first === undefined || first.code === main.code ? [] : [first],
   );
-  const related = beside.map(({ message, span }) => ({ message: `Nor by another rule: ${message}`, span }));
-  return [{ ...main, related: [...main.related, ...related] }, ...more];
+  const otherRefusals = others.map(({ message, span }) => ({ message, span }));
+  return [others.length === 0 ? main : { ...main, otherRefusals }, ...more];
 }

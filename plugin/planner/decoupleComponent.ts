@@ -1,13 +1,14 @@
-/** One component of a plan: what it could be, what the rules say to it, and what that leaves of the others. */
+/** Decouples one component of a plan: tries its candidate splits against the rules, and updates the drafts. */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import { movesState, type Decoupling, type HandlerSlice, type MovedPart } from "../rules/rule.ts";
+import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment } from "../rules/rule.ts";
+import { headline } from "../rules/wording.ts";
 import { decideStep, type Decided } from "./decideStep.ts";
-import { nameForwards, partOf, type Draft } from "./draft.ts";
+import { nameForwards, toOtherComponent, type Draft } from "./draft.ts";
 import { forceStep } from "./forceSteps.ts";
-import { inferSplits, type Candidate, type Wanted } from "./inferSplits.ts";
+import { inferSplits, type Candidate, type RequestedSplit } from "./inferSplits.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
 import { partitionComponent } from "./partitionComponent.ts";
 
@@ -19,16 +20,16 @@ export function decoupleComponent(
   force: boolean,
 ): { readonly drafts: readonly Draft[]; readonly diagnostics: readonly Diagnostic[] } {
   const { request, handlers, sends, fields } = component;
-  // One that has a component of its own is told apart from there.
+  // A handler that is already placed in a draft stays there.
   const taken = component.taken.filter(({ handler }) => !drafts.some((draft) => draft.handlers.includes(handler)));
   const twice = movedTwice(role, drafts, sends);
   if (twice.length > 0) return { drafts, diagnostics: twice };
   const relayed = taken.map(({ handler }) => handler);
-  // Nobody has been told yet where their messages enter: here they may still enter at what stays.
+  // These handlers are not placed yet, so their messages may still enter at the main component and be relayed.
   const before = drafts.map((draft, i) =>
     i === 0 ? { ...draft, handlers: inOrder(role, [...draft.handlers, ...relayed]) } : draft,
   );
-  const wanted: Wanted = {
+  const move: RequestedSplit = {
     component: request.name,
     handlers,
     taken,
@@ -37,14 +38,14 @@ export function decoupleComponent(
     hold: request.hold,
     others: before
       .filter(({ name, isDecided }) => name !== request.name && (isDecided || fields.length > 0))
-      .map((draft) => partOf(before, draft))
-      .filter((part) => part.handlers.length + part.forwarded.length > 0),
+      .map((draft) => toOtherComponent(before, draft))
+      .filter((fragment) => fragment.handlers.length + fragment.forwarded.length > 0),
     left: before.flatMap(({ left }) => left),
   };
   const inSequence = drafts.some(({ forwarded }) => forwarded.some(({ channel }) => channel !== undefined));
-  const { all, likely } = inferSplits(protocol, role, wanted);
+  const { all, likely } = inferSplits(protocol, role, move);
   const candidates = all
-    // What others have been told in sequence was decided for handlers that enter where they were to enter.
+    // Earlier steps proved their stateful forwards for the planned entry points, so relaying is no longer an option.
     .filter(
       ({ step }) => !inSequence || taken.every(({ handler }) => step.handlers.some((one) => one.handler === handler)),
     );
@@ -63,35 +64,38 @@ export function decoupleComponent(
   return { drafts: chosen.drafts, diagnostics: holdWithoutEffect(request, decided.slices) };
 }
 
-/** Sends that are named, and have left already with what they need. */
-function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedPart[]): readonly Diagnostic[] {
+/** Reports requested sends that have already moved with the state that they read. */
+function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedFragment[]): readonly Diagnostic[] {
   return sends.flatMap(({ handler, effects, request }) => {
-    const taker = drafts.find(({ forwarded }) =>
+    const owner = drafts.find(({ forwarded }) =>
       forwarded.some((slice) => slice.handler === handler && slice.slice.effects.some((id) => effects.includes(id))),
     );
-    if (taker === undefined) return [];
-    const message = `The plan moves a send of \`${handler}\` that goes to \`${taker.name}\` already, with the state that decides about it.`;
+    if (owner === undefined) return [];
+    const message = `the plan moves a send of \`${handler}\` that already moves to \`${owner.name}\``;
     const span = request ?? findHandler(role, handler)?.nameSpan ?? role.nameSpan;
-    return [createDiagnostic("RVN451", message, span)];
+    return [createDiagnostic("RVN451", message, span, { scenario: ["a send moves with the state that guards it or supplies its payload."], help: "remove the send from `moves`." })];
   });
 }
 
 interface Choice {
-  readonly step: Decoupling;
+  readonly step: DecouplingStep;
   readonly decided: Decided;
-  /** With the component in its place. */
+  /** The drafts after this step. */
   readonly drafts: readonly Draft[];
-  /** Whether it can be partitioned as the plan asks. */
-  readonly isSpread: () => boolean;
+  /** Tests whether the component can be partitioned as the plan requests. */
+  readonly canPartition: () => boolean;
 }
 
-/** The first that is proved and can be partitioned, or else the first that is proved. None is looked at without need. */
+/**
+ * Returns the first candidate that is proved and can be partitioned, or else the first that is proved. Evaluates
+ * lazily.
+ */
 function firstProved(candidates: readonly Candidate[], choose: (candidate: Candidate) => Choice): Choice | undefined {
   let first: Choice | undefined;
   for (const candidate of candidates) {
     const choice = choose(candidate);
     if (choice.decided.diagnostics.length > 0) continue;
-    if (choice.isSpread()) return choice;
+    if (choice.canPartition()) return choice;
     first ??= choice;
   }
   return first;
@@ -107,10 +111,10 @@ function decideCandidate(
   const { step } = candidate;
   const decided = decide(role, candidate);
   const drafts = placeSlices(role, before, request, step, decided);
-  const made = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
-  const isSpread = (): boolean =>
-    made !== undefined && partitionComponent(protocol, role, made.draft, made.forwards, false).diagnostics.length === 0;
-  return { step, decided, drafts, isSpread };
+  const placed = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
+  const canPartition = (): boolean =>
+    placed !== undefined && partitionComponent(protocol, role, placed.draft, placed.forwards, false).diagnostics.length === 0;
+  return { step, decided, drafts, canPartition };
 }
 
 function decide(role: Role, { step, emptied }: Candidate): Decided {
@@ -119,18 +123,19 @@ function decide(role: Role, { step, emptied }: Candidate): Decided {
   const { component } = step;
   const diagnostic = createDiagnostic(
     "RVN226",
-    `Nothing would stay of \`${emptied.handler}\`: \`${emptied.field}\` would go to \`${component}\`, and all that \`${emptied.handler}\` does is about it.`,
+    headline(
+      `moving \`${emptied.field}\` to \`${component}\` would leave \`${emptied.handler}\` empty`,
+      `the plan would leave \`${emptied.handler}\` empty`,
+    ),
     handler?.nameSpan ?? role.nameSpan,
     {
+      label: `every effect of this handler depends on \`${emptied.field}\``,
       related:
-        emptied.request === undefined
-          ? []
-          : [{ message: `The plan asks for what uses \`${emptied.field}\` too, here.`, span: emptied.request }],
+        emptied.request === undefined ? [] : [{ message: `this takes \`${emptied.field}\` with it`, span: emptied.request }],
       scenario: [
-        `A message to \`${emptied.handler}\` enters where it does now, and does nothing there but be passed on to \`${component}\`.`,
-        "That may be right, and the plan does not say so.",
+        `\`${emptied.handler}\` would only relay its messages to \`${component}\`. That may be safe, but the plan does not request it.`,
       ],
-      help: `Name \`${emptied.handler}\` in \`moves\` as well, or name the field \`${emptied.field}\`.`,
+      help: `add \`${emptied.handler}\` or \`${emptied.field}\` to \`moves\`.`,
     },
   );
   return { slices: [], parks: {}, proofs: [], diagnostics: [diagnostic] };
@@ -139,18 +144,18 @@ function decide(role: Role, { step, emptied }: Candidate): Decided {
 function holdWithoutEffect({ name, hold }: RequestedComponent, slices: readonly HandlerSlice[]): readonly Diagnostic[] {
   if (hold === undefined) return [];
   if (slices.some(({ to, channel }) => to === undefined && channel === "acknowledged")) return [];
-  const why = slices.some(({ channel }) => channel !== undefined)
-    ? "it need not be waited for"
-    : "no state is forwarded to it";
-  return [createDiagnostic("RVN459", `\`hold\` has no effect on \`${name}\`: ${why}.`, hold)];
+  const label = slices.some(({ channel }) => channel !== undefined)
+    ? "the rest of the role does not need to wait for this component"
+    : "no state is forwarded to this component";
+  return [createDiagnostic("RVN459", `\`hold\` has no effect on \`${name}\``, hold, { label })];
 }
 
-/** The drafts with the new component, and without what left them. */
+/** Adds the new component to the drafts, and moves its handlers and slices out of the others. */
 function placeSlices(
   role: Role,
   before: readonly Draft[],
   request: RequestedComponent,
-  step: Decoupling,
+  step: DecouplingStep,
   { slices, parks, proofs }: Decided,
 ): readonly Draft[] {
   const moved = step.handlers.map(({ handler }) => handler);

@@ -1,32 +1,30 @@
-/** Components while the plan is being applied. */
-import { forwardName, freshName } from "../analysis/slicing/freshNames.ts";
-import type { Slice } from "../analysis/slicing/inferSlices.ts";
+/** A draft is a component under construction, while its plan is being applied. */
+import { forwardName } from "../analysis/slicing/freshNames.ts";
 import type { PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Forward, Proof, AwaitedEntry } from "../model/component.ts";
-import type { Effect } from "../model/effect.ts";
-import { findHandler, type Role } from "../model/protocol.ts";
+import type { Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import type { HandlerSlice, Part } from "../rules/rule.ts";
+import type { HandlerSlice, OtherComponent } from "../rules/rule.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
 
 export interface Draft {
   readonly name: string;
-  /** Whether the rules have been asked about it. */
+  /** True once the rules have decided the component's step. */
   readonly isDecided: boolean;
-  /** They have refused it together with the state that it needs, so that its partitions are nothing to speak of. */
+  /** True if the rules refused to move the component's state. Its partitioning is then not checked. */
   readonly isRefused: boolean;
   readonly request: RequestedComponent | undefined;
   /** Handlers whose messages enter here. */
   readonly handlers: readonly string[];
-  /** What left these handlers. */
+  /** Slices that moved out of these handlers. */
   readonly left: readonly PlacedSlice[];
-  /** What came here. */
+  /** Slices that moved into this component. */
   readonly forwarded: readonly HandlerSlice[];
   readonly parks: { readonly [handler: string]: AwaitedEntry };
   readonly proofs: readonly Proof[];
 }
 
-/** Everything stays until it moves. */
+/** Creates the draft of the main component, which has every handler that the plan does not move. */
 export function stayingDraft(role: Role, components: readonly ResolvedComponent[]): Draft {
   const moved = new Set(
     components.flatMap(({ handlers, taken }) => [...handlers, ...taken].map(({ handler }) => handler)),
@@ -36,7 +34,7 @@ export function stayingDraft(role: Role, components: readonly ResolvedComponent[
   return draftOf(request?.name ?? "main", request, handlers, true);
 }
 
-/** Where the messages of the handlers enter that the plan names. */
+/** Creates the draft of a new component, with the handlers that the plan names for it. */
 export function movingDraft({ request, handlers }: ResolvedComponent): Draft {
   return draftOf(
     request.name,
@@ -55,8 +53,8 @@ function draftOf(
   return { name, request, handlers, left: [], forwarded: [], parks: {}, proofs: [], isDecided, isRefused: false };
 }
 
-/** A draft as the rules see it. */
-export function partOf(drafts: readonly Draft[], { name, handlers, left, forwarded }: Draft): Part {
+/** Converts a draft to the form that the rules take. */
+export function toOtherComponent(drafts: readonly Draft[], { name, handlers, left, forwarded }: Draft): OtherComponent {
   return {
     name,
     handlers,
@@ -71,7 +69,7 @@ export function partOf(drafts: readonly Draft[], { name, handlers, left, forward
   };
 }
 
-/** Gives every statement that left a name that nothing in the class has. */
+/** Turns the slices of each draft into forwards, with names that are unique in the class. */
 export function nameForwards(
   role: Role,
   drafts: readonly Draft[],
@@ -80,7 +78,7 @@ export function nameForwards(
   return drafts.map((draft) => ({
     draft,
     forwards: draft.forwarded.map(({ handler, slice, channel, above, wakes }): Forward => {
-      const name = freshName(forwardName(handler, messagesOf(role, handler, slice)), taken);
+      const name = forwardName(role, handler, slice.effects, taken);
       taken.add(name);
       const { region, effects, live, references, hoisted } = slice;
       return {
@@ -102,24 +100,4 @@ export function nameForwards(
 
 function entryOf(drafts: readonly Draft[], handler: string): string {
   return drafts.find(({ handlers }) => handlers.includes(handler))?.name ?? "main";
-}
-
-/** What a forward is called after: what it sends, or what it changes. */
-function messagesOf(role: Role, handler: string, { effects }: Slice): readonly string[] {
-  const all = (findHandler(role, handler)?.body?.effects ?? []).filter(({ id }) => effects.includes(id));
-  const sent = all.flatMap((effect) => (effect.kind === "send" ? [effect.message] : []));
-  return [...sent, ...all.flatMap(changedBy)];
-}
-
-function changedBy(effect: Effect): readonly string[] {
-  switch (effect.kind) {
-    case "write":
-      return [effect.cell.field];
-    case "timer":
-      return [effect.timer];
-    case "append":
-      return [effect.journal];
-    case "send":
-      return [];
-  }
 }

@@ -10,21 +10,21 @@ import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
-import { statefulParts, type Decoupling, type HandlerSlice, type MovedPart, type Spreading } from "../rules/rule.ts";
+import { statefulFragments, type DecouplingStep, type HandlerSlice, type MovedFragment, type PartitioningStep } from "../rules/rule.ts";
 
 /** Slices a refused step. Stateful forwards are unordered, and no output waits for them. */
-export function forceStep(step: Decoupling): readonly HandlerSlice[] {
+export function forceStep(step: DecouplingStep): readonly HandlerSlice[] {
   const { protocol, role } = step;
-  const stateful = statefulParts(step);
+  const stateful = statefulFragments(step);
   const [main] = step.others;
   return [
-    ...step.parts.flatMap((part) =>
-      forceSlices(protocol, role, part, step.owned).map((one): HandlerSlice =>
-        stateful.includes(part) ? { ...one, channel: "repeatable" } : one,
+    ...step.fragments.flatMap((fragment) =>
+      forceSlices(protocol, role, fragment, step.owned).map((one): HandlerSlice =>
+        stateful.includes(fragment) ? { ...one, channel: "repeatable" } : one,
       ),
     ),
-    ...step.returned.flatMap((part) =>
-      forceSlices(protocol, role, part).map((one): HandlerSlice => ({
+    ...step.returned.flatMap((fragment) =>
+      forceSlices(protocol, role, fragment).map((one): HandlerSlice => ({
         ...one,
         to: main?.name ?? "main",
         channel: "repeatable",
@@ -40,22 +40,22 @@ export function forceStep(step: Decoupling): readonly HandlerSlice[] {
 export function forceSlices(
   protocol: Protocol,
   role: Role,
-  part: MovedPart,
+  fragment: MovedFragment,
   owned: readonly string[] = [],
 ): readonly HandlerSlice[] {
-  const handler = findHandler(role, part.handler);
+  const handler = findHandler(role, fragment.handler);
   if (handler?.body === undefined) return [];
   const { effects } = handler.body;
   const infer = (ids: readonly number[], fields: readonly string[]): Slices =>
     inferSlices(protocol, role, handler, ids, fields);
   const changed = effects.flatMap((effect) =>
-    part.effects.includes(effect.id) ? (inferEffectFootprint(effect).writes?.field ?? []) : [],
+    fragment.effects.includes(effect.id) ? (inferEffectFootprint(effect).writes?.field ?? []) : [],
   );
-  const proper = infer(part.effects, [...owned, ...changed]);
+  const proper = infer(fragment.effects, [...owned, ...changed]);
   if (proper.refused.length === 0) return proper.slices.map((slice) => ({ handler: handler.name, slice }));
 
   const everything = stateFields(inferFootprint(role, handler));
-  const naive = infer(part.effects, everything);
+  const naive = infer(fragment.effects, everything);
   const whole = infer(
     effects.map(({ id }) => id),
     everything,
@@ -68,7 +68,7 @@ export function forceSlices(
     ...smallestStatements(
       handler,
       proper.refused.map(({ effect }) => effect.id),
-    ).map((region) => asItStands(role, region)),
+    ).map((region) => sliceVerbatim(role, region)),
   ];
   return slices.map((slice) => ({ handler: handler.name, slice }));
 }
@@ -78,17 +78,17 @@ function declares({ name, region }: { readonly name: string; readonly region: Re
 }
 
 /** Returns a slice that captures all locals of a statement and hoists nothing. */
-function asItStands(role: Role, region: Region): Slice {
+function sliceVerbatim(role: Role, region: Region): Slice {
   const uses = region.uses
     .filter(({ binding }) => binding !== "sender")
-    .map((use) => ({ use, travel: captureOf(role, use) }));
+    .map((use) => ({ use, capture: captureOf(role, use) }));
   return {
     region,
     whole: false,
     effects: region.effects,
-    live: uses.filter(({ travel }) => travel.kind === "value").map(({ use }) => use),
-    references: uses.flatMap(({ use, travel }) =>
-      travel.kind === "reference" ? [{ name: use.name, field: travel.field }] : [],
+    live: uses.filter(({ capture }) => capture.kind === "value").map(({ use }) => use),
+    references: uses.flatMap(({ use, capture }) =>
+      capture.kind === "reference" ? [{ name: use.name, field: capture.field }] : [],
     ),
     hoisted: [],
   };
@@ -98,17 +98,17 @@ function asItStands(role: Role, region: Region): Slice {
  * Partitions a refused step: with replicated state if replication was refused, and otherwise by the requested keys. A
  * message that lacks its key goes to the first partition.
  */
-export function forcePartitioning(step: Spreading): Partitioning {
-  return forceReplication(step) ?? asAsked(step);
+export function forcePartitioning(step: PartitioningStep): Partitioning {
+  return forceReplication(step) ?? partitionAsRequested(step);
 }
 
-function asAsked(step: Spreading): Partitioning {
+function partitionAsRequested(step: PartitioningStep): Partitioning {
   const keyOf = (name: string, handlerName: string): RoutingKey => {
     const handler = findHandler(step.original, handlerName);
     if (handler === undefined || step.by === undefined) return [];
-    const wanted =
+    const requested =
       step.by.kind === "everywhere" ? step.by.key : (step.by.keys[name] ?? step.by.keys[handlerName] ?? []);
-    const terms = wanted.map(toRouteTerm);
+    const terms = requested.map(toRouteTerm);
     return terms.every((term) => findRoutingProblem(handler, term)?.kind !== "missing") ? terms.map(toKeySegment) : [];
   };
   const messages = step.handlers.filter((name) => findHandler(step.original, name)?.trigger.kind === "message");

@@ -1,6 +1,6 @@
 /**
- * What could be done with each role, plan or no plan: the legal cuts and keys, found by asking the rules, and for each one
- * that is not legal the refusal. This is what `riven explain` shows.
+ * Explores the rewrites of each role without a plan, for `riven explain` and the editor. It submits each possible move
+ * and key to the rules, and records the proof or the refusal.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, Replication } from "../model/component.ts";
@@ -8,7 +8,7 @@ import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
-import type { Decoupling, Separation, Spreading, Verdict } from "../rules/rule.ts";
+import type { DecouplingStep, Separation, PartitioningStep, Verdict } from "../rules/rule.ts";
 import { decouplingRules, partitioningRules } from "../rules/rules.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { stayingDraft } from "./draft.ts";
@@ -19,27 +19,27 @@ import { inferFootprint, stateFields } from "../analysis/footprints/inferFootpri
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 
-/** What the component is called that there would be. */
-const TRIED = "newComponent";
+/** The name of the hypothetical component in each trial. */
+const TRIAL_NAME = "newComponent";
 
-/** Everything that could be asked for about one role. */
+/** The rewrites that a plan could request for one role. */
 export interface RoleRewrites {
   readonly role: string;
-  /** Handlers that have to stay together. With more than one group, each can be a component of its own. */
+  /** Groups of handlers that share state. If there are several groups, each can be its own component. */
   readonly groups: readonly HandlerGroup[];
-  /** Handlers of such a group that can be a component of their own all the same, by forwarding what concerns the rest. */
+  /** Handlers that can leave their group by forwarding their effects on the shared state. */
   readonly handlers: readonly HandlerOption[];
-  /** Sends that can, or cannot, leave their handler. */
+  /** Every send, with the verdict on moving it out of its handler. */
   readonly sends: readonly SendOption[];
-  /** State that can, or cannot, go to a component of its own with what is done to it. */
+  /** State fields, with the verdict on moving each one and its effects to a new component. */
   readonly fields: readonly FieldOption[];
-  /** The keys of the role as a whole. */
+  /** The partitioning keys of the whole role. */
   readonly keys: KeyOptions;
 }
 
 export interface FieldOption {
   readonly field: string;
-  /** Handlers that would run there as a whole, and handlers that would be split. */
+  /** Handlers that would move whole. Those in `split` would be sliced. */
   readonly handlers: readonly string[];
   readonly split: readonly string[];
   readonly proof: Proof | undefined;
@@ -48,31 +48,31 @@ export interface FieldOption {
 
 export interface HandlerOption {
   readonly handler: string;
-  /** Handlers of which a part would go along. */
+  /** Other handlers from which a slice would move too. */
   readonly split: readonly string[];
-  /** The state that what it does to goes back to the rest. */
+  /** The fields whose writes are forwarded back to the main component. */
   readonly returned: readonly string[];
   readonly proof: Proof;
 }
 
 export interface HandlerGroup {
   readonly handlers: readonly string[];
-  /** The mutable fields that they use. */
+  /** The mutable fields that the handlers use. */
   readonly fields: readonly string[];
-  /** Why it can be a component of its own; undefined when it is all that there is. */
+  /** The proof that the group can be its own component, or undefined if it is the only group. */
   readonly proof: Proof | undefined;
-  /** Why a single handler of it cannot. */
-  readonly apart: readonly { readonly handler: string; readonly refusals: readonly Diagnostic[] }[];
+  /** The refusals for moving each handler alone. */
+  readonly singleMoves: readonly { readonly handler: string; readonly refusals: readonly Diagnostic[] }[];
   readonly keys: KeyOptions;
 }
 
 export interface SendOption {
-  /** As a plan names it: `propose -> Participant.vote`. */
+  /** The send's name in a plan: `propose -> Participant.vote`. */
   readonly name: string;
   readonly handler: string;
   readonly effect: number;
   readonly span: Span;
-  /** The statement that would leave; undefined when it cannot. */
+  /** The statement that would move, or undefined if the move is refused. */
   readonly region: Span | undefined;
   readonly proof: Proof | undefined;
   readonly refusals: readonly Diagnostic[];
@@ -84,12 +84,12 @@ export interface KeyOptions {
 }
 
 export interface LegalKey {
-  /** As a plan writes it: `id`, or `get: id, put: key` where messages name the key differently. */
+  /** The key as a plan writes it: `id`, or `get: id, put: key` if the column differs between messages. */
   readonly by: string;
   readonly proof: Proof;
-  /** What every partition has a copy of, and runs; undefined: nothing. */
+  /** The state and handlers that every partition replicates, if any. */
   readonly replication: Replication | undefined;
-  /** It is what is taken when a plan names none: the coarsest of those that spread best. */
+  /** True for the default key: the coarsest of the keys that distribute best. */
   readonly chosen: boolean;
 }
 
@@ -98,16 +98,16 @@ export interface RefusedOption {
   readonly refusals: readonly Diagnostic[];
 }
 
-/** The legal cuts and keys of every role that is not external. */
+/** Explores the rewrites of every internal role. */
 export function inferRewrites(protocol: Protocol): readonly RoleRewrites[] {
   return protocol.roles.filter((role) => !role.external).map((role) => inferRewritesOf(protocol, role));
 }
 
 /**
- * The legal cuts and keys of one role.
+ * Explores the rewrites of one role.
  *
- * @param beforeTrial Is called before each thing that is tried; what it throws ends the search. For editors, where an edit makes
- *   it obsolete.
+ * @param beforeTrial Runs before each trial. An editor throws from it to cancel a search that an edit has created
+ *   obsolete.
  */
 export function inferRewritesOf(
   protocol: Protocol,
@@ -150,7 +150,7 @@ function inferGroups(protocol: Protocol, role: Role, beforeTrial: () => void): r
       handlers,
       fields: fieldsOf(role, handlers),
       proof: rest.length === 0 || isRefused(whole) ? undefined : proof,
-      apart:
+      singleMoves:
         handlers.length < 2
           ? []
           : handlers.map((handler) => ({
@@ -178,10 +178,10 @@ function separate(
   return decide({
     protocol,
     role,
-    component: TRIED,
+    component: TRIAL_NAME,
     handlers: handlers.map((handler) => ({ handler, request: undefined })),
     left: [],
-    parts: [],
+    fragments: [],
     returned: [],
     owned: [],
     hold: undefined,
@@ -197,10 +197,10 @@ function inferSends(protocol: Protocol, role: Role, name: string): readonly Send
       const verdicts = decide({
         protocol,
         role,
-        component: TRIED,
+        component: TRIAL_NAME,
         handlers: [],
         left: [],
-        parts: [{ handler: name, effects: [send.id], field: undefined, request: undefined }],
+        fragments: [{ handler: name, effects: [send.id], field: undefined, request: undefined }],
         returned: [],
         owned: [],
         hold: undefined,
@@ -219,29 +219,29 @@ function inferSends(protocol: Protocol, role: Role, name: string): readonly Send
     });
 }
 
-/** A handler that is asked for by itself, although others use its state. */
+/** Tries to move a single handler whose state other handlers also use. */
 function inferHandler(protocol: Protocol, role: Role, handler: string): HandlerOption | undefined {
   const span = role.nameSpan;
   const moves = [{ text: handler, span }];
-  const request: RequestedComponent = { name: TRIED, nameSpan: span, moves, by: undefined, into: undefined };
+  const request: RequestedComponent = { name: TRIAL_NAME, nameSpan: span, moves, by: undefined, into: undefined };
   const applied = applyPlans(protocol, [{ role: role.name, span, components: [request] }]);
   const components = applied.rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
-  const made = components.find(({ name }) => name === TRIED);
-  const [proof] = made?.proofs ?? [];
+  const created = components.find(({ name }) => name === TRIAL_NAME);
+  const [proof] = created?.proofs ?? [];
   if (applied.diagnostics.length > 0 || proof === undefined) return undefined;
-  const back = components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIED));
-  const returned = back.flatMap((forward) =>
+  const backForwards = components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIAL_NAME));
+  const returned = backForwards.flatMap((forward) =>
     (findHandler(role, forward.handler)?.body?.effects ?? []).flatMap((effect) =>
       effect.kind === "write" && forward.effects.includes(effect.id) ? [effect.cell.field] : [],
     ),
   );
-  const split = (made?.forwards ?? []).map((forward) => forward.handler);
+  const split = (created?.forwards ?? []).map((forward) => forward.handler);
   return { handler, split: [...new Set(split)], returned: [...new Set(returned)], proof };
 }
 
 /**
- * Each field by itself, where that would split a handler: whole handlers are told apart as groups. A field that is all that
- * such a group has goes with the group, which then needs nothing of the rest.
+ * Tries to move each field alone, where that would slice a handler. Moves of whole handlers, including a field that is
+ * the only state of its group, are already reported as groups.
  */
 function inferFields(
   protocol: Protocol,
@@ -264,27 +264,29 @@ function inferFields(
 
 function inferField(protocol: Protocol, role: Role, field: string, span: Span): FieldOption | undefined {
   const moves = [{ text: field, span }];
-  const name = TRIED;
+  const name = TRIAL_NAME;
   const request: RequestedComponent = { name, nameSpan: span, moves, by: undefined, into: undefined };
-  const [wanted] = resolveMoves(role, [request]).components;
-  if (wanted === undefined) return undefined;
+  const [resolved] = resolveMoves(role, [request]).components;
+  if (resolved === undefined) return undefined;
   const all = role.handlers.map(({ name }) => name);
   const before = stayingDraft(role, []);
-  const taken = decoupleComponent(protocol, role, [before], wanted, false);
-  const made = taken.drafts.find((draft) => draft.name === name);
-  if (made === undefined || (taken.diagnostics.length === 0 && made.forwarded.length === 0)) return undefined;
-  const isWhole = made.handlers.length === all.length;
+  const result = decoupleComponent(protocol, role, [before], resolved, false);
+  const created = result.drafts.find((draft) => draft.name === name);
+  if (created === undefined || (result.diagnostics.length === 0 && created.forwarded.length === 0)) return undefined;
+  const isWhole = created.handlers.length === all.length;
   if (isWhole) return undefined;
   return {
     field,
-    handlers: made.handlers,
-    split: [...new Set(made.forwarded.map(({ handler }) => handler))],
-    proof: taken.diagnostics.length > 0 ? undefined : made.proofs[0],
-    refusals: withoutRequest(taken.diagnostics, span),
+    handlers: created.handlers,
+    split: [...new Set(created.forwarded.map(({ handler }) => handler))],
+    proof: result.diagnostics.length > 0 ? undefined : created.proofs[0],
+    refusals: withoutRequest(result.diagnostics, span),
   };
 }
 
-/** Every key that some message with state has, tried for all messages; and those that messages name differently. */
+/**
+ * Tries each routable key of a stateful handler for all messages, then the keys whose column differs between messages.
+ */
 function inferKeyOptions(
   protocol: Protocol,
   role: Role,
@@ -292,7 +294,7 @@ function inferKeyOptions(
   handlers: readonly string[],
   beforeTrial: () => void,
 ): KeyOptions {
-  const step = (by: RequestedComponent["by"]): Spreading => ({
+  const step = (by: RequestedComponent["by"]): PartitioningStep => ({
     protocol,
     role,
     original: role,
@@ -317,12 +319,12 @@ function inferKeyOptions(
   const legal: (Omit<LegalKey, "chosen"> & { readonly routes: string })[] = [];
   const refused: RefusedOption[] = [];
   const span = role.nameSpan;
-  const judge = (by: RequestedComponent["by"]): readonly Verdict<Partitioning>[] =>
+  const decideKey = (by: RequestedComponent["by"]): readonly Verdict<Partitioning>[] =>
     partitioningRules.filter((rule) => rule.concerns(step(by))).map((rule) => rule.decide(step(by)));
   const routesIn = ({ keys }: Partitioning): string => JSON.stringify(considered.map((name) => keys[name] ?? []));
   const attempt = (by: string, requested: NonNullable<RequestedComponent["by"]>): void => {
     beforeTrial();
-    const verdicts = judge(requested);
+    const verdicts = decideKey(requested);
     const [proved] = verdicts.flatMap((verdict) => (verdict.kind === "proved" ? [verdict] : []));
     if (proved === undefined) refused.push({ by, refusals: withoutRequest(refusalsOf(verdicts), span) });
     else legal.push({ by, ...describeLegal(proved), routes: routesIn(proved.outcome) });
@@ -335,7 +337,7 @@ function inferKeyOptions(
     const keys = Object.fromEntries(routed.map(([handler, key]) => [handler, [key]]));
     attempt(text, { kind: "perHandler", keys, span });
   }
-  const [chosen] = judge(undefined).flatMap((verdict) =>
+  const [chosen] = decideKey(undefined).flatMap((verdict) =>
     verdict.kind === "proved" ? [routesIn(verdict.outcome)] : [],
   );
   return { legal: legal.map(({ routes, ...one }) => ({ ...one, chosen: routes === chosen })), refused };
@@ -348,7 +350,7 @@ function describeLegal({
   return { proof, replication: outcome.replication };
 }
 
-/** Nobody has asked for what a search tries. */
+/** Removes the related spans that point at a trial's synthetic request. */
 function withoutRequest(diagnostics: readonly Diagnostic[], request: Span): readonly Diagnostic[] {
   return diagnostics.map((diagnostic) => ({
     ...diagnostic,
@@ -356,7 +358,7 @@ function withoutRequest(diagnostics: readonly Diagnostic[], request: Span): read
   }));
 }
 
-function decide(step: Decoupling): readonly Verdict<Separation>[] {
+function decide(step: DecouplingStep): readonly Verdict<Separation>[] {
   return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step));
 }
 

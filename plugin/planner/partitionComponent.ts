@@ -1,22 +1,22 @@
-/** The partitions of a component, decided on the code that runs in it. */
+/** Decides the partitioning of a component from the code that runs in it. */
 import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Forward, Partitioning, Proof } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import type { Spreading } from "../rules/rule.ts";
+import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
 import type { Draft } from "./draft.ts";
 import { forcePartitioning } from "./forceSteps.ts";
 import { validateKeys } from "./validateKeys.ts";
 
-export interface Spread {
+export interface PartitionedComponent {
   readonly partitioning: Partitioning | undefined;
   readonly proofs: readonly Proof[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export const NOT_PARTITIONED: Spread = { partitioning: undefined, proofs: [], diagnostics: [] };
+export const NOT_PARTITIONED: PartitionedComponent = { partitioning: undefined, proofs: [], diagnostics: [] };
 
 export function partitionComponent(
   protocol: Protocol,
@@ -24,18 +24,18 @@ export function partitionComponent(
   draft: Draft,
   forwards: readonly Forward[],
   force: boolean,
-): Spread {
+): PartitionedComponent {
   const { request, name, left } = draft;
   if (request?.into === undefined) return NOT_PARTITIONED;
   const misnamed = validateKeys(role, request, draft.handlers, forwards);
   if (misnamed.length > 0) return { ...NOT_PARTITIONED, diagnostics: misnamed };
-  // What is forwarded with state has the keys of its state; what only sends may have any.
+  // A stateful forward must be routed by the key of its state. A forward that only sends can have any key.
   const fragments = forwards.filter(({ channel }) => channel !== undefined);
   const forwarded = draft.forwarded.flatMap(({ handler, slice }, i) => {
     const forward = forwards[i];
     return forward === undefined || !fragments.includes(forward) ? [] : [{ name: forward.name, handler, slice }];
   });
-  const step: Spreading = {
+  const step: PartitioningStep = {
     protocol,
     role: projectComponent(role, { handlers: draft.handlers, left, forwarded }),
     original: role,
@@ -52,15 +52,15 @@ export function partitionComponent(
   for (const rule of partitioningRules.filter((candidate) => candidate.concerns(step))) {
     const verdict = rule.decide(step);
     if (verdict.kind === "proved") return { partitioning: verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
-    // A rule that almost holds has more to say than one that asks for less, and comes after it.
-    if (verdict.almost === true) refusals.unshift(verdict.refusals);
+    // The refusal of a rule that nearly holds is more useful than that of an earlier, stricter rule.
+    if (verdict.nearMiss === true) refusals.unshift(verdict.refusals);
     else refusals.push(verdict.refusals);
   }
   const [diagnostics = []] = refusals.filter((one) => one.length > 0);
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }
 
-/** A key that is named for a handler is also that of what was forwarded from it. */
+/** Extends per-handler keys to the forwards of each handler. */
 function keysOf(by: RequestedComponent["by"], forwards: readonly Forward[]): RequestedComponent["by"] {
   if (by?.kind !== "perHandler") return by;
   const more = forwards.flatMap(({ name, handler }) => {

@@ -8,19 +8,20 @@ import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedMove } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
-import type { Moved, MovedPart } from "../rules/rule.ts";
+import type { MovedHandler, MovedFragment } from "../rules/rule.ts";
+import { headline } from "../rules/wording.ts";
 
 export interface ResolvedComponent {
   readonly request: RequestedComponent;
-  readonly handlers: readonly Moved[];
+  readonly handlers: readonly MovedHandler[];
   /** Handlers that move whole because all their effects concern the named fields. */
-  readonly taken: readonly Moved[];
-  readonly sends: readonly MovedPart[];
+  readonly taken: readonly MovedHandler[];
+  readonly sends: readonly MovedFragment[];
   readonly fields: readonly { readonly name: string; readonly request: Span | undefined }[];
 }
 
 /** One piece of code that a name in `moves` refers to. */
-type Meant =
+type Target =
   | { readonly kind: "handler"; readonly handler: string; readonly move: RequestedMove }
   | { readonly kind: "send"; readonly handler: string; readonly effect: number; readonly move: RequestedMove }
   | {
@@ -37,59 +38,62 @@ export function resolveMoves(
 ): { readonly components: readonly ResolvedComponent[]; readonly diagnostics: readonly Diagnostic[] } {
   const diagnostics: Diagnostic[] = [];
   const resolved = components.map((request) => {
-    const meant = (request.moves ?? []).flatMap((move) => {
-      const result = meaningOf(role, move);
-      if (!("diagnostic" in result)) return result.meant;
+    const targets = (request.moves ?? []).flatMap((move) => {
+      const result = resolveMove(role, move);
+      if (!("diagnostic" in result)) return result.targets;
       diagnostics.push(result.diagnostic);
       return [];
     });
-    return { request, meant };
+    return { request, targets };
   });
-  const gathered = resolved.map(({ request, meant }) => ({ request, ...gather(role, meant) }));
+  const gathered = resolved.map(({ request, targets }) => ({ request, ...gather(role, targets) }));
   diagnostics.push(
-    ...repetitions(resolved.flatMap(({ request, meant }) => meant.map((one) => ({ component: request.name, ...one })))),
+    ...repetitions(resolved.flatMap(({ request, targets }) => targets.map((one) => ({ component: request.name, ...one })))),
     ...takenTwice(gathered),
   );
   return { components: gathered, diagnostics };
 }
 
-function meaningOf(
+function resolveMove(
   role: Role,
   move: RequestedMove,
-): { readonly meant: readonly Meant[] } | { readonly diagnostic: Diagnostic } {
+): { readonly targets: readonly Target[] } | { readonly diagnostic: Diagnostic } {
   const text = move.text.trim();
-  if (text.includes("->")) return sendNamed(role, move);
-  if (findHandler(role, text) !== undefined) return { meant: [{ kind: "handler", handler: text, move }] };
+  if (text.includes("->")) return resolveSend(role, move);
+  if (findHandler(role, text) !== undefined) return { targets: [{ kind: "handler", handler: text, move }] };
   const field = role.fields.find(({ name }) => name === text);
   if (field === undefined) return { diagnostic: unknownMove(role, move, text) };
   if (field.is.kind !== "state") {
+    const { kind, note, help } = describeImmovable(role, field);
     return {
-      diagnostic: createDiagnostic("RVN452", `${whyItStays(role, field)}, and it cannot move.`, move.span, {
-        related: [{ message: `\`${text}\` is declared here.`, span: field.nameSpan }],
+      diagnostic: createDiagnostic("RVN452", `cannot move \`${text}\`: it is ${kind}`, move.span, {
+        scenario: [note],
+help,
+        related: [{ message: `\`${text}\` is declared here`, span: field.nameSpan }],
       }),
     };
   }
-  const meant = role.handlers.flatMap((handler): readonly Meant[] => {
+  const targets = role.handlers.flatMap((handler): readonly Target[] => {
     const footprint = inferFootprint(role, handler);
     if (!stateFields(footprint).includes(text)) return [];
     return [{ kind: "field", handler: handler.name, field: text, effects: effectsOn(handler, text), move }];
   });
-  return { meant };
+  return { targets };
 }
 
 /** Explains why a field that is not state cannot be moved. */
-function whyItStays(role: Role, { name, is }: Field): string {
+function describeImmovable(role: Role, { is }: Field): { readonly kind: string; readonly note: string; readonly help: string } {
   switch (is.kind) {
     case "journal":
-      return `\`${name}\` is a journal: every component that appends to it has its own (name the handlers that append)`;
+      return { kind: "a journal", note: "each component that appends to a journal has its own.", help: "move the handlers that append to it." };
     case "timers":
-      return `\`${name}\` holds timers, each of which belongs to the handlers that arm it (name these)`;
+      return { kind: "a set of timers", note: "a timer belongs to the handlers that arm it.", help: "move the handlers that arm these timers." };
     case "state":
     case "configuration":
     case "peers":
     case "peer":
     case "self":
-      return `\`${name}\` is configuration: no handler of \`${role.name}\` changes it, every component has it`;
+      return { kind: "configuration", note: `no handler of \`${role.name}\` changes it, so every component already has it.`, help: "name the handlers to move, or a field that they change." };
   }
 }
 
@@ -105,35 +109,37 @@ function effectsOn({ body }: Handler, field: string): readonly number[] {
 
 const SEND = /^([\w$]+)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+))?$/;
 
-function sendNamed(
+function resolveSend(
   role: Role,
   move: RequestedMove,
-): { readonly meant: readonly Meant[] } | { readonly diagnostic: Diagnostic } {
+): { readonly targets: readonly Target[] } | { readonly diagnostic: Diagnostic } {
   const [, from = "", roles = "", message = "", ordinal = "1"] = SEND.exec(move.text.trim()) ?? [];
   const handler = findHandler(role, from);
   if (handler === undefined) return { diagnostic: unknownMove(role, move, from === "" ? move.text : from) };
-  const wanted = roles.split("|").map((name) => name.trim());
+  const receivers = roles.split("|").map((name) => name.trim());
   const found = sendsOf(handler).find(
     (send) =>
-      send.message === message && send.ordinal === Number(ordinal) && wanted.every((name) => send.roles.includes(name)),
+      send.message === message && send.ordinal === Number(ordinal) && receivers.every((name) => send.roles.includes(name)),
   );
-  if (found !== undefined) return { meant: [{ kind: "send", handler: from, effect: found.id, move }] };
+  if (found !== undefined) return { targets: [{ kind: "send", handler: from, effect: found.id, move }] };
   const known = sendsOf(handler).map((send) => printSend(handler.name, send));
-  const meantToBe = nearestName(move.text.trim(), known);
+  const suggestion = nearestName(move.text.trim(), known);
   const [unknown] = inferFootprint(role, handler).opaque;
-  const hint =
-    meantToBe !== undefined
-      ? `Did you mean \`${meantToBe}\`?`
+  const help =
+    suggestion !== undefined
+      ? `did you mean \`${suggestion}\`?`
       : unknown !== undefined
-        ? `What it sends is not all known, since the analysis does not follow ${unknown.why}.`
+        ? "send the message outside the opaque code, or move the whole handler."
         : known.length === 0
-          ? `\`${from}\` sends nothing.`
-          : `It has ${names(known)}.`;
+          ? `remove this entry, because \`${from}\` sends nothing.`
+          : `name one of its sends: ${names(known, "or")}.`;
   return {
-    diagnostic: createDiagnostic("RVN450", `\`${from}\` has no send \`${move.text.trim()}\`. ${hint}`, move.span, {
+    diagnostic: createDiagnostic("RVN450", `\`${from}\` has no such send`, move.span, {
+      help,
+      scenario: unknown === undefined ? [] : [`the analysis may miss sends, because it does not follow ${unknown.why}.`],
       related: [
-        { message: `\`${from}\` is here.`, span: handler.nameSpan },
-        ...(unknown === undefined ? [] : [{ message: "This is not followed.", span: unknown.span }]),
+        { message: `\`${from}\` is declared here`, span: handler.nameSpan },
+        ...(unknown === undefined ? [] : [{ message: "this code is opaque", span: unknown.span }]),
       ],
     }),
   };
@@ -142,29 +148,34 @@ function sendNamed(
 function unknownMove(role: Role, move: RequestedMove, name: string): Diagnostic {
   const state = role.fields.filter(({ is }) => is.kind === "state").map((field) => field.name);
   const handlers = role.handlers.map((handler) => handler.name);
-  const meant = nearestName(name, [...handlers, ...state]);
-  const parts = [
-    ...(handlers.length === 0 ? [] : [`the handlers ${names(handlers)}`]),
-    ...(state.length === 0 ? [] : [`the fields ${names(state)}`]),
-  ];
-  const hint = meant !== undefined ? `Did you mean \`${meant}\`?` : `It has ${parts.join(" and ") || "neither"}.`;
-  return createDiagnostic("RVN450", `\`${role.name}\` has no handler and no field \`${name}\`. ${hint}`, move.span, {
-    related: [{ message: `\`${role.name}\` is declared here.`, span: role.nameSpan }],
+  const known = [...handlers, ...state];
+  const suggestion = nearestName(name, known);
+  const help =
+    suggestion !== undefined
+      ? `did you mean \`${suggestion}\`?`
+      : known.length === 0
+        ? `remove this entry; \`${role.name}\` has no handlers or state.`
+        : `name one of ${names(known, "or")}.`;
+  const message = headline(`\`${role.name}\` has no handler or field \`${name}\``, "unknown handler or field");
+  return createDiagnostic("RVN450", message, move.span, {
+    label: "unknown name",
+    related: [{ message: `\`${role.name}\` is declared here`, span: role.nameSpan }],
+    help,
   });
 }
 
 /** Groups a component's targets by handler. A handler moves whole if the named fields take all its effects. */
-function gather(role: Role, meant: readonly Meant[]): Omit<ResolvedComponent, "request"> {
-  const handlers: Moved[] = [];
-  const taken: Moved[] = [];
-  const sends: MovedPart[] = [];
+function gather(role: Role, targets: readonly Target[]): Omit<ResolvedComponent, "request"> {
+  const handlers: MovedHandler[] = [];
+  const taken: MovedHandler[] = [];
+  const sends: MovedFragment[] = [];
   for (const handler of role.handlers) {
-    const mine = meant.filter((one) => one.handler === handler.name);
-    const whole = mine.find(({ kind }) => kind === "handler");
-    const field = mine.find((one) => one.kind === "field");
-    const single = mine.flatMap((one) => (one.kind === "send" ? [one] : []));
-    const about = mine.flatMap((one) => (one.kind === "field" ? one.effects : []));
-    const effects = new Set([...about, ...single.map(({ effect }) => effect)]);
+    const own = targets.filter((one) => one.handler === handler.name);
+    const whole = own.find(({ kind }) => kind === "handler");
+    const field = own.find((one) => one.kind === "field");
+    const single = own.flatMap((one) => (one.kind === "send" ? [one] : []));
+    const fieldEffects = own.flatMap((one) => (one.kind === "field" ? one.effects : []));
+    const effects = new Set([...fieldEffects, ...single.map(({ effect }) => effect)]);
     const [first] = single;
     if (whole !== undefined) handlers.push({ handler: handler.name, request: whole.move.span });
     else if (field !== undefined && handler.body?.effects.every(({ id }) => effects.has(id)) === true) {
@@ -178,21 +189,21 @@ function gather(role: Role, meant: readonly Meant[]): Omit<ResolvedComponent, "r
       });
     }
   }
-  const fields = new Map(meant.flatMap((one) => (one.kind === "field" ? [[one.field, one.move.span] as const] : [])));
+  const fields = new Map(targets.flatMap((one) => (one.kind === "field" ? [[one.field, one.move.span] as const] : [])));
   return { handlers, taken, sends, fields: [...fields].map(([name, request]) => ({ name, request })) };
 }
 
 /**
  * Reports code that is moved twice. Naming both a field and its handlers for one component is redundant but allowed.
  */
-function repetitions(all: readonly (Meant & { readonly component: string })[]): readonly Diagnostic[] {
+function repetitions(all: readonly (Target & { readonly component: string })[]): readonly Diagnostic[] {
   return all.flatMap((later, i) => {
     const earlier = all.slice(0, i).find((one) => overlaps(one, later));
     if (earlier === undefined) return [];
-    const what = later.kind === "send" ? later.move.text.trim() : later.handler;
+    const name = later.kind === "send" ? later.move.text.trim() : later.handler;
     const where =
       earlier.component === later.component ? "twice" : `to \`${earlier.component}\` and to \`${later.component}\``;
-    return [movedTwice(what, where, later.move.span, earlier.component, earlier.move.span)];
+    return [movedTwice(name, where, later.move.span, earlier.component, earlier.move.span)];
   });
 }
 
@@ -211,15 +222,17 @@ function takenTwice(components: readonly ResolvedComponent[]): readonly Diagnost
   );
 }
 
-function movedTwice(what: string, where: string, span: Span, earlier: string, earlierSpan: Span): Diagnostic {
-  return createDiagnostic("RVN451", `The plan moves \`${what}\` ${where}.`, span, {
-    related: [{ message: `It is moved to \`${earlier}\` here.`, span: earlierSpan }],
+function movedTwice(name: string, where: string, span: Span, earlier: string, earlierSpan: Span): Diagnostic {
+  const message = headline(`the plan moves \`${name}\` ${where}`, "the plan moves the same code twice");
+  return createDiagnostic("RVN451", message, span, {
+    label: "moved again here",
+    related: [{ message: `first moved to \`${earlier}\` here`, span: earlierSpan }],
   });
 }
 
 function overlaps(
-  earlier: Meant & { readonly component: string },
-  later: Meant & { readonly component: string },
+  earlier: Target & { readonly component: string },
+  later: Target & { readonly component: string },
 ): boolean {
   if (earlier.handler !== later.handler) return false;
   const sameComponent = earlier.component === later.component;

@@ -1,153 +1,172 @@
 /**
- * What a rewrite rule is. Rules live one per file, each with its precondition, its mechanism, and the argument why it is
- * safe; nothing else in the compiler knows a rule by name. A rule works on the model alone and fails closed.
+ * The interfaces of rewrite rules. Each rule has its own file, with its precondition, mechanism and correctness argument. No
+ * other code in the compiler knows a rule by name. A rule works on the model alone and fails closed.
  */
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Channel, Forward, Partitioning, Proof, AwaitedEntry } from "../model/component.ts";
+import type { Channel, Component, Forward, Partitioning, Proof, AwaitedEntry } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
-import type { RequestedComponent } from "../model/requestedPlan.ts";
+import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 
-/** A proof that a step is safe, with what the step comes to; or every reason why it is not. */
+/** A proof that a step is safe, with the step's outcome, or the reasons for refusing it. */
 export type Verdict<Outcome> =
   | { readonly kind: "proved"; readonly proof: Proof; readonly outcome: Outcome }
   | {
       readonly kind: "refused";
       readonly refusals: readonly Diagnostic[];
-      /** A small change would do: this says more than that a rule which asks for less does not hold either. */
-      readonly almost?: boolean;
+      /** True if a small change would satisfy the rule. The planner prefers to report such a refusal. */
+      readonly nearMiss?: boolean;
     };
 
 export interface Rule<Step, Outcome> {
   readonly name: string;
-  /** What the compiler generates, in a sentence. */
+  /** One sentence that describes the generated code. */
   readonly mechanism: string;
-  /** Whether the step has anything in it that this rule is about. */
+  /** Tests whether the rule is relevant to the step. */
   concerns(step: Step): boolean;
-  /** The precondition. */
+  /** Checks the rule's precondition. */
   decide(step: Step): Verdict<Outcome>;
 }
 
-/** Code goes to a component of its own. */
-export interface Decoupling {
+/** A step that moves code to a new component. */
+export interface DecouplingStep {
   readonly protocol: Protocol;
   readonly role: Role;
-  /** The component that the code goes to. */
+  /** The name of the new component. */
   readonly component: string;
-  /** Whole handlers that go there. */
-  readonly handlers: readonly Moved[];
-  /** What earlier steps took out of these, for other components. */
+  /** Handlers that move whole. */
+  readonly handlers: readonly MovedHandler[];
+  /** Slices that earlier steps moved out of `handlers`. */
   readonly left: readonly PlacedSlice[];
-  /** Effects that go there out of handlers whose messages enter elsewhere. */
-  readonly parts: readonly MovedPart[];
-  /** Effects of `handlers` that are to stay behind, because they touch state that stays: sent back to `returnsTo`. */
-  readonly returned: readonly MovedPart[];
-  /** The state fields that belong to the component alone: everything that touches them runs there. */
+  /** Effects that move out of handlers whose messages enter at another component. */
+  readonly fragments: readonly MovedFragment[];
+  /** Effects of `handlers` on the state of another component, which are forwarded back to it. */
+  readonly returned: readonly MovedFragment[];
+  /** The state fields that only the new component accesses. */
   readonly owned: readonly string[];
-  /** The plan asks that what is sent from elsewhere in the role waits until this component has applied its forwards. */
+  /** The span of `hold: true`, which delays upstream outputs until this component has applied its forwards. */
   readonly hold: Span | undefined;
-  /** The components that it is to be told apart from, with the code that runs there. */
-  readonly others: readonly Part[];
+  /** The components from which the new one is decoupled. */
+  readonly others: readonly OtherComponent[];
 }
 
-export interface Moved {
+export interface MovedHandler {
   readonly handler: string;
-  /** Where the plan asks for it; undefined when nobody does, as in a search. */
+  /** The span of the plan's request, or undefined in a search. */
   readonly request: Span | undefined;
 }
 
-export interface MovedPart extends Moved {
+export interface MovedFragment extends MovedHandler {
   readonly effects: readonly number[];
-  /** The field that takes these effects along: one that the plan names, or one that comes with the component's handlers. */
+  /** The field that causes these effects to move. The plan names it, or a moved handler uses it. */
   readonly field: string | undefined;
 }
 
-export interface Part {
+export interface OtherComponent {
   readonly name: string;
-  /** Handlers whose messages enter there. */
+  /** Handlers whose messages enter at this component. */
   readonly handlers: readonly string[];
-  /** What earlier steps took out of these. */
+  /** Slices that earlier steps moved out of `handlers`. */
   readonly left: readonly PlacedSlice[];
-  /** What earlier steps brought there. */
+  /** Slices that earlier steps moved into this component. */
   readonly forwarded: readonly (ForwardedSlice & { readonly from: string; readonly channel: Channel })[];
 }
 
-/** What has to be proved of a step. Rules that are about the same thing are alternatives. */
+/** An aspect of a step that needs a proof. Rules for the same obligation are alternatives. */
 export type Obligation =
-  /** Handlers that run elsewhere as a whole, and share no state with what stays. */
+  /** Handlers that move whole and share no state with the others. */
   | "whole handlers"
-  /** Sends that leave their handler, without state. */
+  /** Stateless sends that move out of their handler. */
   | "sends"
-  /** Effects on state of the component, out of handlers whose messages enter elsewhere. */
+  /** Effects on the new component's state, from handlers that enter at another component. */
   | "forwarded state"
-  /** Effects on state that stays, out of handlers of the component. */
+  /** Effects on another component's state, from handlers of the new component. */
   | "returned state";
 
-/** What a step comes to. */
+/** The outcome of a decoupling step. */
 export interface Separation {
   readonly slices: readonly HandlerSlice[];
-  /** Handlers of the component whose messages wait for an entry. */
+  /** The entry for which each parked handler waits. */
   readonly parks: { readonly [handler: string]: AwaitedEntry };
 }
 
-/** Statements that leave their handler, for the component of the step or (returned ones) for another one. */
+/** Statements that move out of their handler. */
 export interface HandlerSlice {
   readonly handler: string;
   readonly slice: Slice;
-  /** Left out: the component of the step. */
+  /** @defaultValue The step's new component. */
   readonly to?: string;
-  /** Left out: `once`. */
+  /** @defaultValue "once" */
   readonly channel?: Channel;
   readonly above?: Forward["above"];
   readonly wakes?: readonly AwaitedEntry[];
 }
 
-export interface DecouplingRule extends Rule<Decoupling, Separation> {
-  readonly about: Obligation;
+export interface DecouplingRule extends Rule<DecouplingStep, Separation> {
+  readonly obligation: Obligation;
 }
 
-/** Whether state moves between handlers of the step, in one direction or the other. */
-export function movesState(step: Decoupling): boolean {
-  return statefulParts(step).length > 0 || step.returned.length > 0;
+/** Tests whether the step forwards effects on state, in either direction. */
+export function movesState(step: DecouplingStep): boolean {
+  return statefulFragments(step).length > 0 || step.returned.length > 0;
 }
 
-/** Effects on state that belongs to the component, and what goes with them. */
-export function statefulParts({ parts, owned }: Decoupling): readonly MovedPart[] {
-  return parts.filter(({ field }) => field !== undefined && owned.includes(field));
+/** Returns the fragments that access the new component's state. */
+export function statefulFragments({ fragments, owned }: DecouplingStep): readonly MovedFragment[] {
+  return fragments.filter(({ field }) => field !== undefined && owned.includes(field));
 }
 
-/** Sends that need nothing but what is forwarded to them. */
-export function statelessParts({ parts, owned }: Decoupling): readonly MovedPart[] {
-  return parts.filter(({ field }) => field === undefined || !owned.includes(field));
+/** Returns the fragments that only send, using forwarded values. */
+export function statelessFragments({ fragments, owned }: DecouplingStep): readonly MovedFragment[] {
+  return fragments.filter(({ field }) => field === undefined || !owned.includes(field));
 }
 
-/** A component is spread over several instances. */
-export interface Spreading {
+/** A step that partitions a component into several instances. */
+export interface PartitioningStep {
   readonly protocol: Protocol;
   /** The role as the component sees it: see `projectComponent`. */
   readonly role: Role;
-  /** The role as it was written. */
+  /** The role before any rewrite. */
   readonly original: Role;
   readonly component: string;
-  /** Handlers of `role`: those whose messages enter here, and those that stand for forwards with state. */
+  /** The handlers of `role` that receive direct inputs or stateful forwards. */
   readonly handlers: readonly string[];
-  /** What runs here of handlers that enter elsewhere, and only sends. */
+  /** The incoming forwards that only send. */
   readonly forwards: readonly Forward[];
-  /** The forwards with state. */
+  /** The incoming forwards that access state. */
   readonly fragments: readonly Forward[];
-  /** Handlers that enter here and forward something to another component, or park their messages. Left out: none. */
+  /** Handlers that enter here and either forward to another component or park their messages. @defaultValue [] */
   readonly forwarding?: readonly string[];
   readonly by: RequestedComponent["by"];
   readonly partitions: number;
-  /** Where the plan asks for it; undefined in a search. */
+  /** The span of the plan's request, or undefined in a search. */
   readonly request: Span | undefined;
 }
 
-export type PartitioningRule = Rule<Spreading, Partitioning>;
+export type PartitioningRule = Rule<PartitioningStep, Partitioning>;
 
-/** A verdict from what was found: proved when nothing stands in the way. */
+/** The components of a role after every step of its plan has been decided. */
+export interface Composition {
+  readonly protocol: Protocol;
+  readonly role: Role;
+  readonly plan: RequestedPlan;
+  readonly components: readonly Component[];
+}
+
+/** A safety condition on a whole plan. It re-proves a fact that one step relied on and another step could invalidate. */
+export interface CompositionRule {
+  readonly name: string;
+  /** The condition in one sentence. The rule's file has the argument. */
+  readonly precondition: string;
+  /** If true, the rule is skipped once the plan has an error, because its refusal could be a mere consequence. */
+  readonly needsValidPlan: boolean;
+  /** Returns the violations of the precondition. */
+  check(composition: Composition): readonly Diagnostic[];
+}
+
+/** Returns a refusal if there are any refusals, and otherwise builds the proof. */
 export function verdict<Outcome>(
   refusals: readonly Diagnostic[],
   proved: () => { readonly proof: Proof; readonly outcome: Outcome },

@@ -1,26 +1,27 @@
-/** A split of a role: the code that two components would have, and what travels between them. */
+/** A split describes the code on both ends of a stateful channel, and the slices forwarded over it. */
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Role } from "../model/protocol.ts";
-import type { MovedPart } from "./rule.ts";
+import type { MovedFragment } from "./rule.ts";
 
-/** A cut of the step, under a name that tells it from all handlers. */
+/** A slice of the step, with a name that differs from every handler's. */
 export interface SplitSlice extends ForwardedSlice {
   readonly slice: Slice;
-  readonly part: MovedPart;
-  /** It is all that its handler does. */
+  readonly fragment: MovedFragment;
+  /** True if the slice is its entire handler. */
   readonly whole: boolean;
 }
 
-/** One component sends, another one receives: which of the two is the new one is for the rule to know. */
+/** The new component is either the receiver or the only sender, depending on the rule. */
 export interface Split {
   readonly slices: readonly SplitSlice[];
-  /** The code of the components that forward, each as a role. */
-  readonly senders: readonly Half[];
-  readonly receiver: Half;
+  /** The upstream components. */
+  readonly senders: readonly SplitComponent[];
+  readonly receiver: SplitComponent;
 }
 
-export interface Half {
+/** A component's code, projected as a role. */
+export interface SplitComponent {
   readonly component: string;
   readonly role: Role;
 }

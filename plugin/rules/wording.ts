@@ -1,11 +1,11 @@
 /** Helpers that phrase diagnostics and proofs in the protocol's own names. */
 import type { StateAccess } from "../analysis/footprints/inferFootprints.ts";
-import { isForwardedValue } from "../analysis/footprints/forwardedValue.ts";
 import { names, quote } from "../analysis/quote.ts";
+import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { Related } from "../diagnostics/diagnostic.ts";
 import { findColumn, findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
-import type { Decoupling } from "./rule.ts";
+import type { DecouplingStep } from "./rule.ts";
 import type { Split } from "./split.ts";
 import { printTerm, sameTerm, subterms, type Cell, type Term } from "../model/term.ts";
 
@@ -14,6 +14,23 @@ const MAX_HEADLINE_LENGTH = 100;
 /** Returns the first wording that fits in a headline, or else the last. List the wordings from most to least specific. */
 export function headline(...wordings: readonly [string, ...string[]]): string {
   return wordings.find(({ length }) => length <= MAX_HEADLINE_LENGTH) ?? wordings.at(-1) ?? wordings[0];
+}
+
+/** Returns the headline "cannot move `subject` to `component`: reason". Long names displace the reason, then the component. */
+export function cannotMove(subject: string, component: string, reason: string): string {
+  const refusal = `cannot move \`${subject}\` to \`${component}\``;
+  return headline(`${refusal}: ${reason}`, refusal, `cannot move \`${subject}\``);
+}
+
+/** Returns the headline for a handler from which no slice can be moved. */
+export function cannotSlice(handler: string, component: string, reason: string): string {
+  const refusal = `cannot move code from \`${handler}\` to \`${component}\``;
+  return headline(`${refusal}: ${reason}`, refusal, `cannot move code from \`${handler}\``);
+}
+
+/** Phrases the help that corresponds to the `hold: true` fix. */
+export function addHold(component: string): string {
+  return `add \`hold: true\` to \`${component}\` in the plan`;
 }
 
 /** Quotes the source of an access, or the name of its field if the source is too long. */
@@ -29,7 +46,6 @@ export function verbOf(access: StateAccess): "reads" | "writes" {
 export function printIn(handler: Handler | undefined, term: Term): string {
   if (term.kind === "timerKey" && handler?.trigger.kind === "after")
     return handler.trigger.key?.name ?? printTerm(term);
-  if (term.kind === "pure" && isForwardedValue(term)) return term.name;
   const name = handler?.payload?.name;
   if (term.kind !== "payload" || name === undefined) return printTerm(term);
   const isDestructured = name.startsWith("{");
@@ -107,21 +123,24 @@ function exampleOfColumn(handler: Handler | undefined, path: readonly string[]):
   return `${lowerFirst(owner)}1`;
 }
 
-/** What travels for a split, and that the halves have nothing else in common. */
-export function describeSplit(step: Decoupling, { slices, receiver }: Split): readonly string[] {
-  const travels = slices.map(({ handler, slice }) => {
-    const values = [
-      ...slice.live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
-      ...slice.references.map(({ name }) => name),
-      ...slice.hoisted.map(({ name }) => name),
-    ];
-    const what = quote(step.protocol, slice.region.span, handler);
-    return `${what} of \`${handler}\` runs in \`${receiver.component}\`${values.length === 0 ? "" : `; ${names(values)} ${values.length === 1 ? "travels" : "travel"}`}.`;
+/** Returns the proof facts that every split shares: the values that each handler forwards, and the ownership of the state. */
+export function describeSplit(step: DecouplingStep, { slices, receiver }: Split): readonly string[] {
+  const forwards = [...new Set(slices.map(({ handler }) => handler))].map((handler) => {
+    const own = slices.filter((one) => one.handler === handler).map(({ slice }) => slice);
+    const values = [...new Set(own.flatMap(forwardedValues))];
+    return `\`${handler}\` forwards ${values.length === 0 ? "an empty message" : names(values)} to \`${receiver.component}\`.`;
   });
-  return [
-    ...travels,
+  const ownership =
     step.owned.length === 0
-      ? `\`${step.component}\` and the rest use no state in common.`
-      : `${names(step.owned)} ${step.owned.length === 1 ? "is" : "are"} used in \`${step.component}\` and nowhere else.`,
+      ? `\`${step.component}\` has no state.`
+      : `Only \`${step.component}\` uses ${names(step.owned)}.`;
+  return [...forwards, ownership];
+}
+
+/** Returns the source names of the values that the forward of a slice carries. */
+export function forwardedValues({ live, references, hoisted }: Slice): readonly string[] {
+  return [
+    ...live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
+    ...[...references, ...hoisted].map(({ name }) => name),
   ];
 }

@@ -37,7 +37,7 @@ export function optionsOf(exploration: readonly RoleRewrites[]): Options {
     };
     for (const { by } of keys.legal) add(true, { name: "main", by });
     for (const { by } of keys.refused) add(false, { name: "main", by });
-    for (const { handlers: moves, proof, apart, keys: own } of groups) {
+    for (const { handlers: moves, proof, singleMoves: apart, keys: own } of groups) {
       if (proof !== undefined) {
         add(true, { name: "part", moves });
         for (const { by } of own.legal) add(true, { name: "part", moves, by });

@@ -19,7 +19,7 @@ export function ownComponentOf(rewrites: RoleRewrites, handler: string): OwnComp
     const { rule, statement } = forwarding.proof;
     return { kind: "legal", rule, statement, with: [] };
   }
-  const refusals = group?.apart.find((option) => option.handler === handler)?.refusals ?? [];
+  const refusals = group?.singleMoves.find((option) => option.handler === handler)?.refusals ?? [];
   return refusals.length === 0 ? { kind: "alone" } : { kind: "refused", refusals };
 }
 

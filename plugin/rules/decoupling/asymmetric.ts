@@ -1,31 +1,38 @@
 /**
- * Asymmetric decoupling: handlers go to a component of their own, and what they do to state that stays goes back; what they
- * send waits until that has happened. (Chu et al., appendix A.5.)
+ * Asymmetric decoupling moves handlers to a new component C2. Their effects on shared state are forwarded back to the
+ * component C1 that owns it, and their outputs wait for C1's acknowledgement. (Chu et al., appendix A.5.)
  *
- * Precondition: the new component C2 observes no state that stays, and what goes back observes no state of C2; the values of
- * that which it needs are computed before it leaves. All of it goes back to one component C1, of which there is one instance,
- * in one piece for each activation. What C2 sends leads to no message of a component that follows the order of C1, unless C1 waits for
- * it and so acknowledges when that has followed (`planner/sequenceChains.ts` looks at that, when all components are known); and C2
- * forwards in this way to C1 only. Nothing that goes back can throw, unless all of its handler does; what is durable is not separated from messages and other
- * durable state of its activation; no `@Fifo` order spans the cut; nothing on either side is not understood.
- * The paper asks for more, that C2 be monotone or functional: its C1 takes what arrives as one input with the time at which
- * it arrives, in whatever order. Here each instance of C2 is followed in its own order, so C2 may be anything.
+ * Precondition:
+ * - C2 observes no state of C1, and a returned fragment observes no state of C2. Values that the fragment needs are
+ *   computed before it is forwarded.
+ * - All fragments return to the same C1, which has one instance, and each activation returns at most one fragment.
+ * - No output of C2 leads to a message for a component that follows C1's order, unless C1 waits for that component
+ *   before it acknowledges. `composition/sequenceChains.ts` checks this once all components are known.
+ * - A returned fragment cannot throw, unless it is its whole handler.
+ * - A durable write is not separated from the messages or the other durable state of its activation.
+ * - No `@Fifo` order spans the two components, and neither contains opaque code.
  *
- * τ(a), for a that enters at C2: when C1 had applied the forward of a, and all earlier ones of that instance of C2; for a
- * that enters at C1, when it ran. Activations of one instance of C2 with the same instant take effect in the order in which they ran.
- * - Conflict order: cells of C2 are touched in the order of that instance's activations; C1 applies their forwards in that
- *   order, so τ keeps it. (Instances of C2 have no cell in common.) Cells of C1 are touched at τ, by forwards and by C1's own.
- * - Causal order: nothing that an activation at C2 sends, in whatever way, leaves before its τ; what its fragment at C1 sends leaves at τ. Who
- *   consumes it comes later: at C1 it runs later, and at C2 it runs later and takes effect later still.
- * - External order: no output leaves before τ, and no message is consumed after it has taken effect; so the same holds.
- * - Channel order: nothing that goes back is sent to a `@Fifo` handler; handlers that are `@Fifo` enter in one component.
- * Every edge goes from an earlier τ to a later one, so there is no cycle. Quiescence: forwards are sent again until they are
- * acknowledged, and consumed without condition; then what waits leaves. A forward of which it is known that it does nothing,
- * because it has to exceed a maximum that only grows and has been seen to be as large, need not be sent: it has been applied
- * (`pushDown.ts` has the conditions).
+ * The paper also requires C2 to be monotone or functional, because its C1 accepts forwards in any order. Here C1
+ * applies the forwards of each instance of C2 in order, so C2 is unrestricted.
  *
- * Durability: a forward leaves C2 when what its activation wrote or read there is stable, and it is acknowledged when what it wrote
- * in C1 is stable. A crash of either end takes the volatile state of both, as one node.
+ * If a enters at C2, τ(a) is the instant at which C1 has applied a's forward and all earlier forwards of that instance.
+ * If a enters at C1, τ(a) is the instant at which it ran. Activations of one instance of C2 that have the same instant
+ * take effect in the order in which they ran.
+ * - Conflict order: an instance of C2 accesses its cells in activation order, and C1 applies its forwards in that
+ *   order, so τ preserves it. Instances of C2 share no cell. Forwards and C1's own activations access C1's cells at τ.
+ * - Causal order: no message of an activation at C2 leaves before its τ, and the messages of its fragment at C1 leave
+ *   at τ. A consumer at C1 runs later. A consumer at C2 runs later and takes effect later still.
+ * - External order: no output leaves before τ, and no activation takes effect before it consumes its message.
+ * - Channel order: no returned fragment sends to a `@Fifo` handler, and all `@Fifo` handlers enter at one component.
+ *
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
+ *
+ * Quiescence: forwards are retransmitted until acknowledged and are consumed unconditionally, which releases the held
+ * outputs. A forward that must exceed a monotone maximum may be suppressed once the maximum is known to be at least as
+ * large, because it would have no effect. `pushDown.ts` states the conditions.
+ *
+ * Durability: a forward leaves C2 once everything that its activation read or wrote there is stable, and C1
+ * acknowledges it once its writes are stable. A crash of either component discards the volatile state of both.
  */
 import { names } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
@@ -33,36 +40,38 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler } from "../../model/protocol.ts";
 import { boundOf } from "./pushDown.ts";
-import { verdict, type Decoupling, type DecouplingRule, type HandlerSlice, type Part } from "../rule.ts";
+import { verdict, type DecouplingStep, type DecouplingRule, type HandlerSlice, type OtherComponent } from "../rule.ts";
 import type { Split } from "../split.ts";
 import { prepareReturns } from "./splitCode.ts";
-import { refuseSeveralPieces } from "./refusals/splitRefusals.ts";
-import { askedFor, describeSplit } from "../wording.ts";
+import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
+import { askedFor, cannotMove, describeSplit } from "../wording.ts";
 
 export const asymmetric: DecouplingRule = {
   name: "asymmetric decoupling",
   mechanism:
-    "The new component forwards what concerns the rest, in order, and sends nothing until the rest has acknowledged it.",
-  about: "returned state",
+    "The new component forwards its effects on shared state in order, and holds its outputs until they are acknowledged.",
+  obligation: "returned state",
   concerns: (step) => step.returned.length > 0,
   decide: (step) => {
-    const to = partWith(step);
-    if (to === undefined) return { kind: "refused", refusals: [refuseSeveral(step)] };
+    const to = findOwner(step);
+    if (to === undefined) return { kind: "refused", refusals: [refuseSeveralOwners(step)] };
     const prepared = prepareReturns(step, to);
     if ("refusals" in prepared) return { kind: "refused", refusals: prepared.refusals };
     const { split } = prepared;
-    const refusals = refuseSeveralPieces(step, split);
+    const refusals = refuseSeveralFragments(step, split);
     const slices = split.slices.map((slice): HandlerSlice => {
       const above = boundOf(step.role, split, slice);
-      const made = { handler: slice.handler, slice: slice.slice, to: to.name, channel: "acknowledged" as const };
-      return above === undefined ? made : { ...made, above };
+      const returned = { handler: slice.handler, slice: slice.slice, to: to.name, channel: "acknowledged" as const };
+      return above === undefined ? returned : { ...returned, above };
     });
     return verdict(refusals, () => ({ proof: prove(step, split, to, slices), outcome: { slices, parks: {} } }));
   },
 };
 
-/** The only component that there is state in which the returned effects are about. */
-function partWith({ role, others, returned }: Decoupling): Part | undefined {
+/**
+ * Finds the component that owns the state written by the returned effects, or undefined unless there is exactly one.
+ */
+function findOwner({ role, others, returned }: DecouplingStep): OtherComponent | undefined {
   const fields = new Set(
     returned.flatMap(({ handler, effects }) =>
       (findHandler(role, handler)?.body?.effects ?? []).flatMap((effect) =>
@@ -70,42 +79,41 @@ function partWith({ role, others, returned }: Decoupling): Part | undefined {
       ),
     ),
   );
-  const uses = ({ handlers }: Part): boolean =>
+  const uses = ({ handlers }: OtherComponent): boolean =>
     handlers.some((name) => findHandler(role, name)?.body?.members.some((member) => fields.has(member)) === true);
-  const [part, second] = others.length === 1 ? others : others.filter(uses);
-  return second === undefined ? part : undefined;
+  const [fragment, second] = others.length === 1 ? others : others.filter(uses);
+  return second === undefined ? fragment : undefined;
 }
 
-function refuseSeveral(step: Decoupling): Diagnostic {
-  const [part] = step.returned;
-  const handler = findHandler(step.role, part?.handler ?? "");
+function refuseSeveralOwners(step: DecouplingStep): Diagnostic {
+  const [fragment] = step.returned;
+  const name = fragment?.handler ?? step.component;
   return createDiagnostic(
     "RVN227",
-    `\`${part?.handler ?? step.component}\` would have to change the state of several components, ${names(step.others.map(({ name }) => name))}: it has no single instant at which that happens.`,
-    handler?.nameSpan ?? step.role.nameSpan,
+    cannotMove(name, step.component, "it updates the state of several components"),
+    findHandler(step.role, name)?.nameSpan ?? step.role.nameSpan,
     {
-      related: askedFor(part?.request, `\`${step.component}\``),
+      label: "this handler would not take effect atomically",
+      related: askedFor(fragment?.request, `\`${step.component}\``),
       scenario: [
-        `\`${part?.handler ?? step.component}\` has been applied in one of them, and not yet in the other.`,
-        "Somebody asks both, and hears of half of it.",
+        `a client that queries ${names(step.others.map((other) => other.name))} could find \`${name}\` applied in one and not yet in another.`,
       ],
-      help: "Keep the state that it changes in one component.",
+      help: `keep all the state that \`${name}\` updates in one component.`,
     },
   );
 }
 
-function prove(step: Decoupling, split: Split, to: Part, slices: readonly HandlerSlice[]): Proof {
-  const handlers = names([...new Set(slices.map(({ handler }) => handler))]);
+function prove(step: DecouplingStep, split: Split, to: OtherComponent, slices: readonly HandlerSlice[]): Proof {
   return {
     rule: asymmetric.name,
-    statement: `\`${step.component}\` needs nothing of \`${to.name}\`; what ${handlers} ${slices.length === 1 ? "does" : "do"} there is acknowledged before anything leaves \`${step.component}\`.`,
+    statement: `\`${step.component}\` reads no state of \`${to.name}\`, and holds its outputs until \`${to.name}\` has acknowledged its forwards.`,
     facts: [
       ...describeSplit(step, split),
       ...slices.flatMap(({ handler, above }) =>
         above === undefined
           ? []
           : [
-              `\`${handler}\` does nothing in \`${to.name}\` unless \`${[above.name, ...above.path].join(".")}\` exceeds what was seen there before, so the rest is not sent.`,
+              `\`${handler}\` forwards only if \`${[above.name, ...above.path].join(".")}\` exceeds every acknowledged value; other forwards would have no effect.`,
             ],
       ),
     ],

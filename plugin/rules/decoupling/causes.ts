@@ -4,7 +4,7 @@ import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { projectComponent, type PlacedSlice } from "../../analysis/slicing/projectComponent.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
-import type { Decoupling, Part } from "../rule.ts";
+import type { DecouplingStep, OtherComponent } from "../rule.ts";
 
 /**
  * Returns the sends that can reveal an activation of a sliced handler:
@@ -15,27 +15,27 @@ import type { Decoupling, Part } from "../rule.ts";
  *
  * Causal order is not followed here, because the caller's path search covers it.
  */
-export function causesOf(step: Decoupling, component: Part, slices: readonly PlacedSlice[]): readonly Causes[] {
+export function causesOf(step: DecouplingStep, component: OtherComponent, slices: readonly PlacedSlice[]): readonly Causes[] {
   const { role } = step;
-  const seen = projectComponent(role, { ...component, left: [...component.left, ...slices] });
-  const followers = new Set(followersOf(seen, new Set(slices.map(({ handler }) => handler))));
+  const view = projectComponent(role, { ...component, left: [...component.left, ...slices] });
+  const followers = new Set(followersOf(view, new Set(slices.map(({ handler }) => handler))));
   const entering = component.handlers
     .filter((name) => followers.has(name))
     .map((handler): Causes => {
-      const gone = new Set(slices.filter((slice) => slice.handler === handler).flatMap(({ slice }) => slice.effects));
+      const sliced = new Set(slices.filter((slice) => slice.handler === handler).flatMap(({ slice }) => slice.effects));
       const effects = findHandler(role, handler)?.body?.effects ?? [];
-      return { handler, effects: effects.map(({ id }) => id).filter((id) => !gone.has(id)) };
+      return { handler, effects: effects.map(({ id }) => id).filter((id) => !sliced.has(id)) };
     });
   const upstream = upstreamOf(step, component).flatMap(({ handlers }) => handlers);
   return [...entering, ...upstream.map((handler): Causes => ({ handler, effects: undefined }))];
 }
 
 /** Returns the components that forward state to `component`, directly or transitively. */
-function upstreamOf({ others }: Decoupling, component: Part): readonly Part[] {
-  const found: Part[] = [];
+function upstreamOf({ others }: DecouplingStep, component: OtherComponent): readonly OtherComponent[] {
+  const found: OtherComponent[] = [];
   const pending = [component];
-  for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
-    const names = part.forwarded.flatMap(({ from, channel }) => (channel === "once" ? [] : [from]));
+  for (let fragment = pending.pop(); fragment !== undefined; fragment = pending.pop()) {
+    const names = fragment.forwarded.flatMap(({ from, channel }) => (channel === "once" ? [] : [from]));
     const more = others.filter((other) => names.includes(other.name) && !found.includes(other));
     found.push(...more);
     pending.push(...more);
@@ -44,20 +44,20 @@ function upstreamOf({ others }: Decoupling, component: Part): readonly Part[] {
 }
 
 /** Closes a set of handlers under conflict order (a common field) and channel order (both are `@Fifo`). */
-function followersOf(seen: Role, found: ReadonlySet<string>): readonly string[] {
+function followersOf(view: Role, found: ReadonlySet<string>): readonly string[] {
   const uses = (name: string): ReadonlySet<string> => {
-    const handler = findHandler(seen, name);
-    const footprint = handler === undefined ? undefined : inferFootprint(seen, handler);
+    const handler = findHandler(view, name);
+    const footprint = handler === undefined ? undefined : inferFootprint(view, handler);
     if (footprint === undefined) return new Set();
-    return new Set(footprint.opaque.length > 0 ? seen.fields.map((field) => field.name) : stateOf(footprint));
+    return new Set(footprint.opaque.length > 0 ? view.fields.map((field) => field.name) : stateOf(footprint));
   };
   const known = new Set([...found].flatMap((name) => [...uses(name)]));
-  const ordered = seen.handlers.filter(isFifo).map(({ name }) => name);
+  const ordered = view.handlers.filter(isFifo).map(({ name }) => name);
   const reached = new Set([...found, ...(ordered.some((name) => found.has(name)) ? ordered : [])]);
-  const more = seen.handlers
+  const more = view.handlers
     .map(({ name }) => name)
     .filter((name) => reached.has(name) || [...uses(name)].some((field) => known.has(field)));
-  return more.length === found.size ? more : followersOf(seen, new Set(more));
+  return more.length === found.size ? more : followersOf(view, new Set(more));
 }
 
 function stateOf(footprint: ReturnType<typeof inferFootprint>): readonly string[] {

@@ -38,18 +38,18 @@ import type { Proof } from "../../model/component.ts";
 import { printSend, type SendEffect } from "../../model/effect.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
-import { refuseOrderedParts } from "./refusals/separatedFifo.ts";
-import { statelessParts, type Decoupling, type DecouplingRule, type HandlerSlice, type MovedPart } from "../rule.ts";
-import { askedFor } from "../wording.ts";
+import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
+import { statelessFragments, type DecouplingStep, type DecouplingRule, type HandlerSlice, type MovedFragment } from "../rule.ts";
+import { askedFor, cannotSlice, forwardedValues } from "../wording.ts";
 
 export const functional: DecouplingRule = {
   name: "functional decoupling",
   mechanism:
-    "The handler forwards the values that the sends need, once each time they are reached; the new component sends.",
-  about: "sends",
-  concerns: (step) => statelessParts(step).length > 0,
+    "The handler forwards the values that its sends need, and a stateless component performs the sends.",
+  obligation: "sends",
+  concerns: (step) => statelessFragments(step).length > 0,
   decide: (step) => {
-    const decided = statelessParts(step).map((part) => decidePart(step, part));
+    const decided = statelessFragments(step).map((fragment) => decideFragment(step, fragment));
     const refusals = decided.flatMap((one) => one.refusals);
     if (refusals.length > 0) return { kind: "refused", refusals };
     const slices = decided.flatMap((one) => one.slices);
@@ -62,78 +62,62 @@ interface Decided {
   readonly slices: readonly HandlerSlice[];
 }
 
-function decidePart(step: Decoupling, part: MovedPart): Decided {
-  const handler = findHandler(step.role, part.handler);
+function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided {
+  const handler = findHandler(step.role, fragment.handler);
   if (handler?.body === undefined) return { refusals: [], slices: [] };
-  const before = [...refuseOpaqueEffect(step, part, handler), ...refuseOrderedParts(step, part, handler)];
+  const before = [...refuseOpaqueEffect(step, fragment, handler), ...refuseOrderedFragment(step, fragment, handler)];
   if (before.length > 0) return { refusals: before, slices: [] };
-  const { slices, refused } = inferSlices(step.protocol, step.role, handler, part.effects);
+  const { slices, refused } = inferSlices(step.protocol, step.role, handler, fragment.effects);
   return {
-    refusals: refused.map((one) => refuseSlice(step, part, one)),
+    refusals: refused.map((one) => refuseSlice(step, fragment, one)),
     slices: slices.map((slice) => ({ handler: handler.name, slice })),
   };
 }
 
 /** Refuses to slice a handler that is opaque, or that uses fields which another, opaque handler could reassign. */
-function refuseOpaqueEffect(step: Decoupling, part: MovedPart, handler: Handler): readonly Diagnostic[] {
+function refuseOpaqueEffect(step: DecouplingStep, fragment: MovedFragment, handler: Handler): readonly Diagnostic[] {
   const usesFields = inferFootprint(step.role, handler).uses.length > 0;
   const [opaque] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((one) =>
     inferFootprint(step.role, one).opaque.map((why) => ({ culprit: one.name, why })),
   );
   if (opaque === undefined) return [];
   const { culprit, why } = opaque;
-  const consequence =
-    culprit === handler.name
-      ? "what would have to travel with the send is not known"
-      : `\`${culprit}\` may change any field, also those that the send in \`${step.component}\` would take for fixed`;
+  const isOwn = culprit === handler.name;
+  const message = cannotSlice(handler.name, step.component, isOwn ? "it contains opaque code" : `\`${culprit}\` is opaque`);
   return [
-    createDiagnostic(
-      "RVN212",
-      `Nothing of \`${handler.name}\` can go to \`${step.component}\`: in \`${culprit}\` the analysis does not follow ${why.why}, so ${consequence}.`,
-      why.span,
-      {
-        related: [
-          ...(culprit === handler.name
-            ? []
-            : [{ message: `The send is in \`${handler.name}\`.`, span: handler.nameSpan }]),
-          ...askedFor(part.request, "the send to leave"),
-        ],
-        scenario: [
-          `Suppose that this expression changes a field that \`${handler.name}\` uses.`,
-          `\`${step.component}\` has fields of its own and would not see the change.`,
-        ],
-        help: "Write it so that it can be followed.",
-      },
-    ),
+    createDiagnostic("RVN212", message, why.span, {
+      label: "this code may access any field",
+      related: [
+        ...(isOwn ? [] : [{ message: `the send is in \`${handler.name}\``, span: handler.nameSpan }]),
+        ...askedFor(fragment.request, "the move"),
+      ],
+      scenario: [
+        `the compiler cannot analyse ${why.why}.`,
+        `if this code changed a field that the send uses, \`${step.component}\` would not see the change.`,
+      ],
+      help: "rewrite this code so that the compiler can analyse it.",
+    }),
   ];
 }
 
-function prove(step: Decoupling, slices: readonly HandlerSlice[]): Proof {
-  const described = slices.map(({ handler, slice }) => {
+function prove(step: DecouplingStep, slices: readonly HandlerSlice[]): Proof {
+  const forwards = slices.map(({ handler, slice }) => {
     const effects = findHandler(step.role, handler)?.body?.effects ?? [];
     const sends = effects.filter(
       (effect): effect is SendEffect => effect.kind === "send" && slice.effects.includes(effect.id),
     );
-    const travelling = [
-      ...slice.live.flatMap(({ name, columns }) => columns?.map((column) => `${name}.${column}`) ?? [name]),
-      ...slice.references.map(({ name }) => name),
-    ];
-    const title = names(sends.map((send) => printSend(handler, send)));
-    const ahead = slice.hoisted.map(({ name }) => name);
+    const values = forwardedValues(slice);
+    const hoisted = slice.hoisted.map(({ name }) => name);
     return (
-      `${title} ${sends.length === 1 ? "observes" : "observe"} no mutable state where ${sends.length === 1 ? "it runs" : "they run"}` +
-      (travelling.length === 0 ? "" : `; ${names(travelling)} ${travelling.length === 1 ? "travels" : "travel"}`) +
-      `${ahead.length === 0 ? "" : `; ${names(ahead)} ${ahead.length === 1 ? "is" : "are"} computed before it leaves`}.`
+      `The forward for ${names(sends.map((send) => printSend(handler, send)))} carries ` +
+      (values.length === 0 ? "no values." : `${names(values)}.`) +
+      (hoisted.length === 0 ? "" : ` \`${handler}\` computes ${names(hoisted)} before it forwards.`)
     );
   });
   const handlers = [...new Set(slices.map(({ handler }) => handler))];
   return {
     rule: functional.name,
-    statement: `What \`${step.component}\` takes out of ${names(handlers)} only sends, from the message and from configuration.`,
-    facts: [
-      ...described,
-      "Nothing that leaves can throw on values that were not checked before.",
-      "No message that leaves goes to a `@Fifo` handler.",
-    ],
+    statement: `The code that moves from ${names(handlers)} to \`${step.component}\` only sends, and reads no mutable state.`,
+    facts: [...forwards, "The moved code cannot throw, and sends to no `@Fifo` handler."],
   };
 }

@@ -1,54 +1,57 @@
 /**
- * Mutually independent decoupling: whole handlers go to a component of their own, because they share no mutable state
- * with what stays. (Chu et al., section 3.1 and appendix A.1.)
+ * Mutually independent decoupling moves whole handlers to a new component, because they share no mutable state with the
+ * other handlers. (Chu et al., section 3.1 and appendix A.1.)
  *
- * Precondition: no field that some handler writes is used on both sides; no handler has effects on both sides (the
- * functional rule is the only one here that splits a handler); that a one-shot timer is pending counts as such a field, which
- * what arms it, what disarms it and its firing write; what is not understood is kept together with everything
- * that uses the class's fields; and no `@Fifo` order spans the cut, neither of messages that are received nor of those sent.
+ * Precondition:
+ * - No field that a handler writes is used in both components. The pending flag of a one-shot timer counts as such a
+ *   field: arming, disarming and firing all write it.
+ * - No handler has effects in both components, except for sends that the functional rule moves.
+ * - Opaque code stays with every handler that uses a field of the class.
+ * - No `@Fifo` order spans the components, for received or for sent messages.
  *
- * τ(a) = the instant at which the only fragment of a ran.
- * - Conflict order: two activations that touch a common cell ran in the same component, because the cell's field belongs
- *   to one component only. There they ran one after the other, and each observed what the earlier ones had written. So a
- *   conflict edge goes from an earlier instant to a later one. No cell has copies.
- * - Causal order: messages leave when the handler returns, and are consumed after that: from earlier to later. A start
- *   handler consumes no message and runs before every other activation of its own component, the only ones that can
- *   conflict with it; so no edge leads into it.
- * - External order: an output is received after the activation that sent it, and what an external node sends after that is
- *   consumed later still.
- * - Channel order: all `@Fifo` handlers of a role run in one component, so one instance receives what one logical sender
- *   sends to them; and all handlers that send to `@Fifo` handlers of one role run in one component, so what one
- *   logical sender sends to them leaves one instance, in the order of its activations. Nothing is reordered.
- * Every edge goes from an earlier τ to a later one, so there is no cycle.
+ * τ(a) is the instant at which the only fragment of a ran.
+ * - Conflict order: two activations that access a common cell ran in the same component, because each field belongs to
+ *   one component and no cell is replicated. There they ran one at a time, and each observed the earlier writes.
+ * - Causal order: messages leave when the handler returns and are consumed later. A start handler consumes no message
+ *   and runs before every other activation of its component. Only those can conflict with it, so no edge leads into it.
+ * - External order: an output is received after the activation that sent it, and any message that an external node
+ *   sends afterwards is consumed later still.
+ * - Channel order: all `@Fifo` handlers of a role run in one component, so one instance receives a logical sender's
+ *   ordered messages. All handlers that send to the `@Fifo` handlers of one role also run in one component, so those
+ *   messages leave one instance in activation order.
  *
- * Durability: what an activation writes to durable fields and journals, or reads of durable fields, is in the log of its one
- * component, which is synced before any of its messages leaves, forwards included; so log, flush and send stay together. A crash
- * may take the last activations of one component and spare later ones of another. Those taken had sent nothing, so nothing
- * depends on them but what their own component did later, and that is taken too: the original, crashing with the same
- * messages still unhandled, does the same. A journal may have a part in each component, since nobody reads it. A recovery
- * handler runs in the component that owns all the state that it uses, before anything else there; what it conflicts with
- * comes after it, or was made stable before the crash, and it consumes no message, so no edge leads into it from its own incarnation.
- * Nor is there a message that could be taken for unhandled when its record is lost, or that of a start handler: all that is durable
- * stays in one component with such a record (`planner/startsApart.ts` looks at that, when all components are known).
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Timers keep running once per node, in the component that has their state. That a component of a node can fail while
- * another goes on is an omission failure of the node, which the fault model has.
+ * Durability: the durable state that an activation reads or writes is in the write-ahead log of its one component,
+ * which is synced before any of its messages or forwards leaves. A crash may lose the last activations of one component
+ * and spare later activations of another. The lost activations had sent nothing, so only later activations of the same
+ * component depend on them, and those are lost too. The original behaves the same way if it crashes with those messages
+ * unhandled. A journal may be divided between components, because no handler reads it.
+ *
+ * A recovery handler runs first in the component that owns all the state it uses. A conflicting activation either
+ * follows it or was stable before the crash, and it consumes no message, so no edge from its own incarnation leads into
+ * it. The lost record of a start or recovery handler cannot be explained as an unhandled message, so all durable state
+ * must share a component with such a record. `composition/startupDurability.ts` checks this once all components are
+ * known.
+ *
+ * Timers still run once per node, in the component that owns their state. If one component fails while another
+ * continues, the node suffers an omission failure, which the fault model includes.
  */
 import { inferFootprint, stateFields, type Footprint } from "../../analysis/footprints/inferFootprints.ts";
 import { projectComponent, type ComponentCode } from "../../analysis/slicing/projectComponent.ts";
-import { list, names } from "../../analysis/quote.ts";
+import { names } from "../../analysis/quote.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import { refuseSeparatedFifo } from "./refusals/separatedFifo.ts";
 import { refuseOpaque } from "./refusals/opaqueCode.ts";
-import { movesState, verdict, type Decoupling, type DecouplingRule } from "../rule.ts";
+import { movesState, verdict, type DecouplingStep, type DecouplingRule } from "../rule.ts";
 import { refuseSharedState } from "./refusals/sharedState.ts";
 
 export const mutuallyIndependent: DecouplingRule = {
   name: "mutually independent decoupling",
-  mechanism: "Senders address the new component directly for the handlers that moved there.",
-  about: "whole handlers",
+  mechanism: "Senders address the messages of the moved handlers directly to the new component.",
+  obligation: "whole handlers",
   concerns: (step) => step.handlers.length > 0 && !movesState(step),
   decide: (step) => {
     const handlers = step.handlers.map(({ handler }) => handler);
@@ -65,46 +68,37 @@ export const mutuallyIndependent: DecouplingRule = {
   },
 };
 
-/** What runs in a component, less what left it, and with what was forwarded to it. */
-function footprintsIn(role: Role, part: ComponentCode): readonly Footprint[] {
-  const seen = projectComponent(role, part);
+/** Returns the footprints of the code that runs in a component, after slices have moved out and in. */
+function footprintsIn(role: Role, fragment: ComponentCode): readonly Footprint[] {
+  const seen = projectComponent(role, fragment);
   return seen.handlers.map((handler) => inferFootprint(seen, handler));
 }
 
-function prove(step: Decoupling, moved: readonly Footprint[]): Proof {
+function prove(step: DecouplingStep, moved: readonly Footprint[]): Proof {
+  const describe = (footprints: readonly Footprint[]): string => {
+    const fields = [...new Set(footprints.flatMap(stateFields))];
+    return fields.length === 0 ? "no mutable state" : `only ${names(fields)}`;
+  };
   const handlers = names(moved.map(({ handler }) => handler));
-  const fields = [...new Set(moved.flatMap(stateFields))];
-  const others = list(
-    step.others.map(({ name }) => `\`${name}\``),
-    "or",
-  );
   const staying = step.others.flatMap((other) => footprintsIn(step.role, other));
-  const stayingFields = [...new Set(staying.flatMap(stateFields))];
   return {
     rule: mutuallyIndependent.name,
-    statement: `${handlers} and what runs elsewhere share no mutable state.`,
+    statement: `${handlers} ${moved.length === 1 ? "shares" : "share"} no mutable state with the other handlers.`,
     facts: [
-      fields.length === 0
-        ? `${handlers} ${moved.length === 1 ? "touches" : "touch"} no mutable state.`
-        : `${names(fields)} ${fields.length === 1 ? "is" : "are"} used by ${handlers} and by nothing in ${others === "" ? "another component" : others}.`,
-      stayingFields.length === 0
-        ? "What runs elsewhere touches no mutable state."
-        : `What runs elsewhere touches only ${names(stayingFields)}.`,
-      `Everything that ${handlers} ${moved.length === 1 ? "does" : "do"} happens in \`${step.component}\`, except for sends that leave by another rule.`,
-      "No order that a `@Fifo` handler relies on spans the two.",
+      `\`${step.component}\` uses ${describe(moved)}; the other handlers use ${describe(staying)}.`,
+      "No `@Fifo` order spans the components.",
       ...durabilityFacts(step, moved),
     ],
   };
 }
 
-/** What of the component survives a crash, or happens because of one. */
-function durabilityFacts(step: Decoupling, moved: readonly Footprint[]): readonly string[] {
+function durabilityFacts(step: DecouplingStep, moved: readonly Footprint[]): readonly string[] {
   const used = new Set(moved.flatMap(({ uses }) => uses));
   const durable = step.role.fields.filter(
     ({ name, is, durable: survives }) => used.has(name) && (survives || is.kind === "journal"),
   );
   if (durable.length === 0) return [];
   return [
-    `What is written to ${names(durable.map(({ name }) => name))} is stable before any message of the same activation leaves \`${step.component}\`.`,
+    `Writes to ${names(durable.map(({ name }) => name))} are stable before any message of the same activation leaves \`${step.component}\`.`,
   ];
 }

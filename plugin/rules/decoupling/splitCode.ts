@@ -1,31 +1,30 @@
-/** The two halves of a split: the code that each component would have, and what is wrong with them whatever the rule. */
-import { forwardName, freshName } from "../../analysis/slicing/freshNames.ts";
+/** A split, or the refusals that apply to it under every rule. */
+import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { SendEffect } from "../../model/effect.ts";
 import { findHandler } from "../../model/protocol.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
-import { refuseAskingBack, refuseDependentComponents } from "./refusals/dependentComponents.ts";
+import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/dependentComponents.ts";
 import { refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
-import { refuseSeparatedFifo, refuseOrderedParts } from "./refusals/separatedFifo.ts";
+import { refuseSeparatedFifo, refuseOrderedFragment } from "./refusals/separatedFifo.ts";
 import { refuseOpaqueComponents } from "./refusals/opaqueCode.ts";
 import { assertOneDirection, refuseForgottenBetween, refuseTriggers } from "./refusals/splitRefusals.ts";
 import { refuseThrows } from "./refusals/separatedExceptions.ts";
-import { statefulParts, type Decoupling, type MovedPart, type Part } from "../rule.ts";
-import type { Half, Split, SplitSlice } from "../split.ts";
+import { statefulFragments, type DecouplingStep, type MovedFragment, type OtherComponent } from "../rule.ts";
+import type { SplitComponent, Split, SplitSlice } from "../split.ts";
 
 export type Prepared = { readonly split: Split } | { readonly refusals: readonly Diagnostic[] };
 
-/** Effects on state of the new component leave the handlers of the others. */
-export function prepareForwards(step: Decoupling): Prepared {
-  const parts = statefulParts(step);
-  const asking = refuseAskingBack(step);
-  if (asking.length > 0) return { refusals: asking };
-  const found = cutOut(step, parts, step.owned);
+/** Slices the effects on the new component's state out of the other components' handlers. */
+export function prepareForwards(step: DecouplingStep): Prepared {
+  const fragments = statefulFragments(step);
+  const upstreamAccesses = refuseUpstreamAccess(step);
+  if (upstreamAccesses.length > 0) return { refusals: upstreamAccesses };
+  const found = sliceFragments(step, fragments, step.owned);
   if ("refusals" in found) return found;
   const { slices } = found;
-  const senders = step.others.map((other): Half => ({
+  const senders = step.others.map((other): SplitComponent => ({
     component: other.name,
     role: projectComponent(step.role, { ...other, left: [...other.left, ...slices] }),
   }));
@@ -33,16 +32,16 @@ export function prepareForwards(step: Decoupling): Prepared {
     component: step.component,
     role: projectComponent(step.role, { handlers: handlersOf(step), left: step.left, forwarded: slices }),
   };
-  return judged(step, { slices, senders, receiver });
+  return checkSplit(step, { slices, senders, receiver });
 }
 
-/** Effects on state of another component leave the handlers of the new one. */
-export function prepareReturns(step: Decoupling, to: Part): Prepared {
+/** Slices the effects on the state of `to` out of the new component's handlers. */
+export function prepareReturns(step: DecouplingStep, to: OtherComponent): Prepared {
   const staying = step.role.fields.map(({ name }) => name).filter((name) => !step.owned.includes(name));
   const timers = step.role.fields.flatMap(({ name, is }) =>
     is.kind === "timers" ? is.names.map((timer) => `${name}.${timer}`) : [],
   );
-  const found = cutOut(step, step.returned, [...staying, ...timers.filter((name) => !step.owned.includes(name))]);
+  const found = sliceFragments(step, step.returned, [...staying, ...timers.filter((name) => !step.owned.includes(name))]);
   if ("refusals" in found) return found;
   const { slices } = found;
   const sender = {
@@ -57,60 +56,51 @@ export function prepareReturns(step: Decoupling, to: Part): Prepared {
     component: to.name,
     role: projectComponent(step.role, { ...to, forwarded: [...to.forwarded, ...slices] }),
   };
-  return judged(step, { slices, senders: [sender], receiver });
+  return checkSplit(step, { slices, senders: [sender], receiver });
 }
 
-function handlersOf({ handlers }: Decoupling): readonly string[] {
+function handlersOf({ handlers }: DecouplingStep): readonly string[] {
   return handlers.map(({ handler }) => handler);
 }
 
-function judged(step: Decoupling, split: Split): Prepared {
+function checkSplit(step: DecouplingStep, split: Split): Prepared {
   assertOneDirection(step);
   const refusals = [
     ...refuseTriggers(step, split),
     ...refuseOpaqueComponents(step, split),
     ...refuseDependentComponents(step, split),
-    ...refuseThrows(step, split),
+    ...refuseThrows(split),
     ...refuseSeparatedDurability(step, split),
     ...refuseForgottenBetween(step, split),
     ...step.others.flatMap((other) => refuseSeparatedFifo(step, other)),
-    ...split.slices.flatMap(({ part }) => {
-      const handler = findHandler(step.role, part.handler);
-      return handler === undefined ? [] : refuseOrderedParts(step, part, handler);
+    ...split.slices.flatMap(({ fragment }) => {
+      const handler = findHandler(step.role, fragment.handler);
+      return handler === undefined ? [] : refuseOrderedFragment(step, fragment, handler);
     }),
   ];
   return refusals.length > 0 ? { refusals } : { split };
 }
 
-function cutOut(
-  step: Decoupling,
-  parts: readonly MovedPart[],
+function sliceFragments(
+  step: DecouplingStep,
+  fragments: readonly MovedFragment[],
   owned: readonly string[],
 ): { readonly slices: readonly SplitSlice[] } | { readonly refusals: readonly Diagnostic[] } {
   const { protocol, role } = step;
-  const found = parts.flatMap((part) => {
-    const handler = findHandler(role, part.handler);
+  const found = fragments.flatMap((fragment) => {
+    const handler = findHandler(role, fragment.handler);
     return handler === undefined
       ? []
-      : [{ part, handler, ...inferSlices(protocol, role, handler, part.effects, owned) }];
+      : [{ fragment, handler, ...inferSlices(protocol, role, handler, fragment.effects, owned) }];
   });
-  const refusals = found.flatMap(({ part, refused }) => refused.map((one) => refuseSlice(step, part, one)));
+  const refusals = found.flatMap(({ fragment, refused }) => refused.map((one) => refuseSlice(step, fragment, one)));
   if (refusals.length > 0) return { refusals };
   const taken = new Set([...role.handlers, ...role.members, ...role.fields].map(({ name }) => name));
-  const slices = found.flatMap(({ part, handler, slices: own }) =>
+  const slices = found.flatMap(({ fragment, handler, slices: own }) =>
     own.map((slice): SplitSlice => {
-      const sends = (handler.body?.effects ?? []).filter(
-        (effect): effect is SendEffect => effect.kind === "send" && slice.effects.includes(effect.id),
-      );
-      const name = freshName(
-        forwardName(
-          handler.name,
-          sends.map(({ message }) => message),
-        ),
-        taken,
-      );
+      const name = forwardName(role, handler.name, slice.effects, taken);
       taken.add(name);
-      return { name, handler: handler.name, slice, part, whole: slice.whole };
+      return { name, handler: handler.name, slice, fragment, whole: slice.whole };
     }),
   );
   return { slices };

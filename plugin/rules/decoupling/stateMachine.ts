@@ -1,46 +1,55 @@
 /**
- * State machine decoupling: state goes to a component that does everything in the order in which one other component
- * forwards it. (Chu et al., appendix A.4; direct inputs, and holding outputs back, go beyond it.)
+ * State machine decoupling moves state to a new component C2, which applies the forwards of one component C1 in order.
+ * The code in C2 need be neither commutative nor monotone. (Chu et al., appendix A.4. Direct inputs and held outputs
+ * are extensions.)
  *
- * Precondition: no code that stays observes or changes the state that goes, and what goes observes and changes no other
- * state; the values of that which it needs are computed before it leaves. All forwards come from one component C1. The new
- * component C2 takes messages of its own only if nothing that an activation of C1 sends, from wherever, can lead to one of
- * them; or if the plan asks that all that C1 sends is held back until C2 has applied what C1 forwarded by then (`hold`), and
- * no other component is waited for in the same way, if what that one sends can lead to one of them. Where C1 forwards state to other
- * components too, what one of them sends leads to no message of another one that follows in order. (What concerns other components
- * is looked at when all are known: `planner/sequenceChains.ts`.) With messages or timers of its own in C2, an activation is forwarded
- * in one piece. Nothing that leaves can throw, unless all of its handler leaves; what is durable is not separated from messages
- * and other durable state of its activation; no `@Fifo` order spans the cut; nothing on either side is not understood.
- * What C2 does need neither commute nor grow.
+ * Precondition:
+ * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
+ *   computed before it is forwarded.
+ * - All forwards come from one component C1.
+ * - C2 has direct inputs only if no send of an activation of C1, from any component, can lead to one. Alternatively,
+ *   the plan holds C1's outputs until C2 has applied all earlier forwards (`hold`), and no other component that C1
+ *   waits for can cause a direct input.
+ * - If C1 also forwards state to other components, no output of one leads to a message for another that follows C1's
+ *   order. `composition/sequenceChains.ts` checks the conditions on other components once all are known.
+ * - If C2 has direct inputs or timers, each activation forwards at most one fragment.
+ * - A forwarded fragment cannot throw, unless it is its whole handler.
+ * - A durable write is not separated from the messages or the other durable state of its activation.
+ * - No `@Fifo` order spans the components, and neither contains opaque code.
  *
- * Without `hold`: τ(a) = when the fragment of a in C1 ran, for messages that enter at C1; for a direct input or a timer d of
- * C2, a point behind the activation whose forward C2 had applied last when d ran, and before the next one of C1; several at
- * one point in the order in which they ran. So τ(d) is not later than the instant at which d ran.
- * - Conflict order: cells of C1 are touched in the order of C1's activations, and cells of C2 in the order of their forwards,
- *   which is the same one, with each direct input where it ran. The order of accesses to a cell is that of τ in both.
- * - Causal and external order, into an activation of C1, or of any other node: what it consumes was sent before it ran, by
- *   one that took effect no later than it ran. Into a timer: it was armed in C2 before it fires. Into a direct input d: were
- *   there a cycle through d, it would leave d by a cell of C2 to a forward that was applied later, to an activation a that may
- *   have run in C1 before d. From a it leads back to d by messages, the first of which an activation of C1 sent that a comes
- *   before, or is: that is the path which the precondition excludes; or by cells of C2 only, which were all touched after d.
- * - Channel order: nothing that leaves goes to a `@Fifo` handler, and handlers that are `@Fifo` enter in one component, which
- *   handles them in the order of τ. In C1 such an edge can be a link of the cycle above: a comes before a later `@Fifo`
- *   activation although they share no cell. So "comes before" follows channel order as well as conflict order (`causes.ts`).
+ * Without `hold`, τ(a) is the instant at which a ran in C1. For a direct input or timer d of C2, τ(d) lies between the
+ * activation whose forward C2 had last applied when d ran and the next activation of C1. Several such d at one point
+ * keep the order in which they ran. So τ(d) is no later than the instant at which d ran.
+ * - Conflict order: C1's cells are accessed in C1's activation order. C2's cells are accessed in the same order by
+ *   forwards, with each direct input where it ran. Both agree with τ.
+ * - Causal and external order: an activation of C1 or of another node consumes a message that was sent before it ran,
+ *   by an activation that took effect no later than it ran. A timer is armed in C2 before it fires. Now suppose a cycle
+ *   through a direct input d. It leaves d through a cell of C2 to a forward that was applied later, whose activation a
+ *   may have run in C1 before d. It cannot return to d through cells of C2 alone, because those were all accessed after
+ *   d. So it returns through messages, the first of which was sent by a or by an activation of C1 that follows a. The
+ *   precondition excludes that path.
+ * - Channel order: no forwarded fragment sends to a `@Fifo` handler, and all `@Fifo` handlers enter at one component,
+ *   which handles them in τ order. In C1 such an edge can be a link of the cycle above: a precedes a later `@Fifo`
+ *   activation although they share no cell. So "follows" includes channel order as well as conflict order
+ *   (`causes.ts`).
  *
- * With `hold`: τ(a) = when C2 applied the fragment of a; for an activation of C1 without one, when it ran and C2 had applied
- * every earlier forward; for a direct input, when it ran.
- * - Conflict order: C2 applies in the order of C1's activations, so τ keeps that order; and cells of C2 are touched at τ.
- * - Causal and external order: nothing of a leaves C1 before τ(a), what its fragment in C2 sends leaves at τ(a), and what C1
- *   forwards to others is held back with the rest. Whoever consumes it, or learns of it, comes later.
- * Every edge goes from an earlier τ to a later one, or there is no way back; so there is no cycle.
+ * With `hold`, τ(a) is the instant at which C2 applied a's fragment. For an activation of C1 without a fragment, it is
+ * the first instant at which it has run and C2 has applied every earlier forward. For a direct input, it is the instant
+ * at which it ran.
+ * - Conflict order: C2 applies forwards in C1's activation order, so τ preserves that order, and C2's cells are
+ *   accessed at τ.
+ * - Causal and external order: no message of a leaves C1 before τ(a), including forwards to other components, and the
+ *   messages of its fragment in C2 leave at τ(a). Every activation that consumes or learns of them comes later.
  *
- * Quiescence: forwards are sent again until they are acknowledged, and consumed without condition. A lost connection between
- * the two is a node that stalls, which is slow or has failed.
+ * Every edge either leads from an earlier τ to a later one or has no path back, so there is no cycle.
  *
- * Durability: a forward leaves C1 when what its activation wrote or read there is stable; what C2 sends leaves when what it
- * wrote or read is stable there. What is durable in C2 is written in the order of C1, in the only log of the node, of which a
- * crash leaves the beginning; and where C1 keeps something of such an activation, nobody hears of that before the record is
- * stable. A crash of either end takes the volatile state of both, as one node.
+ * Quiescence: forwards are retransmitted until acknowledged and are consumed unconditionally. A lost connection between
+ * C1 and C2 stalls the node, which then counts as slow or failed.
+ *
+ * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
+ * stable. C2 writes its durable state in C1's order to the node's only log, and a crash preserves a prefix of that log.
+ * If such an activation also changes state in C1, no output reveals the change before the record is stable. A crash of
+ * either component discards the volatile state of both.
  */
 import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
@@ -48,22 +57,22 @@ import { names } from "../../analysis/quote.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler } from "../../model/protocol.ts";
-import { statefulParts, verdict, type Decoupling, type DecouplingRule, type Part } from "../rule.ts";
+import { statefulFragments, verdict, type DecouplingStep, type DecouplingRule, type OtherComponent } from "../rule.ts";
 import { refuseDurableBehindState } from "./refusals/separatedDurability.ts";
-import { refuseTwoSequences } from "./refusals/sequenceRefusals.ts";
+import { refuseTwoSequences } from "./refusals/severalSenders.ts";
 import type { Split } from "../split.ts";
 import { prepareForwards } from "./splitCode.ts";
-import { refuseSeveralPieces } from "./refusals/splitRefusals.ts";
-import { refuseStaleAfterAnswer } from "./refusals/staleAfterReply.ts";
+import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
+import { refuseStaleAfterReply } from "./refusals/staleAfterReply.ts";
 import { causesOf } from "./causes.ts";
 import { describeSplit } from "../wording.ts";
 
 export const stateMachine: DecouplingRule = {
   name: "state machine decoupling",
   mechanism:
-    "The handler forwards, in order, what is to be done; the new component does it in that order, and stalls on a gap.",
-  about: "forwarded state",
-  concerns: (step) => statefulParts(step).length > 0,
+    "The handler forwards its updates in order. The new component applies them in that order and stalls at a gap.",
+  obligation: "forwarded state",
+  concerns: (step) => statefulFragments(step).length > 0,
   decide: (step) => {
     const prepared = prepareForwards(step);
     if ("refusals" in prepared) return { kind: "refused", refusals: prepared.refusals };
@@ -76,7 +85,7 @@ export const stateMachine: DecouplingRule = {
       return { kind: "refused", refusals: refuseTwoSequences(step, split, entered) };
     }
     const refusals = [
-      ...(hasOwnInputs(step) ? refuseSeveralPieces(step, split) : []),
+      ...(hasOwnInputs(step) ? refuseSeveralFragments(step, split) : []),
       ...(step.hold === undefined ? refuseStale(step, split, from) : []),
       ...refuseDurableBehindState(step, split),
     ];
@@ -88,36 +97,36 @@ export const stateMachine: DecouplingRule = {
   },
 };
 
-/** Messages and timers of the component that do not come by way of another one. */
-function hasOwnInputs({ role, handlers }: Decoupling): boolean {
+/** Tests whether the new component has direct inputs or timers. */
+function hasOwnInputs({ role, handlers }: DecouplingStep): boolean {
   return handlers.some(({ handler }) => findHandler(role, handler)?.trigger.kind !== "start");
 }
 
-function directMessages({ role, handlers }: Decoupling): readonly string[] {
+function directMessages({ role, handlers }: DecouplingStep): readonly string[] {
   return handlers.map(({ handler }) => handler).filter((name) => findHandler(role, name)?.trigger.kind === "message");
 }
 
-function refuseStale(step: Decoupling, split: Split, from: Part): readonly Diagnostic[] {
+function refuseStale(step: DecouplingStep, split: Split, from: OtherComponent): readonly Diagnostic[] {
   const path = findPath(
     inferMessageFlow(step.protocol),
     step.role,
     causesOf(step, from, split.slices),
     directMessages(step),
   );
-  return path === undefined ? [] : [refuseStaleAfterAnswer(step, split, from, path)];
+  return path === undefined ? [] : [refuseStaleAfterReply(step, split, from, path)];
 }
 
-function prove(step: Decoupling, split: Split, from: Part): Proof {
+function prove(step: DecouplingStep, split: Split, from: OtherComponent): Proof {
   const direct = directMessages(step);
   const order =
     step.hold !== undefined
-      ? `Nothing leaves \`${from.name}\` before \`${step.component}\` has applied what \`${from.name}\` forwarded by then, as the plan asks.`
+      ? `\`${from.name}\` holds its outputs until \`${step.component}\` has applied all earlier forwards (\`hold: true\`).`
       : direct.length === 0
-        ? `No message enters at \`${step.component}\` itself: all that it handles comes from \`${from.name}\`, in its order.`
-        : `Nothing that \`${from.name}\` sends can lead to ${names(direct, "or")}, whose messages enter at \`${step.component}\` itself.`;
+        ? `\`${step.component}\` receives no messages other than these forwards.`
+        : `No output of \`${from.name}\` can cause ${names(direct, "or")}, which \`${step.component}\` receives directly.`;
   return {
     rule: stateMachine.name,
-    statement: `\`${step.component}\` does what it does to ${names(step.owned)} in the order of \`${from.name}\`.`,
+    statement: `\`${step.component}\` applies the forwards of \`${from.name}\` in the order in which they were sent.`,
     facts: [...describeSplit(step, split), order],
   };
 }

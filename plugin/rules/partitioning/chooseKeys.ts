@@ -28,7 +28,7 @@ import type { RequestedKey } from "../../model/requestedPlan.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import { startsEmpty } from "../../analysis/footprints/startingEntries.ts";
-import type { Spreading } from "../rule.ts";
+import type { PartitioningStep } from "../rule.ts";
 
 export interface ChosenKeys {
   /** For each handler and forward that takes messages; empty: the first partition takes them all. */
@@ -42,7 +42,7 @@ export interface ChosenKeys {
 export type Blocker =
   KeyBlocker | RecoveryBlocker | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm };
 
-export function chooseKeys(step: Spreading, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
+export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
   const solved = analysis.groups.map((group) => solveGroup(step, problem, group));
   const width = Math.max(0, ...solved.map(({ policies }) => policies.length));
   const groups = Object.fromEntries(
@@ -78,7 +78,7 @@ export function positionsOf(coordinates: readonly (readonly KeyPolicy[])[]): Key
 }
 
 function recoveryBlockers(
-  { protocol, role }: Spreading,
+  { protocol, role }: PartitioningStep,
   { recovering }: KeyAnalysis,
   policies: readonly (readonly KeyPolicy[])[],
 ): readonly RecoveryBlocker[] {
@@ -137,7 +137,7 @@ interface Solved {
   readonly blockers: readonly KeyBlocker[];
 }
 
-function solveGroup(step: Spreading, problem: KeyProblem, group: KeyGroup): Solved {
+function solveGroup(step: PartitioningStep, problem: KeyProblem, group: KeyGroup): Solved {
   const messages = group.handlers.filter((name) => findHandler(step.role, name)?.trigger.kind === "message");
   const requested = messages.map((name) => ({ name, key: requestedFor(step, name) }));
   const width = Math.max(0, ...requested.map(({ key }) => key?.length ?? 0));
@@ -153,7 +153,7 @@ function solveGroup(step: Spreading, problem: KeyProblem, group: KeyGroup): Solv
 }
 
 /** The coarsest policy that spreads well; all of them together where each alone has few values. */
-function chooseForGroup(step: Spreading, group: KeyGroup): Solved {
+function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   const ordered = group.handlers.some((name) => isOrdered(findHandler(step.role, name)));
   const legal = ordered ? group.policies.filter(({ keys }) => bySender(step, keys)) : group.policies;
   const best = legal.toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
@@ -166,7 +166,7 @@ function chooseForGroup(step: Spreading, group: KeyGroup): Solved {
 /** From here on a key has so few values that a second column is worth having. */
 const NARROW = 3;
 
-function narrownessOf(step: Spreading, { keys }: KeyPolicy): number {
+function narrownessOf(step: PartitioningStep, { keys }: KeyPolicy): number {
   const each = Object.entries(keys).map(([name, key]) => {
     const handler = findHandler(step.role, name);
     return handler === undefined ? 0 : narrowness(handler, key);
@@ -174,7 +174,7 @@ function narrownessOf(step: Spreading, { keys }: KeyPolicy): number {
   return Math.max(0, ...each);
 }
 
-function bySender(step: Spreading, keys: KeyPolicy["keys"]): boolean {
+function bySender(step: PartitioningStep, keys: KeyPolicy["keys"]): boolean {
   return Object.entries(keys).every(([name, key]) => !isOrdered(findHandler(step.role, name)) || key.kind === "sender");
 }
 
@@ -187,13 +187,13 @@ interface FreeKey {
   readonly blockers: readonly Blocker[];
 }
 
-function keyOfStateless(step: Spreading, handler: Handler | undefined): FreeKey {
+function keyOfStateless(step: PartitioningStep, handler: Handler | undefined): FreeKey {
   if (handler === undefined) return { key: [], blockers: [] };
   const requested = requestedFor(step, handler.name);
   return requested === undefined ? { key: anyKey(handler), blockers: [] } : freeKey(step.original, handler, requested);
 }
 
-function keyOfForward(step: Spreading, forward: Forward): FreeKey {
+function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
   const handler = findHandler(step.original, forward.handler);
   if (handler === undefined) return { key: [], blockers: [] };
   const requested = requestedFor(step, forward.name);
@@ -205,7 +205,7 @@ function keyOfForward(step: Spreading, forward: Forward): FreeKey {
 }
 
 /** The parts of a key that the statement which was forwarded does not see. */
-function unreachable({ original }: Spreading, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
+function unreachable({ original }: PartitioningStep, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
   const handler = findHandler(original, forward.handler);
   return key.flatMap((segment) =>
     handler === undefined || !isRouteTerm(segment) || keyReachesForward(handler, forward, segment)
@@ -231,7 +231,7 @@ function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => 
 }
 
 /** What the plan asks the messages of a handler to be routed by; undefined when it leaves that open. */
-function requestedFor({ by }: Spreading, name: string): readonly RouteTerm[] | undefined {
+function requestedFor({ by }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
   if (by === undefined) return undefined;
   const key: RequestedKey | undefined = by.kind === "everywhere" ? by.key : by.keys[name];
   return key?.map(toRouteTerm);

@@ -58,22 +58,22 @@ import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/rep
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
 import { checkSealing, type SealBlocker } from "./sealing.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
-import type { PartitioningRule, Spreading } from "../rule.ts";
+import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 
 export const partialPartitioning: PartitioningRule = {
   name: "partial partitioning",
   mechanism:
-    "Every partition has a copy of the state without keys; a coordinator has all of them handle what changes it, in one order, while they stand still.",
+    "Every partition replicates the state without keys. A coordinator pauses all partitions and applies each change to that state on all of them, in one order.",
   concerns: ({ role, handlers }) => divisionsOf(role, handlers).length > 0,
   decide: (step) => {
-    let almost: readonly Diagnostic[] | undefined;
-    for (const { refusals, isAlmost, proof, outcome } of attempts(step)) {
+    let closest: readonly Diagnostic[] | undefined;
+    for (const { refusals, isNearMiss, proof, outcome } of attempts(step)) {
       if (refusals.length === 0) return { kind: "proved", proof, outcome };
-      almost ??= isAlmost ? refusals : undefined;
+      closest ??= isNearMiss ? refusals : undefined;
     }
-    return almost === undefined
+    return closest === undefined
       ? { kind: "refused", refusals: [] }
-      : { kind: "refused", refusals: almost, almost: true };
+      : { kind: "refused", refusals: closest, nearMiss: true };
   },
 };
 
@@ -81,8 +81,8 @@ export const partialPartitioning: PartitioningRule = {
  * What comes of the division that is refused for the best reasons, as if it were not: what cannot be sent in parts, the first partition sends.
  * Only for tests of the verifier. Undefined: what has no copies could not be spread anyway.
  */
-export function forceReplication(step: Spreading): Partitioning | undefined {
-  for (const { isAlmost, outcome } of attempts(step)) if (isAlmost) return outcome;
+export function forceReplication(step: PartitioningStep): Partitioning | undefined {
+  for (const { isNearMiss, outcome } of attempts(step)) if (isNearMiss) return outcome;
   return undefined;
 }
 
@@ -90,13 +90,13 @@ interface Attempt {
   /** Not empty: it is wrong. */
   readonly refusals: readonly Diagnostic[];
   /** Whether it is worth saying: somebody has meant that all partitions do this together. */
-  readonly isAlmost: boolean;
+  readonly isNearMiss: boolean;
   readonly proof: Proof;
   readonly outcome: Partitioning;
 }
 
 /** Each way to divide the state, the smallest one first. */
-function* attempts(step: Spreading): Generator<Attempt> {
+function* attempts(step: PartitioningStep): Generator<Attempt> {
   for (const division of divisionsOf(step.role, step.handlers)) {
     const attempt = tryDivision(step, division);
     if (attempt !== undefined) yield attempt;
@@ -104,58 +104,58 @@ function* attempts(step: Spreading): Generator<Attempt> {
 }
 
 /** Undefined: what is left when the copies are left out cannot be spread by keys either. */
-function tryDivision(step: Spreading, division: Division): Attempt | undefined {
-  const judged = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
+function tryDivision(step: PartitioningStep, division: Division): Attempt | undefined {
+  const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
   const isKeyed = (one: ReplicationCheck): boolean => one.blockers.some(({ reason }) => reason.kind === "keyed");
-  const everywhere = judged.filter((one) => !isKeyed(one));
-  const torn = judged.filter(isKeyed);
+  const everywhere = checks.filter((one) => !isKeyed(one));
+  const conflicting = checks.filter(isKeyed);
   // A handler with a key is judged as if it did not write the copies: whether that alone is the matter.
-  const keyed = [...division.others, ...torn.map(({ handler }) => handler)];
+  const keyed = [...division.others, ...conflicting.map(({ handler }) => handler)];
   if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
-  const rest = partitionByKeys(withoutCopies(step, division, keyed), partialPartitioning.name, keyScopeOf(step));
+  const rest = partitionByKeys(withoutReplicas(step, division, keyed), partialPartitioning.name, keyScopeOf(step));
   if (rest.kind === "refused") return undefined;
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
   const divided: readonly DivisionBlocker[] = [
     ...findDivisionBlockers(division, rest.outcome),
     ...findStartingEntries(step.protocol, division),
-    ...runsElsewhere(step, division),
+    ...findPlacementBlockers(step, division),
   ];
   const refusals = [
-    ...judged.flatMap((one) => one.blockers.map((blocker) => refuseReplication(step, division, blocker))),
+    ...checks.flatMap((one) => one.blockers.map((blocker) => refuseReplication(step, division, blocker))),
     ...divided.map((blocker) => refuseDivision(step, division, blocker)),
     ...distinctSeals(seals).map((blocker) => refuseSealing(step, blocker)),
   ];
   const handlers = Object.fromEntries(everywhere.map(({ handler, sends }) => [handler.name, { sends }]));
   return {
     refusals,
-    isAlmost: isMeant(division, everywhere),
+    isNearMiss: looksIntended(division, everywhere),
     proof: prove(step, division, rest.proof, everywhere),
     outcome: { ...rest.outcome, replication: { coordinator: "coordinator", fields: [...division.replicas], handlers } },
   };
 }
 
-function isMeant(
-  { replicas: copies }: Division,
+function looksIntended(
+  { replicas }: Division,
   everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
 ): boolean {
   // A timer without a key cannot be had in any division: it is better to say that by itself.
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   return everywhere.some(
-    ({ handler, sealed }) => sealed.length > 0 || (copies.size > 0 && handler.trigger.kind === "message"),
+    ({ handler, sealed }) => sealed.length > 0 || (replicas.size > 0 && handler.trigger.kind === "message"),
   );
 }
 
 /** What is in all partitions is the same for all activations between two that change it: like configuration. */
-function withoutCopies(step: Spreading, { replicas: copies }: Division, handlers: readonly Handler[]): Spreading {
-  const mine = new Set(handlers.map(({ name }) => name));
+function withoutReplicas(step: PartitioningStep, { replicas }: Division, handlers: readonly Handler[]): PartitioningStep {
+  const selected = new Set(handlers.map(({ name }) => name));
   const fields = step.role.fields.map((field) =>
-    copies.has(field.name) ? { ...field, is: { kind: "configuration" } as const } : field,
+    replicas.has(field.name) ? { ...field, is: { kind: "configuration" } as const } : field,
   );
   return {
     ...step,
     role: { ...step.role, fields },
-    handlers: step.handlers.filter((name) => mine.has(name)),
+    handlers: step.handlers.filter((name) => selected.has(name)),
   };
 }
 
@@ -169,14 +169,14 @@ function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boole
 }
 
 /** Pieces of other handlers, and handlers of which a piece is elsewhere; and sends that have to stay in order. */
-function runsElsewhere(step: Spreading, { replicated }: Division): readonly DivisionBlocker[] {
+function findPlacementBlockers(step: PartitioningStep, { replicated }: Division): readonly DivisionBlocker[] {
   return replicated.flatMap((handler): readonly DivisionBlocker[] => {
     const { name } = handler;
-    const isPiece = step.fragments.some((fragment) => fragment.name === name);
+    const isFragment = step.fragments.some((fragment) => fragment.name === name);
     const forwards = step.forwarding?.includes(name) === true;
     const ordered = orderedSends(step.protocol, step.role, name);
     return [
-      ...(isPiece || forwards ? [{ kind: "forwards", handler, span: handler.nameSpan } as const] : []),
+      ...(isFragment || forwards ? [{ kind: "forwards", handler, span: handler.nameSpan } as const] : []),
       ...(handler.trigger.kind === "after" ? [{ kind: "one-shot", handler, span: handler.nameSpan } as const] : []),
       ...(handler.trigger.kind === "start" ? [{ kind: "start", handler, span: handler.nameSpan } as const] : []),
       ...ordered.map(({ span }) => ({ kind: "ordered-send", handler, span }) as const),
@@ -190,24 +190,24 @@ function distinctSeals(blockers: readonly SealBlocker[]): readonly SealBlocker[]
 }
 
 function prove(
-  step: Spreading,
-  { replicas: copies, others }: Division,
+  step: PartitioningStep,
+  { replicas, others }: Division,
   keyed: Proof,
   everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
 ): Proof {
-  const fields = [...copies];
+  const fields = [...replicas];
   const together = everywhere.map(({ handler }) => handler.name);
   const readers = others.filter((handler) =>
-    inferFootprint(step.role, handler).accesses.some(({ cell }) => copies.has(cell.field)),
+    inferFootprint(step.role, handler).accesses.some(({ cell }) => replicas.has(cell.field)),
   );
   return {
     rule: partialPartitioning.name,
     statement:
       fields.length === 0
-        ? `${names(together)} ${together.length === 1 ? "runs" : "run"} on all partitions of \`${step.component}\` at once; everything else it does under the key of the message.`
-        : `${names(fields)} ${fields.length === 1 ? "is a copy" : "are copies"} on every partition of \`${step.component}\`; everything else it does under the key of the message.`,
+        ? `${names(together)} ${together.length === 1 ? "runs" : "run"} on all partitions of \`${step.component}\`. Every other message accesses only state that belongs to its routing key.`
+        : `Every partition of \`${step.component}\` has a replica of ${names(fields)}. All other state is partitioned by the routing key.`,
     facts: [
-      ...everywhere.map(({ handler }) => togetherFact(step, handler, copies)),
+      ...everywhere.map(({ handler }) => replicationFact(step, handler, replicas)),
       ...everywhere.flatMap(({ handler, sends }) =>
         Object.entries(sends).map(([message, send]) => sendFact(handler, message, send)),
       ),
@@ -215,30 +215,30 @@ function prove(
       ...(readers.length === 0 || fields.length === 0
         ? []
         : [
-            `${names(readers.map(({ name }) => name))} only ${readers.length === 1 ? "reads" : "read"} ${names(fields)}, on whatever partition.`,
+            `${names(readers.map(({ name }) => name))} only ${readers.length === 1 ? "reads" : "read"} the local replica of ${names(fields)}.`,
           ]),
     ],
   };
 }
 
-function togetherFact({ role }: Spreading, handler: Handler, copies: ReadonlySet<string>): string {
+function replicationFact({ role }: PartitioningStep, handler: Handler, replicas: ReadonlySet<string>): string {
   const writes = inferFootprint(role, handler).accesses.filter(
-    ({ cell, write }) => write !== undefined && copies.has(cell.field),
+    ({ cell, write }) => write !== undefined && replicas.has(cell.field),
   );
   const changed = [...new Set(writes.map(({ cell }) => cell.field))];
-  const why = changed.length === 0 ? "concerns all entries" : `changes ${names(changed)}`;
-  return `\`${handler.name}\` ${why}, so it runs on all partitions, while they stand still, in an order that a coordinator decides.`;
+  const why = changed.length === 0 ? "uses a whole collection" : `writes ${names(changed)}`;
+  return `\`${handler.name}\` ${why}, so a coordinator pauses all partitions and runs it on each, in one global order.`;
 }
 
 function sendFact({ name }: Handler, message: string, send: ReplicatedSend): string {
   switch (send.kind) {
     case "once":
-      return `\`${message}\` of \`${name}\` depends on nothing that is spread: the first partition sends it.`;
+      return `In \`${name}\`, \`${message}\` depends on no partitioned state, so only the first partition sends it.`;
     case "each":
-      return `\`${message}\` of \`${name}\` is sent for single entries: each partition sends it for its own.`;
+      return `In \`${name}\`, \`${message}\` is sent once per entry, so each partition sends it for its own entries.`;
     case "sealed": {
       const columns = names(send.columns.map(({ path }) => path.join(".")));
-      return `\`${message}\` of \`${name}\` lists all entries in ${columns}: each partition sends its part, and the receiver sees one message.`;
+      return `In \`${name}\`, \`${message}\` lists all entries in ${columns}. Each partition sends its own entries, and the receiver merges them into one message.`;
     }
   }
 }

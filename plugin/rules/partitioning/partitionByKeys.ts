@@ -10,32 +10,30 @@ import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import {
   isRouteTerm,
   keySegmentOf,
-  printKey,
   simplify,
   toKeySegment,
   type KeyTerm,
 } from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
-import { names } from "../../analysis/quote.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { KeySegment, Proof, RoutingKey } from "../../model/component.ts";
-import { findHandler, findStateField } from "../../model/protocol.ts";
+import type { KeySegment, RoutingKey } from "../../model/component.ts";
+import { findStateField } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { chooseKeys, positionsOf, type ChosenKeys, type Blocker } from "./chooseKeys.ts";
-import { describeOwnership, describeEquations } from "./describeOwnership.ts";
+import { proveKeys } from "./proveKeys.ts";
 import { refusePartitionedFifo } from "./refusals/partitionedFifo.ts";
 import { refuseKey, refuseOpaquePartitioning, refuseMissingKey } from "./refusals/keyRefusals.ts";
-import { verdict, type Spreading, type Verdict } from "../rule.ts";
+import { verdict, type PartitioningStep, type Verdict } from "../rule.ts";
 
 /** @param scope What keys may be, besides columns and senders; undefined: nothing. */
-export function partitionByKeys(step: Spreading, rule: string, scope: KeyScope | undefined): Verdict<Partitioning> {
+export function partitionByKeys(step: PartitioningStep, rule: string, scope: KeyScope | undefined): Verdict<Partitioning> {
   const analysis = inferKeys(step.role, step.handlers, scope);
   const opaque = analysis.opaque.filter(
-    (one, i, all) => all.findIndex((other) => isSameTrouble(one, other)) === i,
+    (one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i,
   );
   if (opaque.length > 0) return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)) };
-  if (scope === undefined && asksForFunctions(step)) return { kind: "refused", refusals: [] };
+  if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [] };
   const problem = keyProblem(step.role, step.handlers, scope);
   const chosen = chooseKeys(step, problem, analysis);
   const owners = ownersOf(problem, chosen);
@@ -47,7 +45,7 @@ export function partitionByKeys(step: Spreading, rule: string, scope: KeyScope |
       : []),
   ];
   return verdict(refusals, () => ({
-    proof: prove(step, rule, problem, chosen, analysis),
+    proof: proveKeys(step.component, rule, problem, chosen, analysis),
     outcome: {
       partitions: step.partitions,
       keys: routesOf(chosen.keys),
@@ -57,7 +55,7 @@ export function partitionByKeys(step: Spreading, rule: string, scope: KeyScope |
   }));
 }
 
-function asksForFunctions({ by }: Spreading): boolean {
+function requestsFunctions({ by }: PartitioningStep): boolean {
   if (by === undefined) return false;
   const keys = by.kind === "everywhere" ? [by.key] : Object.values(by.keys);
   return keys.flat().some(({ kind }) => kind === "pure");
@@ -70,16 +68,16 @@ interface Owners {
 
 /** Of the fields whose entries are not spread by their keys as they are: what tells the partition of an entry. */
 function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
-  const spread = Object.keys(positionsOf(policies)).filter((field) =>
+  const indirect = Object.keys(positionsOf(policies)).filter((field) =>
     policies.flat().some(({ through }) => through[field] !== undefined),
   );
-  const found = spread.map((field) => {
-    const parts = policies.map((groups) => {
+  const found = indirect.map((field) => {
+    const segments = policies.map((groups) => {
       const policy = groups.find(({ positions }) => positions[field] !== undefined);
       return policy === undefined ? undefined : ownerOf(problem, policy, field);
     });
-    const key = parts.flatMap((part) => part ?? []);
-    return { field, key: key.length === parts.length ? key : undefined };
+    const key = segments.flatMap((segment) => segment ?? []);
+    return { field, key: key.length === segments.length ? key : undefined };
   });
   return {
     owners: Object.fromEntries(found.flatMap(({ field, key }) => (key === undefined ? [] : [[field, key] as const]))),
@@ -104,10 +102,10 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
     const key = cell.keys[position];
     if (key === undefined) continue;
     const equations = equationsOf(problem, handler);
-    const part = toOwner(ownership, position, problem.handlers.get(handler), simplify(key), equations, (term) =>
+    const segment = toOwner(ownership, position, problem.handlers.get(handler), simplify(key), equations, (term) =>
       isPrintable(term) ? keySegmentOf(term) : undefined,
     );
-    if (part !== undefined) return part;
+    if (segment !== undefined) return segment;
   }
   return undefined;
 }
@@ -120,84 +118,15 @@ function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagn
 }
 
 /** What is not followed at one place is often not followed around it either, nor where the same thing is used again. */
-function isSameTrouble(one: HandlersTrouble, other: HandlersTrouble): boolean {
+function isSameConstruct(one: HandlerConstruct, other: HandlerConstruct): boolean {
   if (contains(one.span, other.span) || contains(other.span, one.span)) return true;
   return one.handler === other.handler && one.why === other.why;
 }
 
-type HandlersTrouble = KeyAnalysis["opaque"][number];
+type HandlerConstruct = KeyAnalysis["opaque"][number];
 
 /** What senders route by. A one-shot timer is not sent: it fires where it was armed. */
 function routesOf(keys: { readonly [name: string]: readonly KeyTerm[] }): { readonly [name: string]: RoutingKey } {
   const routes = Object.entries(keys).filter(([, key]) => key.every(isRouteTerm));
   return Object.fromEntries(routes.map(([name, key]) => [name, key.filter(isRouteTerm).map(toKeySegment)] as const));
-}
-
-function prove(
-  step: Spreading,
-  rule: string,
-  problem: KeyProblem,
-  { policies, keys }: ChosenKeys,
-  { pinned, recovering }: KeyAnalysis,
-): Proof {
-  const positions = positionsOf(policies);
-  const timed = Object.entries(keys)
-    .filter(([, key]) => !key.every(isRouteTerm))
-    .map(([name]) => name);
-  const routed = Object.entries(keys).filter(([, key]) => key.length > 0 && key.every(isRouteTerm));
-  const unrouted = Object.entries(keys)
-    .filter(([, key]) => key.length === 0)
-    .map(([name]) => name);
-  const fields = Object.entries(positions).map(
-    ([field, places]) =>
-      describeOwnership(problem, policies, field) ??
-      `Every access to \`${field}\` is keyed by the key of the message, as its ${places.map(ordinal).join(" and ")} key.`,
-  );
-  const stateful = new Set(policies.flat().flatMap((policy) => Object.keys(policy.keys)));
-  const free = routed.map(([name]) => name).filter((name) => !stateful.has(name));
-  return {
-    rule,
-    statement:
-      fields.length === 0
-        ? `\`${step.component}\` keeps no state between messages, so any key will do: ${describeKeys(routed)}.`
-        : `Whatever \`${step.component}\` does to its state, it does under the key of the message: ${describeKeys(routed)}.`,
-    facts: [
-      ...fields,
-      ...describeEquations(problem, policies),
-      ...(free.length === 0 || fields.length === 0
-        ? []
-        : [`${names(free)} ${free.length === 1 ? "touches" : "touch"} no mutable state, so any key will do.`]),
-      ...(unrouted.length === 0
-        ? []
-        : [
-            `${names(unrouted)} ${unrouted.length === 1 ? "touches" : "touch"} no mutable state and ${unrouted.length === 1 ? "has" : "have"} no such column: the first partition takes it.`,
-          ]),
-      ...timed.map(
-        (name) => `\`${name}\` runs on the partition that armed its timer, which is that of the timer's key.`,
-      ),
-      ...pinned.map((name) => pinnedFact(step, name)),
-      ...recovering.map(
-        (name) =>
-          `\`${name}\` runs on every partition, for the entries that are there: no turn of its loops has to do with another one.`,
-      ),
-    ],
-  };
-}
-
-function pinnedFact({ role }: Spreading, name: string): string {
-  const kind = findHandler(role, name)?.trigger.kind === "start" ? "at the start" : "as a timer";
-  return `\`${name}\` runs ${kind} on the first partition only, and nothing else touches its state.`;
-}
-
-function describeKeys(routed: readonly (readonly [string, readonly KeyTerm[]])[]): string {
-  const byKey = new Map<string, string[]>();
-  for (const [name, key] of routed) {
-    const text = key.map(printKey).join(", ");
-    byKey.set(text, [...(byKey.get(text) ?? []), name]);
-  }
-  return [...byKey].map(([key, handlers]) => `\`${key}\` of ${names(handlers)}`).join("; ");
-}
-
-function ordinal(position: number): string {
-  return ["first", "second", "third", "fourth"][position] ?? `${String(position + 1)}th`;
 }

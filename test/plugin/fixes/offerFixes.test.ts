@@ -1,7 +1,7 @@
 /** Fixes on protocols that are refused: what they make is accepted, and the verifier has nothing against it. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
-import { MOST_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
+import { MAX_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import {
@@ -216,6 +216,6 @@ test("nothing is tried unless asked for, and only so much in one run", () => {
     compiled += 1;
     return result.diagnostics;
   });
-  expect(compiled).toBe(MOST_CHECKED);
+  expect(compiled).toBe(MAX_CHECKED);
   expect(offered.flatMap(({ fixes }) => fixes)).toEqual([]);
 });

@@ -38,7 +38,7 @@ describe("inferRewrites", () => {
     ]);
     expect(leader?.groups.every(({ proof }) => proof !== undefined)).toBe(true);
     expect(
-      leader?.groups[1]?.apart.map(({ handler, refusals }) => [handler, refusals.map(({ code }) => code)]),
+      leader?.groups[1]?.singleMoves.map(({ handler, refusals }) => [handler, refusals.map(({ code }) => code)]),
     ).toEqual([
       ["voted", ["RVN201"]],
       ["forget", ["RVN201"]],
@@ -89,7 +89,7 @@ describe("inferRewrites", () => {
 
   it("mentions no plan", () => {
     const [leader] = inferRewrites(protocol);
-    const refusals = leader?.groups.flatMap(({ apart, keys }) => [
+    const refusals = leader?.groups.flatMap(({ singleMoves: apart, keys }) => [
       ...apart.flatMap((a) => a.refusals),
       ...keys.refused.flatMap((r) => r.refusals),
     ]);

@@ -7,7 +7,7 @@ import {
   compile,
   type CompileResult,
   applyFixes,
-  type Fixed,
+  type FixResult,
   openProject,
   replaceFiles,
 } from "../../../plugin/internal.ts";
@@ -69,7 +69,7 @@ function checkAndFix(folder: string, context: Context): Outcome {
 }
 
 /** All files or none; and none that somebody has edited since it was read. */
-function write({ result: { root }, changed }: Fixed, cwd: string): void {
+function write({ result: { root }, changed }: FixResult, cwd: string): void {
   const files = changed.map(({ path, before, text }) => {
     const file = join(root, path);
     const bytes = existsSync(file) ? readFileSync(file) : undefined;

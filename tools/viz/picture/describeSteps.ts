@@ -63,7 +63,7 @@ function decouplings({ role, groups, handlers, sends, fields }: RoleRewrites, pl
       .filter(({ handler }) => stays(handler))
       .map((one) => ask(quoted(one.handler), ofHandler(one.handler), one)),
     ...groups
-      .flatMap(({ apart }) => apart)
+      .flatMap(({ singleMoves: apart }) => apart)
       .filter(({ handler }) => stays(handler) && !handlers.some((option) => option.handler === handler))
       .map((one) => ask(quoted(one.handler), ofHandler(one.handler), one)),
     ...sends

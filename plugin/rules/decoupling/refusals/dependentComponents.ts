@@ -1,43 +1,44 @@
-/** The two halves of a split are apart for good: neither looks at, nor changes, what the other one keeps. */
+/** Refuses a split in which one component would access the state of the other. */
 import {
   inferEffectFootprint,
   inferFootprint,
   type StateAccess,
 } from "../../../analysis/footprints/inferFootprints.ts";
+import { names } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
-import { statefulParts, type Decoupling } from "../../rule.ts";
-import type { Half, Split } from "../../split.ts";
-import { askedFor, exampleCell, quoteAccess, verbOf } from "../../wording.ts";
+import { statefulFragments, type DecouplingStep } from "../../rule.ts";
+import type { SplitComponent, Split } from "../../split.ts";
+import { askedFor, headline, verbOf } from "../../wording.ts";
 
-/** What stays of the handlers decides, or computes, by what goes: said before anything is cut. */
-export function refuseAskingBack(step: Decoupling): readonly Diagnostic[] {
-  const parts = statefulParts(step);
+/** Refuses code that stays behind and accesses moved state. This runs before slicing, whose refusals would be less clear. */
+export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[] {
+  const fragments = statefulFragments(step);
   const moved = step.handlers.flatMap(({ handler }) => accessesIn(step.role, handler));
-  const gone = parts.flatMap(({ handler, effects }) => accessesIn(step.role, handler, (id) => effects.includes(id)));
+  const sliced = fragments.flatMap(({ handler, effects }) => accessesIn(step.role, handler, (id) => effects.includes(id)));
   return step.others.flatMap(({ name, handlers }) =>
     handlers.flatMap((handler) => {
-      const part = parts.find((one) => one.handler === handler);
-      const access = accessesIn(step.role, handler, (id) => part?.effects.includes(id) !== true).find(({ cell }) =>
+      const fragment = fragments.find((one) => one.handler === handler);
+      const access = accessesIn(step.role, handler, (id) => fragment?.effects.includes(id) !== true).find(({ cell }) =>
         step.owned.includes(cell.field),
       );
-      const other = access === undefined ? undefined : findWriter([...gone, ...moved], access.cell.field);
+      const other = access === undefined ? undefined : findWriter([...sliced, ...moved], access.cell.field);
       if (access === undefined || other === undefined) return [];
-      const request = (part ?? parts[0] ?? step.handlers[0])?.request;
+      const request = (fragment ?? fragments[0] ?? step.handlers[0])?.request;
       return [refuse(step, { offending: access, here: name, other, there: step.component, request })];
     }),
   );
 }
 
-/** What effects of a handler observe and change. */
+/** Returns the reads and writes of the selected effects of a handler. */
 function accessesIn(
   role: Role,
   name: string,
-  isMeant: (effect: number) => boolean = () => true,
+  isSelected: (effect: number) => boolean = () => true,
 ): readonly StateAccess[] {
-  const effects = (findHandler(role, name)?.body?.effects ?? []).filter(({ id }) => isMeant(id));
+  const effects = (findHandler(role, name)?.body?.effects ?? []).filter(({ id }) => isSelected(id));
   return effects.flatMap((effect): readonly StateAccess[] => {
     const { reads, writes } = inferEffectFootprint(effect);
     return [
@@ -49,8 +50,8 @@ function accessesIn(
   });
 }
 
-/** One diagnostic for each field that both halves would use: it is state, so somebody writes it. */
-export function refuseDependentComponents(step: Decoupling, split: Split): readonly Diagnostic[] {
+/** Reports each state field that both components of a split would access. */
+export function refuseDependentComponents(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const receiving = accessesOf(split, split.receiver);
   return split.senders.flatMap((sender) => {
     const sending = accessesOf(split, sender);
@@ -60,19 +61,19 @@ export function refuseDependentComponents(step: Decoupling, split: Split): reado
       const other = findWriter(receiving, field);
       if (offending === undefined || other === undefined) return [];
       const [here, there] = [sender.component, split.receiver.component];
-      return [refuse(step, { offending, here, other, there, request: split.slices[0]?.part.request })];
+      return [refuse(step, { offending, here, other, there, request: split.slices[0]?.fragment.request })];
     });
   });
 }
 
-/** What a half does to state, by the handlers that it was written in. */
-function accessesOf(split: Split, { role }: Half): readonly StateAccess[] {
+/** Returns a component's accesses, attributed to the original handlers. */
+function accessesOf(split: Split, { role }: SplitComponent): readonly StateAccess[] {
   return role.handlers.flatMap((handler) =>
     inferFootprint(role, handler).accesses.map((access) => ({ ...access, handler: originalOf(split, access.handler) })),
   );
 }
 
-/** Who uses the field, rather one who changes it than one who looks. */
+/** Finds a write of the field, or else a read. */
 function findWriter(accesses: readonly StateAccess[], field: string): StateAccess | undefined {
   const uses = accesses.filter(({ cell }) => cell.field === field);
   return uses.find(({ write }) => write !== undefined) ?? uses[0];
@@ -86,35 +87,28 @@ interface Dependence {
   readonly request: Span | undefined;
 }
 
-function refuse(step: Decoupling, { offending, here, other, there, request }: Dependence): Diagnostic {
-  const { protocol, component } = step;
-  const field = offending.cell.field;
-  const [a, b] = [offending.handler, other.handler];
-  const isSame = a === b;
-  const cell = exampleCell(findHandler(step.role, b), other.cell);
+function refuse({ component }: DecouplingStep, { offending, here, other, there, request }: Dependence): Diagnostic {
+  const { field } = offending.cell;
+  const handlers = [...new Set([offending.handler, other.handler])];
   return createDiagnostic(
     "RVN216",
-    `\`${field}\` would be needed on both sides: ${quoteAccess(protocol, offending)} in \`${a}\` ${verbOf(offending)} it in \`${here}\`, and ` +
-      `${quoteAccess(protocol, other)}${isSame ? " of the same handler" : ` in \`${b}\``} ${verbOf(other)} it in \`${there}\`. ` +
-      `What is split off may be told what the rest knows, but neither may ask the other.`,
+    headline(`\`${field}\` would be needed in both \`${here}\` and \`${there}\``, `two components would need \`${field}\``),
     offending.span,
     {
+      label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,
       related: [
-        { message: `\`${b}\` ${verbOf(other)} \`${field}\` here, in \`${there}\`.`, span: other.span },
+        { message: `\`${other.handler}\` ${verbOf(other)} \`${field}\` in \`${there}\``, span: other.span },
         ...askedFor(request, `\`${component}\``),
       ],
       scenario: [
-        `\`${b}\` runs, and its half in \`${there}\` has not yet ${other.write === undefined ? "looked at" : "changed"} ${cell}.`,
-        isSame
-          ? `\`${a}\` goes on in \`${here}\` with a \`${field}\` of its own, which is not what it checked or changed.`
-          : `\`${a}\` runs in \`${here}\`, with a \`${field}\` of its own: it acts on what is not, or no longer, so.`,
+        `a forward is one-way, so neither component can query the other. Each would have its own \`${field}\` and miss the other's updates.`,
       ],
-      help: `Keep all that uses \`${field}\` in one component: name \`${a}\`${isSame ? "" : ` and \`${b}\``} in \`moves\`, or leave ${isSame ? "it" : "both"} where ${isSame ? "it is" : "they are"}.`,
+      help: `keep every use of \`${field}\` in one component: add ${names(handlers)} to \`moves\`, or do not move \`${field}\`.`,
     },
   );
 }
 
-/** The handler that a piece of code was written in. */
+/** Maps the name of a slice to the handler that contains it. A handler name maps to itself. */
 export function originalOf(split: Split, name: string): string {
   return split.slices.find((slice) => slice.name === name)?.handler ?? name;
 }

@@ -1,71 +1,62 @@
-/** What the analysis does not understand may touch every field of its class, so it stays with whatever uses one. */
+/** Opaque code may access any field of its class, so it must stay with every handler that uses a field. */
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
-import type { Decoupling } from "../../rule.ts";
+import type { DecouplingStep } from "../../rule.ts";
 import { originalOf } from "./dependentComponents.ts";
-import type { Half, Split } from "../../split.ts";
-import { askedFor } from "../../wording.ts";
+import type { SplitComponent, Split } from "../../split.ts";
+import { askedFor, headline } from "../../wording.ts";
 
-/** Refuses to separate a handler that is not understood from one that uses any field of the class. */
+/** Refuses to separate an opaque handler from a handler that uses any field of the class. */
 export function refuseOpaque(
-  step: Decoupling,
+  step: DecouplingStep,
   moved: readonly Footprint[],
   staying: readonly Footprint[],
   other: string,
 ): readonly Diagnostic[] {
   const pairs = [
-    ...moved.map((opaque) => ({ dark: opaque, user: staying.find(usesFields) })),
-    ...staying.map((opaque) => ({ dark: opaque, user: moved.find(usesFields) })),
+    ...moved.map((opaque) => ({ opaque, user: staying.find(usesFields) })),
+    ...staying.map((opaque) => ({ opaque, user: moved.find(usesFields) })),
   ];
-  const troubles = pairs.flatMap(({ dark, user }) => {
-    const [why] = dark.opaque;
-    return why === undefined || user === undefined ? [] : [{ dark, user, why }];
+  const conflicts = pairs.flatMap(({ opaque, user }) => {
+    const [why] = opaque.opaque;
+    return why === undefined || user === undefined ? [] : [{ opaque, user, why }];
   });
-  const distinct = troubles.filter(({ why }, i) => troubles.findIndex((one) => contains(one.why.span, why.span)) === i);
-  return distinct.flatMap(({ dark, user, why }) => {
-    const named = findHandler(step.role, user.handler);
+  const distinct = conflicts.filter(({ why }, i) => conflicts.findIndex((one) => contains(one.why.span, why.span)) === i);
+  return distinct.map(({ opaque, user, why }) => {
+    const declaration = findHandler(step.role, user.handler);
     const field = user.uses[0] ?? user.accesses[0]?.cell.field;
-    const what = field === undefined ? "the state" : `\`${field}\``;
-    const isOne = dark.handler === user.handler;
-    const apart = isOne ? "split" : `separated from \`${user.handler}\``;
-    const both = isOne ? `all of \`${dark.handler}\`` : `\`${dark.handler}\` and \`${user.handler}\``;
-    return [
-      createDiagnostic(
-        "RVN212",
-        `\`${dark.handler}\` cannot be ${apart}: the analysis does not follow ${why.why}, so ` +
-          `\`${dark.handler}\` may touch any field${field === undefined ? "" : `, ${what} too`}, ${field === undefined ? `and so may \`${user.handler}\`` : `which \`${user.handler}\` uses`}. ` +
-          `(The plan puts one in \`${step.component}\` and the other in \`${other}\`.)`,
-        why.span,
-        {
-          related: [
-            ...(named === undefined
-              ? []
-              : [
-                  {
-                    message: `\`${user.handler}\` ${field === undefined ? "may use any of them" : `uses ${what}`}.`,
-                    span: named.nameSpan,
-                  },
-                ]),
-            ...askedFor(step.handlers[0]?.request, `\`${step.component}\``),
-          ],
-          scenario: [
-            `Suppose that this expression changes ${what}.`,
-            `In one node \`${user.handler}\` sees the change; in another component it has its own ${field === undefined ? "state" : what} and does not.`,
-          ],
-          help: `Write it so that it can be followed, or keep ${both} in one component.`,
-        },
-      ),
-    ];
+    const state = field === undefined ? "the state" : `\`${field}\``;
+    const isSameHandler = opaque.handler === user.handler;
+    const action = isSameHandler ? `split \`${opaque.handler}\`` : `separate \`${opaque.handler}\` from \`${user.handler}\``;
+    const code = isSameHandler ? `all of \`${opaque.handler}\`` : `\`${opaque.handler}\` and \`${user.handler}\``;
+    const use = `\`${user.handler}\` ${field === undefined ? "may use any field" : `uses ${state}`}`;
+    return createDiagnostic(
+      "RVN212",
+      headline(`cannot ${action}: it contains opaque code`, `\`${opaque.handler}\` contains opaque code`),
+      why.span,
+      {
+        label: "this code may access any field",
+        related: [
+          ...(declaration === undefined ? [] : [{ message: use, span: declaration.nameSpan }]),
+          ...askedFor(step.handlers[0]?.request, `\`${step.component}\``),
+        ],
+        scenario: [
+          `the compiler cannot analyse ${why.why}.`,
+          `if this code changed ${state}, only one of \`${step.component}\` and \`${other}\` would see the change.`,
+        ],
+        help: `rewrite this code so that the compiler can analyse it, or keep ${code} in one component.`,
+      },
+    );
   });
 }
 
-/** The same for the halves of a split. */
-export function refuseOpaqueComponents(step: Decoupling, split: Split): readonly Diagnostic[] {
+/** Applies {@link refuseOpaque} to the components of a split. */
+export function refuseOpaqueComponents(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const { senders, receiver } = split;
-  const footprints = ({ role }: Half): readonly Footprint[] =>
+  const footprints = ({ role }: SplitComponent): readonly Footprint[] =>
     role.handlers.map((handler) => ({
       ...inferFootprint(role, handler),
       handler: originalOf(split, handler.name),
@@ -73,7 +64,7 @@ export function refuseOpaqueComponents(step: Decoupling, split: Split): readonly
   return senders.flatMap((sender) => refuseOpaque(step, footprints(receiver), footprints(sender), sender.component));
 }
 
-/** Configuration counts: what is not understood may assign it. */
+/** Tests whether a handler uses a field. Configuration counts, because opaque code may reassign it. */
 function usesFields({ uses, opaque: everything }: Footprint): boolean {
   return uses.length > 0 || everything.length > 0;
 }

@@ -1,74 +1,67 @@
-/** What is made durable stays with the messages of its activation, and with what else survives a crash. */
+/** Keeps a durable write with the messages of its activation, and with the node's other durable state. */
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
-import { quote } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { printEffect, type Effect } from "../../../model/effect.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import type { Effect } from "../../../model/effect.ts";
 import { findHandler, findStateField, type Handler, type Role } from "../../../model/protocol.ts";
-import type { Decoupling, Part } from "../../rule.ts";
+import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
-import type { Half, Split, SplitSlice } from "../../split.ts";
-import { askedFor, quoteAccess, verbOf } from "../../wording.ts";
+import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
+import { addHold, askedFor, cannotMove, verbOf } from "../../wording.ts";
 
 /**
- * Refuses a durable write, or an append, in a fragment when the rest of its handler sends something, or when the component
- * that forwards has anything durable itself: what was stable first there would have come later in the one log of the node.
+ * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream component
+ * has durable state too. Two logs can become stable in an order that the node's single log could not.
  */
-export function refuseSeparatedDurability(step: Decoupling, split: Split): readonly Diagnostic[] {
+export function refuseSeparatedDurability(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
-    const leaves = durableEffectOf(step, slice);
-    if (leaves === undefined) return [];
+    const durable = durableEffectOf(step, slice);
+    if (durable === undefined) return [];
     const effects = findHandler(step.role, slice.handler)?.body?.effects ?? [];
-    const told = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
-    if (told !== undefined && step.hold === undefined) return [refuseRest(step, split, slice, leaves, told)];
+    const send = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
+    if (send !== undefined && step.hold === undefined) return [refuseEarlySend(split, slice, durable, send)];
     const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
-    const field = sender === undefined ? undefined : durableField(sender);
-    return sender === undefined || field === undefined ? [] : [refuseField(step, split, slice, leaves, sender, field)];
+    if (sender === undefined || durableField(sender) === undefined) return [];
+    return [refuseTwoLogs(split, slice, durable, sender, [])];
   });
 }
 
-/** Refuses a durable write, or an append, in fragments that arrive in any order: they would be written down in that order. */
-export function refuseDurableInAnyOrder(step: Decoupling, split: Split): readonly Diagnostic[] {
+/** Refuses a durable write or append in unordered fragments, which would be logged in order of arrival. */
+export function refuseDurableInAnyOrder(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
-    const leaves = durableEffectOf(step, slice);
-    return leaves === undefined ? [] : [refuseOrder(step, split, slice, leaves)];
+    const durable = durableEffectOf(step, slice);
+    return durable === undefined ? [] : [refuseOrder(split, slice, durable)];
   });
 }
 
 /**
- * Refuses a durable write, or an append, in a fragment when state that stays tells which activation came first, and the
- * log need not say the same after a crash.
+ * Refuses a durable write or append in a fragment if upstream state reveals the order of activations, and the logs could
+ * contradict that order after a crash.
  *
- * One node has one log, of which a crash leaves the beginning: whoever finds in its state what an activation did, and
- * writes down something himself, is not remembered without it. And what he sends waits for the record of that activation,
- * as all does that depends on it. Forwards in order are written down in order; what stays may change only if nobody is told of
- * that before the record is stable: nothing is sent by who comes after (or it is held back).
+ * A node has one log, and a crash preserves a prefix of it. If b observes a write of a, then b's record never survives
+ * without a's, and b's messages wait for a's record. Ordered forwards are logged in order. So the upstream state may change
+ * only if no later activation reveals the change before the record is stable: it sends nothing, or its outputs are held.
  */
-export function refuseDurableBehindState(step: Decoupling, split: Split): readonly Diagnostic[] {
+export function refuseDurableBehindState(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
     const handler = findHandler(step.role, slice.handler);
-    const leaves = durableEffectOf(step, slice);
-    const access = handler === undefined ? undefined : findStaying(step.role, handler, step.owned, true);
-    if (leaves === undefined || access === undefined) return [];
-    const behind: Behind = { step, split, slice, leaves, access };
+    const durable = durableEffectOf(step, slice);
+    const access = handler === undefined ? undefined : findUpstreamAccess(step.role, handler, step.owned, true);
+    if (durable === undefined || access === undefined) return [];
     const elsewhere = split.senders.find((half) => durableField(half) !== undefined);
-    if (elsewhere !== undefined) return [refuseTwoLogs(behind, elsewhere.component)];
-    return step.hold === undefined && isTold(step, split) ? [refuseTelling(behind)] : [];
+    if (elsewhere !== undefined) return [refuseTwoLogs(split, slice, durable, elsewhere, [describeAccess(access)])];
+    return step.hold === undefined && isRevealed(step, split) ? [refuseRevealedWrite(split, slice, durable, access)] : [];
   });
 }
 
-/** The first durable write, or append, that leaves with a cut. */
-function durableEffectOf({ role }: Decoupling, { handler, slice }: SplitSlice): Effect | undefined {
+/** Finds the first durable write or append in a slice. */
+function durableEffectOf({ role }: DecouplingStep, { handler, slice }: SplitSlice): Effect | undefined {
   const effects = findHandler(role, handler)?.body?.effects ?? [];
   return effects.find((effect) => slice.effects.includes(effect.id) && isDurable(role, effect));
 }
 
-/**
- * What a handler touches besides the fields that are owned by where its durable part goes.
- *
- * @param onlyWrites whether reading does not count
- */
-export function findStaying(
+/** Finds an access of the handler to a field outside `owned`. */
+export function findUpstreamAccess(
   role: Role,
   handler: Handler,
   owned: readonly string[],
@@ -79,10 +72,10 @@ export function findStaying(
   );
 }
 
-/** Whether somebody outside the component sends something after he has met what the cut handlers do. */
-function isTold(step: Decoupling, split: Split): boolean {
-  // What goes shares no state with what stays, so of all handlers only some that stay come after those that are cut.
-  const all: Part = { name: "", handlers: step.role.handlers.map(({ name }) => name), left: [], forwarded: [] };
+/** Tests whether a sliced handler, or a handler that follows one, sends a message from outside the new component. */
+function isRevealed(step: DecouplingStep, split: Split): boolean {
+  // The components share no state, so searching all handlers finds only upstream followers.
+  const all: OtherComponent = { name: "", handlers: step.role.handlers.map(({ name }) => name), left: [], forwarded: [] };
   return causesOf(step, all, split.slices).some(({ handler, effects }) => {
     const own = findHandler(step.role, handler)?.body?.effects ?? [];
     return own.some(({ id, kind }) => kind === "send" && effects?.includes(id) !== false);
@@ -95,132 +88,73 @@ export function isDurable(role: Role, effect: Effect): boolean {
   );
 }
 
-/** A field, or a journal, that a component writes and that survives a crash. */
-function durableField({ role }: Half): string | undefined {
+/** Finds a durable field or journal that a component writes. */
+function durableField({ role }: SplitComponent): string | undefined {
   const write = role.handlers.flatMap(({ body }) => body?.effects ?? []).find((effect) => isDurable(role, effect));
-  return write?.kind === "append" ? write.journal : write?.kind === "write" ? write.cell.field : undefined;
+  return write === undefined ? undefined : storeOf(write);
 }
 
-function refuseRest(step: Decoupling, split: Split, slice: SplitSlice, leaves: Effect, stays: Effect): Diagnostic {
-  const text = (effect: Effect): string => quote(step.protocol, effect.span, printEffect(effect));
-  const to = split.receiver.component;
-  return createDiagnostic(
-    "RVN213",
-    `\`${slice.handler}\` would have effects in two components: ${text(leaves)} goes to \`${to}\`, ${text(stays)} stays. ` +
-      "What is made durable stays with every message of its activation: they may not leave before it is on stable storage.",
-    leaves.span,
-    {
-      related: [
-        { message: "This effect of the same handler stays.", span: stays.span },
-        ...askedFor(slice.part.request, "this effect"),
-      ],
-      scenario: [
-        `\`${slice.handler}\` runs and its messages leave; \`${to}\` is to record ${text(leaves)}, and crashes before it has.`,
-        "Whoever got the messages relies on the record, and the node comes back without it.",
-      ],
-      help: `Move the whole handler: name \`${slice.handler}\` in \`moves\`, or name the other fields that it writes as well.`,
-    },
-  );
+function storeOf(effect: Effect): string | undefined {
+  return effect.kind === "append" ? effect.journal : effect.kind === "write" ? effect.cell.field : undefined;
 }
 
-function refuseField(
-  step: Decoupling,
-  split: Split,
-  slice: SplitSlice,
-  leaves: Effect,
-  sender: Half,
-  field: string,
-): Diagnostic {
-  const text = quote(step.protocol, leaves.span, printEffect(leaves));
-  const to = split.receiver.component;
-  return createDiagnostic(
-    "RVN213",
-    `${text} of \`${slice.handler}\` would be durable in \`${to}\`, and \`${field}\` in \`${sender.component}\`: after a crash the one may be there ` +
-      "without the other, in an order in which one node never writes them.",
-    leaves.span,
-    {
-      related: askedFor(slice.part.request, "this effect"),
-      scenario: [
-        `\`${slice.handler}\` forwards ${text} to \`${to}\`; after that \`${field}\` is written in \`${sender.component}\`, and is stable.`,
-        `The node crashes before \`${to}\` has written, and comes back with the later record and without the earlier one.`,
-      ],
-      help: `Keep what is durable in one component: leave ${text} where it is, or move everything that uses \`${field}\` too.`,
-    },
-  );
-}
-
-/** Something durable leaves, and state stays that is changed, or read, with it. */
-interface Behind {
-  readonly step: Decoupling;
-  readonly split: Split;
-  readonly slice: SplitSlice;
-  readonly leaves: Effect;
-  readonly access: StateAccess;
-}
-
-interface Story {
-  readonly because: string;
-  readonly scenario: readonly string[];
+interface Reason {
+  /** The end of the headline. */
+  readonly summary: string;
+  readonly related: readonly Related[];
+  readonly note: string;
   readonly help: string;
 }
 
-function refuseBehind({ step, split, slice, leaves, access }: Behind, { because, scenario, help }: Story): Diagnostic {
-  const text = quote(step.protocol, leaves.span, printEffect(leaves));
-  const stays = `${quoteAccess(step.protocol, access)}, which stays, ${verbOf(access)} \`${access.cell.field}\``;
-  return createDiagnostic(
-    "RVN213",
-    `${text} of \`${slice.handler}\` would be durable in \`${split.receiver.component}\`, and ${stays}: ${because}`,
-    leaves.span,
-    {
-      related: [
-        { message: `This ${verbOf(access)} \`${access.cell.field}\`.`, span: access.span },
-        ...askedFor(slice.part.request, "this effect"),
-      ],
-      scenario,
-      help,
-    },
-  );
+function refuse({ receiver }: Split, slice: SplitSlice, write: Effect, reason: Reason): Diagnostic {
+  const subject = storeOf(write) ?? slice.handler;
+  return createDiagnostic("RVN213", cannotMove(subject, receiver.component, reason.summary), write.span, {
+    label: `this durable write would run in \`${receiver.component}\``,
+    related: [...reason.related, ...askedFor(slice.fragment.request, "the move")],
+    scenario: [reason.note],
+    help: reason.help,
+  });
 }
 
-function refuseOrder(step: Decoupling, split: Split, slice: SplitSlice, leaves: Effect): Diagnostic {
+function refuseEarlySend(split: Split, slice: SplitSlice, write: Effect, send: Effect): Diagnostic {
+  return refuse(split, slice, write, {
+    summary: "a message could precede its durable write",
+    related: [{ message: "this send stays behind", span: send.span }],
+    note: `\`${slice.handler}\` could send its message, and the node could crash before \`${split.receiver.component}\` logs the write. The receiver would rely on a record that is lost.`,
+    help: `add \`${slice.handler}\` to \`moves\`, so that the write and the send stay together.`,
+  });
+}
+
+function refuseTwoLogs(split: Split, slice: SplitSlice, write: Effect, other: SplitComponent, related: readonly Related[]): Diagnostic {
+  const field = durableField(other) ?? "";
+  return refuse(split, slice, write, {
+    summary: "the node would have two logs",
+    related,
+    note: `\`${other.component}\` logs \`${field}\` separately, so a crash could lose this write and keep a later write to \`${field}\`.`,
+    help: `keep all durable state in one component: also move the code that uses \`${field}\`, or do not move this write.`,
+  });
+}
+
+function refuseOrder(split: Split, slice: SplitSlice, write: Effect): Diagnostic {
   const { component } = split.receiver;
-  const text = quote(step.protocol, leaves.span, printEffect(leaves));
-  return createDiagnostic(
-    "RVN213",
-    `${text} of \`${slice.handler}\` would be durable in \`${component}\`, which may write things down in another order than that in which they happened.`,
-    leaves.span,
-    {
-      related: askedFor(slice.part.request, "this effect"),
-      scenario: [
-        `\`${slice.handler}\` runs twice; \`${component}\` hears of the second first, and writes it down.`,
-        "The node crashes, and comes back with the later record and without the earlier one.",
-      ],
-      help: `Move the whole of \`${slice.handler}\`, or hold messages back until \`${component}\` has written (\`hold: true\` in the plan).`,
-    },
-  );
-}
-
-function refuseTelling(behind: Behind): Diagnostic {
-  const { component } = behind.split.receiver;
-  const { handler } = behind.slice;
-  return refuseBehind(behind, {
-    because: "whoever meets that may tell others before the record is stable.",
-    scenario: [
-      `\`${handler}\` runs; another handler meets what it did, and sends something that shows it.`,
-      `\`${component}\` has not written yet, and the node crashes: it comes back as if \`${handler}\` had not run, and somebody knows better.`,
-    ],
-    help: `Hold messages back until \`${component}\` has written (\`hold: true\` in the plan), or move the whole of \`${handler}\`.`,
+  return refuse(split, slice, write, {
+    summary: "writes could be logged out of order",
+    related: [],
+    note: `\`${component}\` could log the second of two forwards from \`${slice.handler}\` first. A crash would then keep the later write and lose the earlier one.`,
+    help: `add \`${slice.handler}\` to \`moves\`, or ${addHold(component)}.`,
   });
 }
 
-function refuseTwoLogs(behind: Behind, other: string): Diagnostic {
-  const { component } = behind.split.receiver;
-  return refuseBehind(behind, {
-    because: `\`${other}\` has a log too, and a crash may spare what came later there.`,
-    scenario: [
-      `\`${behind.slice.handler}\` runs, and after it something that is written down in \`${other}\`; \`${component}\` has not written yet.`,
-      "The node crashes, and comes back with the later record and without the earlier one.",
-    ],
-    help: "Keep what is durable in one component: leave it where it is, or move it all.",
+function refuseRevealedWrite(split: Split, slice: SplitSlice, write: Effect, access: StateAccess): Diagnostic {
+  const { component } = split.receiver;
+  return refuse(split, slice, write, {
+    summary: "a message could reveal an unlogged write",
+    related: [describeAccess(access)],
+    note: `a handler could read \`${access.cell.field}\` and send a message that shows that \`${slice.handler}\` ran. A crash before \`${component}\` logs the write would then undo it.`,
+    help: `add \`${slice.handler}\` to \`moves\`, or ${addHold(component)}.`,
   });
+}
+
+function describeAccess(access: StateAccess): Related {
+  return { message: `this ${verbOf(access)} \`${access.cell.field}\` and stays behind`, span: access.span };
 }

@@ -1,30 +1,25 @@
-/** A handler that throws undoes all that it did, so nothing of it may fail where only a part of it runs. */
-import { quote } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
-import type { Decoupling } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { askedFor } from "../../wording.ts";
+import { askedFor, cannotSlice } from "../../wording.ts";
 
-export function refuseThrows(step: Decoupling, { slices, receiver }: Split): readonly Diagnostic[] {
+/** Refuses a slice that may throw, unless it is its whole handler. An exception must roll back the entire activation. */
+export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[] {
   return slices
     .filter(({ whole }) => !whole)
-    .flatMap(({ name, handler, part }) =>
+    .flatMap(({ name, handler, fragment }) =>
       (findHandler(receiver.role, name)?.body?.throws ?? []).map(({ why, span }) =>
-        createDiagnostic(
-          "RVN206",
-          `${quote(step.protocol, span, why)} in \`${handler}\` may throw (${why}) in \`${receiver.component}\`, when the rest of \`${handler}\` has happened.`,
-          span,
-          {
-            related: askedFor(part.request, "it to leave"),
-            scenario: [
-              `\`${handler}\` changes its state, forwards, and is done; then this throws in \`${receiver.component}\`.`,
-              "In one node the exception would have undone the whole activation.",
-            ],
-            help: `Compute the value into a variable before the statement, so that \`${handler}\` fails as a whole.`,
-          },
-        ),
+        createDiagnostic("RVN206", cannotSlice(handler, receiver.component, "it may throw"), span, {
+          label: why,
+          related: askedFor(fragment.request, "the move"),
+          scenario: [describeLateThrow(handler, receiver.component)],
+          help: `compute the value in a local before the moved statement, or add \`${handler}\` to \`moves\`.`,
+        }),
       ),
     );
+}
+
+export function describeLateThrow(handler: string, component: string): string {
+  return `an exception in \`${component}\` would come after the rest of \`${handler}\` has taken effect. The original node rolls back the whole activation.`;
 }

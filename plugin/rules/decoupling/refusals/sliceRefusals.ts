@@ -1,244 +1,179 @@
-/** Why a send cannot leave its handler, in words. */
+/** Explains why an effect cannot be sliced out of its handler. */
 import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/inferSlices.ts";
-import { quote } from "../../../analysis/quote.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
-import { printEffect, printSend, type Effect, type LocalUse, type Operand } from "../../../model/effect.ts";
-import { findHandler } from "../../../model/protocol.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { LocalUse, Operand } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
-import { printCell } from "../../../model/term.ts";
-import type { Decoupling, MovedPart } from "../../rule.ts";
-import { askedFor, exampleCell } from "../../wording.ts";
+import type { DecouplingStep, MovedFragment } from "../../rule.ts";
+import { askedFor, cannotSlice } from "../../wording.ts";
+import { describeLateThrow } from "./separatedExceptions.ts";
 
-/** What a blocker comes to: everything of the diagnostic but what all of them have in common. */
 interface Reason {
   readonly code: Code;
-  /** Completes "... cannot go to `broadcaster`: ". */
-  readonly because: string;
+  /** The end of the headline. */
+  readonly summary: string;
   readonly span: Span;
-  readonly related?: readonly Related[];
-  readonly scenario: readonly string[];
+  readonly label: string;
+  readonly notes: readonly string[];
   readonly help: string;
 }
 
-export function refuseSlice(step: Decoupling, part: MovedPart, { effect, blocker }: RefusedEffect): Diagnostic {
-  const name = nameOf(step, part.handler, effect);
-  const reason = reasonOf(step, part, blocker);
-  return createDiagnostic(reason.code, `${name} cannot go to \`${step.component}\`: ${reason.because}`, reason.span, {
-    related: [
-      ...(reason.span === effect.span ? [] : [{ message: "What was to leave.", span: effect.span }]),
-      ...(reason.related ?? []),
-      ...askedFor(part.request, "it"),
-    ],
-    scenario: reason.scenario,
-    help: reason.help,
+/** The handler that is sliced, and the component that would receive the slice. */
+interface Move {
+  readonly handler: string;
+  readonly component: string;
+}
+
+export function refuseSlice({ component }: DecouplingStep, fragment: MovedFragment, { effect, blocker }: RefusedEffect): Diagnostic {
+  const { handler, request } = fragment;
+  const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, blocker);
+  const moved = `this ${effect.kind} would move to \`${component}\``;
+  return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
+    label,
+    related: [...(span === effect.span ? [] : [{ message: moved, span: effect.span }]), ...askedFor(request, "the move")],
+    scenario: notes,
+    help,
   });
 }
 
-/** What plans call an effect, as far as they can. */
-function nameOf({ protocol }: Decoupling, handler: string, effect: Effect): string {
-  if (effect.kind === "send") return `\`${printSend(handler, effect)}\``;
-  return `${quote(protocol, effect.span, printEffect({ ...effect, guard: [] }))} of \`${handler}\``;
-}
-
-function reasonOf(step: Decoupling, part: MovedPart, blocker: SliceBlocker): Reason {
-  const { protocol, component } = step;
+function reasonOf(move: Move, blocker: SliceBlocker): Reason {
+  const { handler, component } = move;
   switch (blocker.kind) {
-    case "stays": {
-      const effect = quote(protocol, blocker.effect.span, printEffect(blocker.effect));
+    case "unmovable":
       return {
         code: "RVN209",
-        because: `its statement also does ${effect}, which stays in \`${part.handler}\`.`,
+        summary: "its statement has another effect",
         span: blocker.effect.span,
-        scenario: [
-          `Only whole statements leave. With this one ${effect} would happen in \`${component}\`, on other state, or not at all.`,
-        ],
-        help: "Put the two into statements of their own.",
+        label: `this ${blocker.effect.kind} must stay in \`${handler}\``,
+        notes: [`only whole statements move, so this ${blocker.effect.kind} would also run in \`${component}\`, on the wrong state.`],
+        help: "put the two effects in separate statements.",
       };
-    }
     case "exits":
       return {
         code: "RVN209",
-        because: "there is no statement around it that could be taken out of the handler.",
+        summary: "no enclosing statement can move",
         span: blocker.region.span,
-        scenario: [
-          `What follows in \`${part.handler}\` depends on how this statement ends, and that would be known in \`${component}\` only.`,
-        ],
-        help: "Make the send a statement of its own, in the body of the handler or of a helper with one caller.",
+        label: "this cannot be extracted as a statement",
+        notes: [`the rest of \`${handler}\` depends on how this code ends, and only \`${component}\` would know that.`],
+        help: "make the effect a statement of its own, in the handler or in a helper that has one caller.",
       };
     case "assigns":
       return {
         code: "RVN209",
-        because: `its statement sets \`${blocker.name}\`, which the rest of \`${part.handler}\` sees.`,
+        summary: `it assigns \`${blocker.name}\``,
         span: blocker.region.span,
-        scenario: [
-          `With the statement in \`${component}\`, \`${blocker.name}\` would keep its old value in \`${part.handler}\`.`,
-        ],
-        help: `Set \`${blocker.name}\` in a statement of its own.`,
+        label: `this assigns \`${blocker.name}\`, which the rest of the handler can read`,
+        notes: [`the assignment would happen in \`${component}\`, so \`${handler}\` would continue without the new value.`],
+        help: `assign \`${blocker.name}\` in a separate statement.`,
       };
     case "conditional":
-      return operandReason(
-        step,
-        part,
-        blocker.operand,
-        "it is not evaluated each time that the statement is, so it cannot be computed before",
-      );
+      return operandReason(move, blocker.operand, "it is evaluated only conditionally");
     case "guard":
-      return operandReason(step, part, blocker.operand, "it decides whether the statement is reached");
+      return operandReason(move, blocker.operand, "it decides whether the statement is reached");
     case "inner-name":
-      return operandReason(
-        step,
-        part,
-        blocker.operand,
-        `it depends on \`${blocker.name}\`, which the statement itself declares, so it cannot be computed before`,
-      );
-    case "helper":
-      return helperReason(step, part, blocker.operand, blocker.helper);
-    case "torn":
+      return operandReason(move, blocker.operand, `it uses \`${blocker.name}\`, which the moved statement declares`);
+    case "helper": {
+      const { operand, helper } = blocker;
+      // A helper without a name is described by a phrase.
+      const place = helper.includes(" ") ? helper : `the helper \`${helper}\``;
+      return {
+        ...operandReason(move, operand, `it is inside ${place}`),
+        code: "RVN208",
+        summary: operand.throws === undefined ? "a helper reads state" : "a helper may throw",
+        help: `compute the value in \`${handler}\` and pass it as a parameter.`,
+      };
+    }
+    case "mixed":
       return {
         code: "RVN205",
-        because: `${quote(protocol, blocker.operand.span, printOperand(blocker.operand))} reads \`${blocker.owned}\`, which is in \`${component}\`, and \`${blocker.other}\`, which is not.`,
+        summary: `it reads \`${blocker.other}\``,
         span: blocker.operand.span,
-        scenario: [
-          `\`${part.handler}\` has \`${blocker.other}\` and \`${component}\` has \`${blocker.owned}\`: neither can evaluate this.`,
-        ],
-        help: `Compute what depends on \`${blocker.other}\` into a variable before; then it travels with the message.`,
+        label: `this reads both \`${blocker.owned}\` and \`${blocker.other}\``,
+        notes: [`\`${blocker.owned}\` moves to \`${component}\` and \`${blocker.other}\` does not, so neither component could evaluate this.`],
+        help: `read \`${blocker.other}\` into a local before the moved statement, so that its value is forwarded.`,
       };
     case "owned-name":
       return {
         code: "RVN205",
-        because: `it uses \`${blocker.name}\`, which is bound to \`${blocker.field}\` before, where \`${blocker.field}\` would not be any more.`,
+        summary: `\`${blocker.name}\` is bound too early`,
         span: blocker.region.span,
-        scenario: [
-          `\`${part.handler}\` would look into \`${blocker.field}\` before it forwards, and only \`${component}\` has that.`,
-        ],
-        help: `Bind \`${blocker.name}\` in the statements that use it, directly before them.`,
+        label: `this uses \`${blocker.name}\`, which refers into \`${blocker.field}\``,
+        notes: [`\`${handler}\` would bind \`${blocker.name}\` before it forwards, but only \`${component}\` has \`${blocker.field}\`.`],
+        help: `declare \`${blocker.name}\` directly before the statements that use it.`,
       };
-    case "kept-copy":
+    case "stored-copy":
       return {
         code: "RVN207",
-        because: `${quote(protocol, blocker.effect.span, printEffect(blocker.effect))} keeps \`${blocker.name}\`, an object that would travel there and arrive frozen.`,
+        summary: "it stores a forwarded object",
         span: blocker.effect.span,
-        scenario: [
-          `In \`${part.handler}\` the object can be changed after it was stored; a copy that arrives in \`${component}\` cannot, and changing it throws.`,
-        ],
-        help: "Make the object in the statement that stores it.",
+        label: `this stores \`${blocker.name}\` in the state`,
+        notes: [`\`${component}\` would receive a frozen copy of \`${blocker.name}\`, so a later change to the stored object would throw.`],
+        help: "create the object in the statement that stores it.",
       };
     case "no-data":
-      return noDataReason(step, blocker.what, blocker.region.span);
+      return notSerializable(move, blocker.what, blocker.region.span);
     case "identity":
       return {
         code: "RVN207",
-        because: `${quote(protocol, blocker.span, "its statement")} asks which object is which, and what arrives are copies: what was one object would be two.`,
+        summary: "it depends on object identity",
         span: blocker.span,
-        scenario: [
-          `In \`${part.handler}\` two names stand for one object, so a comparison of them is true.`,
-          `\`${component}\` receives a copy for each name, and there the comparison is false.`,
-        ],
-        help: "Compare ids instead of objects, or compare before the statement and use the result in it.",
+        label: "this compares objects by identity",
+        notes: [`\`${component}\` would receive a separate copy for each name, so two names for one object would compare as different.`],
+        help: "compare ids instead of objects, or compare before the moved statement and use the result.",
       };
-    case "unaccounted":
-      return unaccountedReason(step, part, blocker.why, blocker.span);
+    case "unaccounted": {
+      const field = /^reads (.*)$/.exec(blocker.why)?.[1];
+      return field === undefined
+        ? mayThrow(move, blocker.span, blocker.why)
+        : readsState(move, blocker.span, `\`${field}\``);
+    }
   }
 }
 
-function operandReason(step: Decoupling, part: MovedPart, operand: Operand, why: string): Reason {
-  const expression = quote(step.protocol, operand.span, printOperand(operand));
-  const [read] = operand.reads;
-  if (operand.throws !== undefined) {
-    return {
-      code: "RVN206",
-      because: `${expression} may throw (${operand.throws.why}), and ${why}.`,
-      span: operand.span,
-      scenario: lateThrow(step, part, expression),
-      help: `Compute the value into a variable before the statement, so that \`${part.handler}\` fails as a whole.`,
-    };
-  }
+/** Explains an operand that must be hoisted out of the slice, and cannot be for the given reason. */
+function operandReason(move: Move, { span, reads: [read], throws }: Operand, because: string): Reason {
+  const reason =
+    throws === undefined
+      ? readsState(move, span, read === undefined ? "mutable state" : `\`${read.cell.field}\``)
+      : mayThrow(move, span, throws.why);
+  return { ...reason, notes: [...reason.notes, `the compiler cannot evaluate this before forwarding, because ${because}.`] };
+}
+
+function readsState({ handler, component }: Move, span: Span, state: string): Reason {
   return {
     code: "RVN205",
-    because: `${expression} reads ${read === undefined ? "mutable state" : `\`${read.cell.field}\``}, and ${why}.`,
-    span: operand.span,
-    scenario: staleScenario(step, part, operand),
-    help: "Compute the value into a variable before the statement; then it travels with the message.",
+    summary: `it reads ${state}`,
+    span,
+    label: `this would read ${state} in \`${component}\``,
+    notes: [`\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`],
+    help: "compute the value in a local before the moved statement, so that it is forwarded.",
   };
 }
 
-function helperReason(step: Decoupling, part: MovedPart, operand: Operand, helper: string): Reason {
-  const { protocol } = step;
-  const expression = quote(protocol, operand.span, printOperand(operand));
-  const where = /\s/.test(helper) ? helper : `the helper \`${helper}\``;
-  const [does, scenario, get] =
-    operand.throws === undefined
-      ? ["reads the state", staleScenario(step, part, operand), "Read"]
-      : ["may throw", lateThrow(step, part, expression), "Compute"];
+function mayThrow({ handler, component }: Move, span: Span, why: string): Reason {
   return {
-    code: "RVN208",
-    because: `${expression} ${does} inside ${where}, which is called from \`${part.handler}\` and stands elsewhere, so its value cannot be computed before the send leaves.`,
-    span: operand.span,
-    scenario,
-    help: `${get} the value in \`${part.handler}\` and pass it as a parameter.`,
+    code: "RVN206",
+    summary: "it may throw",
+    span,
+    label: why,
+    notes: [describeLateThrow(handler, component)],
+    help: `compute the value in a local before the moved statement, so that \`${handler}\` fails as a whole.`,
   };
 }
 
-function noDataReason(step: Decoupling, what: Operand | LocalUse, statement: Span): Reason {
-  const isName = "name" in what;
-  const text = isName ? `\`${what.name}\`` : quote(step.protocol, what.span, printOperand(what));
-  const why =
-    isName && what.whyNotSerializable !== undefined
-      ? `is ${what.whyNotSerializable}`
-      : `has type \`${what.type}\`, which is not plain data`;
+function notSerializable({ component }: Move, value: Operand | LocalUse, statement: Span): Reason {
+  const local = "name" in value ? value : undefined;
+  const nature = local?.whyNotSerializable === undefined ? `has type \`${value.type}\`` : `is ${local.whyNotSerializable}`;
   return {
     code: "RVN207",
-    because: `it needs ${text}, which ${why}, so it cannot be sent to another component.`,
-    span: isName ? statement : what.span,
-    scenario: [
-      `\`${step.component}\` is another process: it receives copies of data, and neither functions nor iterators nor references.`,
-    ],
+    summary: `${local === undefined ? "a value" : `\`${local.name}\``} is not serializable`,
+    span: "name" in value ? statement : value.span,
+    label: local === undefined ? `this ${nature}` : `this uses \`${local.name}\`, which ${nature}`,
+    notes: [`\`${component}\` is another process, and a forward can carry only plain data: no functions, iterators or references.`],
     help:
-      isName && what.whyNotSerializable === "a function"
-        ? `Call \`${what.name}\` in a statement before, and use its result.`
-        : "Let the statement use plain data: the id of a node instead of a reference, a list instead of an iterator.",
+      local?.whyNotSerializable === "a function"
+        ? `call \`${local.name}\` before the moved statement and use its result.`
+        : "use plain data in the moved statement, such as a node's id instead of a reference, or an array instead of an iterator.",
   };
-}
-
-function unaccountedReason(step: Decoupling, part: MovedPart, why: string, span: Span): Reason {
-  const field = /^reads (.*)$/.exec(why)?.[1];
-  return {
-    code: field === undefined ? "RVN206" : "RVN205",
-    because:
-      field === undefined
-        ? `${quote(step.protocol, span, why)} may throw (${why}), and it cannot be computed before the statement.`
-        : `${quote(step.protocol, span, field)} reads \`${field}\`, and it cannot be computed before the statement.`,
-    span,
-    scenario:
-      field === undefined
-        ? [
-            `\`${part.handler}\` is done when this throws in \`${step.component}\`; in one node it would have undone the whole activation.`,
-          ]
-        : [`\`${step.component}\` has no \`${field}\`: it would read one of its own, which no handler there changes.`],
-    help: "Compute the value into a variable before the statement; then it travels with the message.",
-  };
-}
-
-function lateThrow({ component }: Decoupling, { handler }: MovedPart, expression: string): readonly string[] {
-  return [
-    `\`${handler}\` changes its state, forwards, and is done; then ${expression} throws in \`${component}\`.`,
-    "In one node the exception would have undone the whole activation.",
-  ];
-}
-
-function staleScenario(step: Decoupling, part: MovedPart, operand: Operand): readonly string[] {
-  const [read] = operand.reads;
-  if (read === undefined) return [];
-  const cell = exampleCell(findHandler(step.role, part.handler), read.cell);
-  return [
-    `\`${part.handler}\` runs when ${cell} has been changed; the send leaves from \`${step.component}\`.`,
-    `\`${step.component}\` has its own \`${read.cell.field}\`, which no handler there changes: the message carries, or depends on, a value that was never true.`,
-  ];
-}
-
-function printOperand(operand: Operand): string {
-  const [read] = operand.reads;
-  return read === undefined ? "this expression" : printCell(read.cell);
 }

@@ -1,4 +1,4 @@
-/** What no rule can split, whatever the state is like. */
+/** Refuses splits that break the atomicity of an activation, or the precedence of start and recovery handlers. */
 import { fieldsForgottenAfter } from "../../../analysis/footprints/forgetting.ts";
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusion.ts";
@@ -6,75 +6,71 @@ import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Condition, HandlerBody, Region } from "../../../model/effect.ts";
 import { findHandler } from "../../../model/protocol.ts";
-import { statefulParts, type Decoupling } from "../../rule.ts";
+import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { Split, SplitSlice } from "../../split.ts";
-import { askedFor, quoteAccess } from "../../wording.ts";
+import { askedFor, cannotSlice } from "../../wording.ts";
 
-/** State goes one way: a component that is told something and tells something back waits for itself. No plan leads to that. */
-export function assertOneDirection(step: Decoupling): void {
-  if (statefulParts(step).length > 0 && step.returned.length > 0) {
-    throw new Error(`${step.component} would be forwarded state of ${step.role.name}, and forward some itself.`);
+/** Asserts that stateful forwards flow in one direction, because a cycle would wait for itself. The planner never creates one. */
+export function assertOneDirection(step: DecouplingStep): void {
+  if (statefulFragments(step).length > 0 && step.returned.length > 0) {
+    throw new Error(`${step.component} of ${step.role.name} would both receive and send stateful forwards.`);
   }
 }
 
 /**
- * The start of a node comes before everything else in it, its timers too, and so does coming back. Handlers of the start follow
- * each other; what one of them arms may fire before another one's part has arrived.
+ * Refuses to slice a recovery handler, or a start handler whose forward another activation could precede. Both kinds run
+ * before every message and timer of the node. Start handlers run in sequence, and a timer that one arms could fire before
+ * the forward of another arrives.
  */
-export function refuseTriggers(step: Decoupling, split: Split): readonly Diagnostic[] {
+export function refuseTriggers(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const direct = split.receiver.role.handlers.find(
-    // One-shot timers are armed by what is listed here, or by forwards, which come in order.
+    // A one-shot timer is armed by one of these triggers, or by a forward, and forwards arrive in order.
     ({ name, trigger: { kind } }) =>
       (kind === "message" || kind === "every" || kind === "start") &&
       !split.slices.some((slice) => slice.name === name),
   );
   const slice = split.slices.flatMap((one) => {
     const handler = findHandler(step.role, one.handler);
-    if (handler?.trigger.kind === "recover") return [{ handler, part: one.part, before: "" }];
+    if (handler?.trigger.kind === "recover") return [{ handler, fragment: one.fragment, before: "" }];
     return handler?.trigger.kind === "start" && direct !== undefined
-      ? [{ handler, part: one.part, before: direct.name }]
+      ? [{ handler, fragment: one.fragment, before: direct.name }]
       : [];
   });
-  return slice.map(({ handler, part, before }) =>
-    createDiagnostic(
-      "RVN228",
-      `\`${handler.name}\` cannot be split: it runs ${before === "" ? "when the node comes back" : "when the node starts"}, before everything else in it, and ` +
-        `what goes to \`${split.receiver.component}\` would arrive there ${before === "" ? "later" : `after \`${before}\``}.`,
-      handler.nameSpan,
-      {
-        related: askedFor(part.request, "a part of it to leave"),
-        scenario: [
-          `The node ${before === "" ? "comes back" : "starts"}: \`${handler.name}\` forwards what \`${split.receiver.component}\` is to begin with.`,
-          `${before === "" ? "A message" : `\`${before}\``} is handled there before that arrives, as if \`${handler.name}\` had not run.`,
-        ],
-        help: `Move \`${handler.name}\` as a whole, or write one such handler for each component.`,
-      },
-    ),
-  );
+  const { component } = split.receiver;
+  return slice.map(({ handler, fragment, before }) => {
+    const [event, rival] = before === "" ? ["restarts", "a message"] : ["starts", `\`${before}\``];
+    const message = cannotSlice(handler.name, component, `it must run first when the node ${event}`);
+    return createDiagnostic("RVN228", message, handler.nameSpan, {
+      label: "this handler precedes every message and timer",
+      related: askedFor(fragment.request, "the move"),
+      scenario: [`\`${component}\` could handle ${rival} before the forward arrives, as if \`${handler.name}\` had not run.`],
+      help: `add \`${handler.name}\` to \`moves\`, or write one such handler for each component.`,
+    });
+  });
 }
 
 /**
- * Refuses two pieces of one activation where something else may run between them. Of pieces on different branches only one
- * ever runs; a piece in a loop may run any number of times.
+ * Refuses an activation that forwards several fragments, because another activation could run between them. Slices on
+ * exclusive branches count as one, and a slice in a loop counts as several.
  */
-export function refuseSeveralPieces(step: Decoupling, split: Split): readonly Diagnostic[] {
+export function refuseSeveralFragments(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice, i) => {
     const body = findHandler(step.role, slice.handler)?.body;
     if (body === undefined) return [];
     const other = split.slices.slice(0, i).find((one) => mayBothRun(body, one, slice));
     return other === undefined && runsOnce(body.root, slice.slice.region)
       ? []
-      : [refusePieces(step, split, slice, other)];
+      : [refuseInterleaving(split, slice, other)];
   });
 }
 
 /**
- * Refuses two pieces of one activation of which one completes an entry that the other one uses. `@Forget` acts when an activation
- * has ended, and a component takes each piece for one.
+ * Refuses two fragments of one activation if one completes an entry that the other uses. `@Forget` acts when an activation
+ * ends, and the downstream component treats each fragment as an activation.
  */
-export function refuseForgottenBetween(step: Decoupling, split: Split): readonly Diagnostic[] {
-  const usesOf = (piece: SplitSlice): readonly StateAccess[] => {
-    const handler = findHandler(split.receiver.role, piece.name);
+export function refuseForgottenBetween(step: DecouplingStep, split: Split): readonly Diagnostic[] {
+  const usesOf = (slice: SplitSlice): readonly StateAccess[] => {
+    const handler = findHandler(split.receiver.role, slice.name);
     return handler === undefined ? [] : inferFootprint(split.receiver.role, handler).accesses;
   };
   const found = split.slices.flatMap((slice) => {
@@ -87,10 +83,10 @@ export function refuseForgottenBetween(step: Decoupling, split: Split): readonly
     return use === undefined ? [] : [{ slice, use }];
   });
   const first = found.filter(({ slice }, i) => found.findIndex((one) => one.slice.handler === slice.handler) === i);
-  return first.map(({ slice, use }) => refuseForgotten(step, split, slice, use));
+  return first.map(({ slice, use }) => refuseForgotten(split, slice, use));
 }
 
-/** Whether an activation may come to both pieces. */
+/** Tests whether one activation may reach both slices. */
 function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
   if (one.handler !== other.handler) return false;
   const guardsOf = ({ slice: { effects } }: SplitSlice): readonly (readonly Condition[])[] =>
@@ -98,55 +94,44 @@ function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): bool
   return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
 }
 
-function refuseForgotten(step: Decoupling, split: Split, slice: SplitSlice, use: StateAccess): Diagnostic {
-  const to = split.receiver.component;
+function refuseForgotten({ receiver }: Split, slice: SplitSlice, use: StateAccess): Diagnostic {
   const { field } = use.cell;
-  return createDiagnostic(
-    "RVN216",
-    `\`${slice.handler}\` would be forwarded to \`${to}\` in several pieces, and \`@Forget\` of \`${field}\` acts after each: ` +
-      `${quoteAccess(step.protocol, use)} may look for what this one has completed.`,
-    slice.slice.region.span,
-    {
-      related: [
-        { message: `\`${field}\` is used here, in another piece or another turn.`, span: use.span },
-        ...askedFor(slice.part.request, "it to leave"),
-      ],
-      scenario: [
-        `\`${to}\` has received the piece that completes an entry of \`${field}\`, and forgets it.`,
-        "The next piece does not find it. In one node it is there until all of the handler has run.",
-      ],
-      help: `Put the statements that leave \`${slice.handler}\` next to each other, so that they are one piece.`,
-    },
-  );
+  const message = cannotSlice(slice.handler, receiver.component, "`@Forget` would delete an entry too early");
+  return createDiagnostic("RVN216", message, slice.slice.region.span, {
+    label: `this fragment completes an entry of \`${field}\``,
+    related: [
+      { message: `another fragment or iteration uses \`${field}\``, span: use.span },
+      ...askedFor(slice.fragment.request, "the move"),
+    ],
+    scenario: [
+      `\`${receiver.component}\` would forget the entry after this fragment, and the next fragment would not find it. The original node keeps it until \`${slice.handler}\` returns.`,
+    ],
+    help: `make the moved statements of \`${slice.handler}\` adjacent, so that they form one forward.`,
+  });
 }
 
-function refusePieces(step: Decoupling, split: Split, slice: SplitSlice, other: SplitSlice | undefined): Diagnostic {
-  const to = split.receiver.component;
-  const what = other === undefined ? "once for each turn of a loop" : "in several pieces";
-  return createDiagnostic(
-    "RVN216",
-    `\`${slice.handler}\` would be forwarded to \`${to}\` ${what}, and other messages can come in between there: they would see a half of it.`,
-    slice.slice.region.span,
-    {
-      related: [
-        ...(other === undefined
-          ? []
-          : [{ message: "This piece is forwarded by itself.", span: other.slice.region.span }]),
-        ...askedFor(slice.part.request, "it to leave"),
-      ],
-      scenario: [
-        `\`${to}\` has received the first piece of \`${slice.handler}\`, and handles another message.`,
-        "In one node that message comes before the whole of it, or after it.",
-      ],
-      help: `Put the statements that leave \`${slice.handler}\` next to each other, so that they are one piece.`,
-    },
-  );
+function refuseInterleaving({ receiver }: Split, slice: SplitSlice, other: SplitSlice | undefined): Diagnostic {
+  const message = cannotSlice(slice.handler, receiver.component, "it would not run atomically");
+  return createDiagnostic("RVN216", message, slice.slice.region.span, {
+    label: other === undefined ? "this is forwarded once per loop iteration" : "this is one forward",
+    related: [
+      ...(other === undefined ? [] : [{ message: "this is a separate forward", span: other.slice.region.span }]),
+      ...askedFor(slice.fragment.request, "the move"),
+    ],
+    scenario: [
+      `\`${receiver.component}\` could handle another message between two forwards of one activation, and see \`${slice.handler}\` partly applied.`,
+    ],
+    help:
+      other === undefined
+        ? "put the moved statements in a loop of their own, so that they form one forward."
+        : `make the moved statements of \`${slice.handler}\` adjacent, so that they form one forward.`,
+  });
 }
 
-/** Whether a piece is in no loop inside the region; the body of a helper is where it is called. */
-function runsOnce(region: Region, piece: Region): boolean {
+/** Tests whether `target` is outside every loop in `region`. A helper's body counts as part of its call site. */
+function runsOnce(region: Region, target: Region): boolean {
   return region.children.some(
-    // Several statements have been put together, and are themselves where they were.
-    (child) => child === piece || child === piece.children[0] || (child.kind !== "loop" && runsOnce(child, piece)),
+    // A slice of several statements is a synthetic region, so it is located by its first child.
+    (child) => child === target || child === target.children[0] || (child.kind !== "loop" && runsOnce(child, target)),
   );
 }

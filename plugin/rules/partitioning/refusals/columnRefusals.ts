@@ -1,173 +1,151 @@
-/** Why a message cannot be routed by a column: it is not there, not always there, or not a key. */
+/** Refusals for a routing key that a message lacks, or that its senders cannot compute. */
+import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
 import { inferMessageFlow, sendersOf, type Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
-import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
 import { printKey, routableKeys, type RoutingProblem } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
-import type { KeyReason } from "./keyRefusals.ts";
-import type { Spreading } from "../../rule.ts";
-import { quoteAccess, verbOf } from "../../wording.ts";
+import type { PartitioningStep } from "../../rule.ts";
+import { verbOf } from "../../wording.ts";
+import { quoteKey, type Refusal } from "./refusal.ts";
 
-export function columnReason(step: Spreading, blocker: Extract<KeyBlocker, { kind: "column" }>): KeyReason {
-  const { role } = step;
-  const { key, reason, access } = blocker;
-  const handler = findHandler(role, blocker.handler);
-  const span = handler?.payload?.span ?? handler?.nameSpan ?? role.nameSpan;
-  const name = printKey(key);
+type ColumnBlocker = Extract<KeyBlocker, { kind: "column" }>;
+
+export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): Refusal {
+  const { key: route, reason, handler: name } = blocker;
+  const handler = findHandler(step.role, name);
+  const span = handler?.payload?.span ?? handler?.nameSpan ?? step.role.nameSpan;
+  const key = quoteKey(route);
   switch (reason.kind) {
     case "missing":
-      return isForwarded(key) ? forwarded(step, blocker) : missing(step, blocker);
+      return isForwarded(route) ? explainForwarded(step, blocker) : explainMissing(step, blocker, span);
     case "not-a-key":
       return {
         code: "RVN310",
-        because: `\`${name}\` of \`${blocker.handler}\` has type \`${reason.type}\`; only strings, numbers, bigints and booleans are keys.`,
+        summary: "a routing key must be a primitive",
+        route,
         span,
+        label: route.kind === "payload" ? `${key} has type \`${reason.type}\`` : `${key} uses a column of type \`${reason.type}\``,
         scenario: [
-          "Two messages carry objects that look alike and are two objects: whether they are one key is not defined.",
+          `two messages to \`${name}\` can carry equal but distinct objects, so they have no well-defined partition.`,
         ],
-        help: `Partition by a column of \`${name}\` (\`${name}.id\`, for instance), or by another column.`,
+        help: "partition by a column whose type is string, number, bigint or boolean; nested columns are written `order.id`.",
       };
     case "optional":
       return {
         code: "RVN311",
-        because: `\`${name}\` of \`${blocker.handler}\` may be missing, and a message without it has no key.`,
+        summary: `the column is optional in \`${name}\``,
+        route,
         span,
-        ...(access === undefined
-          ? {}
-          : { related: [{ message: `\`${blocker.handler}\` ${verbOf(access)} state here.`, span: access.span }] }),
-        scenario: [`A message without \`${name}\` arrives: which partition keeps what it is about is not known.`],
-        help: `Make \`${name}\` a column that is always there, or handle messages without it in a handler of their own.`,
+        label: `${key} may be missing from this message`,
+        related: accessSite(blocker),
+        scenario: [`a message to \`${name}\` without ${key} could not be routed to any partition.`],
+        help: "make the column required, or send messages that lack it to a separate handler.",
       };
     case "unexported":
     case "throws":
     case "not-computable":
-      return unevaluable(blocker, reason, span, name);
+      return explainUncomputable(blocker, reason, span);
   }
 }
 
-/** The senders would have to evaluate a function, and cannot. */
-function unevaluable(
-  { handler, access }: Extract<KeyBlocker, { kind: "column" }>,
+function explainUncomputable(
+  { handler, key: route, access }: ColumnBlocker,
   reason: Extract<RoutingProblem, { readonly kind: "unexported" | "throws" | "not-computable" }>,
-  span: Span,
-  name: string,
-): KeyReason {
+  message: Span,
+): Refusal {
+  const key = quoteKey(route);
   const common = {
     code: "RVN320",
-    span: access?.span ?? span,
-    related: [{ message: `The message of \`${handler}\`.`, span }],
+    summary: `senders of \`${handler}\` cannot compute the routing key`,
+    span: access?.span ?? message,
+    related: [{ message: `senders must compute ${key} from this message`, span: message }],
   } as const;
   switch (reason.kind) {
     case "unexported": {
-      const distinct = [...new Set(reason.functions)];
-      const functions = names(distinct);
+      const functions = [...new Set(reason.functions)];
       return {
         ...common,
-        because: `the senders of \`${handler}\` would have to compute \`${name}\`, and ${functions} ${distinct.length === 1 ? "is" : "are"} not exported.`,
-        scenario: [
-          `A sender writes a message to \`${handler}\`; what decides its partition is known to the receiver alone.`,
-        ],
-        help: `Export ${functions}.`,
+        label: `${names(functions)} ${functions.length === 1 ? "is" : "are"} not exported`,
+        scenario: [`each sender picks the partition by evaluating ${key}, so it must import ${names(functions)}.`],
+        help: `export ${names(functions)}.`,
       };
     }
     case "throws":
       return {
         ...common,
-        because: `the senders of \`${handler}\` would have to compute \`${name}\`, which may throw, or not come to an end.`,
-        related: [...common.related, { message: "Here it may fail.", span: reason.span }],
+        label: `${key} may throw or fail to terminate`,
+        related: [...common.related, { message: "the function may fail here", span: reason.span }],
         scenario: [
-          `A message comes for which \`${name}\` fails: as written, \`${handler}\` fails, and its sender knows nothing of it.`,
-          "Computed by the sender, it is the sender that fails, and all that it did for another message is undone.",
+          `in the original, a failure of ${key} affects only \`${handler}\`. After partitioning, the sender evaluates it, so the failure would roll back the sender's own work.`,
         ],
-        help: `Give a result for every argument; or wrap the function in \`pure\`, which promises that it has one.`,
+        help: "return a result for every argument, or wrap the function in `pure` to declare that it never fails.",
       };
     case "not-computable":
       return {
         ...common,
-        because: `the senders of \`${handler}\` would have to compute \`${name}\`, and it is not known that they can, and always get the same.`,
-        scenario: [`A sender writes a message to \`${handler}\`, and does not know its partition.`],
-        help: `Let the message carry \`${name}\` as a column, or compute it by an exported function that is wrapped in \`pure\`.`,
+        label: `Riven cannot prove that ${key} is deterministic and never throws`,
+        scenario: [`each sender picks the partition by evaluating ${key}; it could fail or pick the wrong partition.`],
+        help: "send the key as a column of the message, or compute it in an exported function wrapped in `pure`.",
       };
   }
 }
 
-/** Names who would have to send the column, and does not promise that sending it is enough. */
-function missing(
-  { protocol, role }: Spreading,
-  { handler: name, key, access }: Extract<KeyBlocker, { kind: "column" }>,
-): KeyReason {
+function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlocker, span: Span): Refusal {
+  const { handler: name, key: route, access } = blocker;
   const handler = findHandler(role, name);
-  const column = printKey(key);
+  const key = quoteKey(route);
   const senders = sendersOf(inferMessageFlow(protocol), role.name, name);
   const columns = handler === undefined ? [] : routableKeys(handler).filter(({ kind }) => kind === "payload");
-  const has = columns.length === 0 ? "no column to route by" : `only ${names(columns.map(printKey))}`;
-  const related: readonly Related[] = [
-    ...(access === undefined
-      ? []
-      : [
-          {
-            message: `\`${name}\` ${verbOf(access)} \`${access.cell.field}\` here, so it has to find the right partition.`,
-            span: access.span,
-          },
-        ]),
-    ...senders
-      .filter(({ kind }) => kind === "send")
-      .map((sender) => ({
-        message: `${describeSender(sender)} sends it here, without \`${column}\`.`,
-        span: sender.span,
-      })),
-  ];
-  const who = [...new Set(senders.map(describeSender))];
-  const state =
-    access === undefined
-      ? "the state that it touches"
-      : `\`${access.cell.field}\` (in ${quoteAccess(protocol, access)})`;
+  const state = access === undefined ? "its state" : `\`${access.cell.field}\``;
+  const sentBy = senders.length === 0 ? "" : ` (sent by ${list([...new Set(senders.map(describeSender))])})`;
+  // The two alternatives are the fixes `nameKeys` and `addColumn`, in that order.
+  const rename = columns.length === 0 ? "" : `if another column holds the same key, name it for \`${name}\` in the plan's \`by\`; otherwise `;
   return {
     code: "RVN305",
-    because: `messages to \`${name}\` have ${has}, not \`${column}\`.`,
-    span: handler?.payload?.span ?? handler?.nameSpan ?? role.nameSpan,
-    related,
-    scenario: [
-      `A message arrives for \`${name}\`; without \`${column}\` its sender can only guess a partition.`,
-      "On a wrong one the state that it is about does not exist.",
+    summary: `messages to \`${name}\` lack the routing key`,
+    route,
+    span,
+    label:
+      columns.length === 0
+        ? "this message has no column to route by"
+        : `this message has ${names(columns.map(printKey))}, but not ${key}`,
+    related: [
+      ...accessSite(blocker),
+      ...senders
+        .filter(({ kind }) => kind === "send")
+        .map((sender) => ({ message: `${describeSender(sender)} sends it without ${key}`, span: sender.span })),
     ],
-    help:
-      `Add \`${column}\` to the message: ${who.length === 0 ? "its senders" : list(who)} would have to send it, and \`${name}\` to use it as the key of ${state}. ` +
-      "It must always agree with what the state is kept under.",
+    scenario: [`without ${key}, a sender must guess the partition, and \`${name}\` may run where its entry does not exist.`],
+    help: `${rename}add ${key} to the message${sentBy} and key ${state} by it.`,
   };
 }
 
-/** The state is kept under something that the handler finds out before it forwards, and forwards go by columns. */
-function forwarded(
-  { component, protocol, fragments, original }: Spreading,
-  { handler: name, access }: Extract<KeyBlocker, { kind: "column" }>,
-): KeyReason {
-  const forward = fragments.find((one) => one.name === name);
-  const handler = findHandler(original, forward?.handler ?? name);
-  const place = access === undefined ? "the state" : quoteAccess(protocol, access);
-  const message = `\`${handler?.name ?? name}\``;
+/** Explains a key that the upstream fragment reads from state: forwards are routed by message columns only. */
+function explainForwarded({ component, fragments, original }: PartitioningStep, { handler: fragment, access }: ColumnBlocker): Refusal {
+  const name = fragments.find((one) => one.name === fragment)?.handler ?? fragment;
+  const handler = findHandler(original, name);
   return {
     code: "RVN307",
-    because: `${place} is keyed by what ${message} reads from state before it forwards the rest to \`${component}\`, and forwards are routed by what is in the message.`,
+    summary: `\`${name}\` reads the key from state`,
     span: access?.span ?? handler?.nameSpan ?? original.nameSpan,
-    related: handler === undefined ? [] : [{ message: `The message of ${message}.`, span: handler.nameSpan }],
+    label: "this key comes from state, not from the message",
+    related: handler === undefined ? [] : [{ message: "this message does not carry the key", span: handler.nameSpan }],
     scenario: [
-      `${message} finds out which entry is meant; the rest of it runs on a partition that was chosen by the message alone.`,
-      "That entry is kept by another partition.",
+      `\`${name}\` forwards this statement to the partition of \`${component}\` that its message selects, but the entry may live on another one.`,
     ],
-    help: `Let the message of ${message} carry the key, and use that here: it has to agree with what the state says. Or let ${message} send the key in a message of its own, to a role that is partitioned by it. Or leave out \`into\`.`,
+    help: `add the key to the message of \`${name}\` and use that column here, or remove \`into\` from the plan.`,
   };
 }
 
-function describeSender(sender: Sender): string {
-  switch (sender.kind) {
-    case "external":
-      return `\`${sender.role}\``;
-    case "send":
-    case "unknown":
-      return `\`${sender.role}.${sender.handler}\``;
-  }
+function accessSite({ handler, access }: ColumnBlocker): readonly Related[] {
+  return access === undefined
+    ? []
+    : [{ message: `\`${handler}\` ${verbOf(access)} \`${access.cell.field}\` here`, span: access.span }];
+}
+
+export function describeSender(sender: Sender): string {
+  return sender.kind === "external" ? `\`${sender.role}\`` : `\`${sender.role}.${sender.handler}\``;
 }

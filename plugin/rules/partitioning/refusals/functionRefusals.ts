@@ -1,205 +1,151 @@
-/** Why keys that are functions of columns do not agree: what they are, and what is missing. */
+/** Refusals for keys that are functions of columns and do not determine the routing key. */
 import type { Ambiguity } from "../../../analysis/dependencies/compoundKeys.ts";
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
-import type { Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
+import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
-import { isKeyTerm, printKey } from "../../../analysis/keys/keyTerms.ts";
 import { list } from "../../../analysis/quote.ts";
+import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
-import { printTerm, type Term } from "../../../model/term.ts";
-import type { Spreading } from "../../rule.ts";
-import type { KeyReason } from "./keyRefusals.ts";
-import { quoteAccess } from "../../wording.ts";
+import type { PartitioningStep } from "../../rule.ts";
+import { describeSender } from "./columnRefusals.ts";
+import { quoteKey, type Refusal } from "./refusal.ts";
 
-type FunctionBlocker = Extract<
-  KeyBlocker,
-  { readonly kind: "composite" | "other-function" | "two-forms" | "unreliable" | "owner-unknown" }
->;
+type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
 
-export function functionReason(step: Spreading, blocker: FunctionBlocker): KeyReason {
-  switch (blocker.kind) {
-    case "composite":
-      return compositeReason(step, blocker);
-    case "other-function":
-      return otherFunctionReason(step, blocker);
-    case "two-forms":
-      return twoFormsReason(step, blocker);
-    case "unreliable":
-      return unreliableReason(step, blocker);
-    case "owner-unknown":
-      return ownerReason(step, blocker);
-  }
-}
+const AMBIGUITIES: Record<Ambiguity, { readonly collision: string; readonly help: string }> = {
+  "two-strings": {
+    collision: 'either string may contain the separator, so "a/b" and "c" give the same key as "a" and "b/c"',
+    help: "build the key with `JSON.stringify([a, b])`",
+  },
+  "no-separator": {
+    collision: "no separator marks where a segment ends, so 1 and 23 give the same key as 12 and 3",
+    help: "separate the segments with a character that numbers do not contain, such as `/`",
+  },
+  type: { collision: 'the key does not record types, so 1 and "1" give the same key', help: "give each column a single primitive type" },
+  "number-in-json": {
+    collision: "JSON writes both Infinity and -Infinity as null, so they give the same key",
+    help: "build the key with a template literal and a separator such as `/`",
+  },
+};
 
-function compositeReason(
-  { protocol }: Spreading,
-  { access, key, route, reason }: Extract<FunctionBlocker, { kind: "composite" }>,
-): KeyReason {
+export function explainComposite({ access, key, route, reason }: Blocker<"composite">): Refusal {
   const { field } = access.cell;
-  const part = printKey(route);
+  const { collision, help } = AMBIGUITIES[reason];
   return {
     code: "RVN321",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, from which \`${part}\` cannot be told: ${whyNotTold(reason)}.`,
+    summary: `keys of \`${field}\` are ambiguous`,
+    route,
     span: access.span,
+    label: `${quoteKey(route)} cannot be recovered from the key ${quoteKey(key)}`,
     scenario: [
-      `Two messages differ in \`${part}\`, and what is put together from their columns is one key: ${exampleOf(reason)}.`,
-      `They are routed to two partitions, so one entry of \`${field}\` exists twice.`,
+      `${collision}.`,
+      `two such messages would go to different partitions, and one entry of \`${field}\` would exist twice.`,
     ],
-    help: `Use nested maps, \`${field}\` by \`${part}\` and then by the rest; or partition by \`${print(key)}\` as a whole, if every access allows that.${mendOf(reason)}`,
+    help: `${help}, or use nested maps with ${quoteKey(route)} as the outer key.`,
   };
 }
 
-function whyNotTold(reason: Ambiguity): string {
-  switch (reason) {
-    case "two-strings":
-      return "more than one of its parts may be any text, so where one ends is not certain";
-    case "no-separator":
-      return "what stands between its parts could belong to one of them";
-    case "type":
-      return "the text does not say whether it was a number, a text or something else";
-    case "number-in-json":
-      return "JSON writes Infinity and -Infinity both as null";
-  }
-}
-
-function exampleOf(reason: Ambiguity): string {
-  switch (reason) {
-    case "two-strings":
-      return '"a" and "bc" joined are "ab" and "c" joined';
-    case "no-separator":
-      return "1 and 23 joined are 12 and 3 joined";
-    case "type":
-      return '1 and "1" are the same text';
-    case "number-in-json":
-      return "Infinity and -Infinity are the same text";
-  }
-}
-
-function mendOf(reason: Ambiguity): string {
-  switch (reason) {
-    case "two-strings":
-      return " `JSON.stringify([a, b])` keeps texts apart.";
-    case "no-separator":
-      return " A separator that no number has, such as `/`, keeps numbers apart.";
-    case "number-in-json":
-      return " A template with a separator keeps numbers apart.";
-    case "type":
-      return "";
-  }
-}
-
-function otherFunctionReason(
-  { protocol }: Spreading,
-  { access, key, route, other }: Extract<FunctionBlocker, { kind: "other-function" }>,
-): KeyReason {
+export function explainOtherFunction({ access, key, route, other }: Blocker<"other-function">): Refusal {
   const { field } = access.cell;
   return {
     code: "RVN322",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, and the messages would be routed by \`${printKey(route)}\`, which is another function, or of something else.`,
+    summary: `\`${field}\` is keyed by a different function`,
     span: access.span,
-    related: other === undefined ? [] : [{ message: `\`${other.handler}\` uses \`${field}\` here.`, span: other.span }],
+    label: `this access uses the key ${quoteKey(key)}, not ${quoteKey(route)}`,
+    related: otherUse(other),
     scenario: [
-      `Two messages have one value of \`${print(key)}\`, and two of \`${printKey(route)}\`: they go to two partitions.`,
-      `Each finds a \`${field}\` without what the other did there.`,
+      `two messages can agree on ${quoteKey(key)} and differ in ${quoteKey(route)}. They would update the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
-    help: `Key all that one message touches by one function of the same columns, and partition by that.`,
+    help: `key all state that \`${access.handler}\` uses by one function of the same columns, and partition by that function.`,
   };
 }
 
-function twoFormsReason(
-  { protocol }: Spreading,
-  { access, route, other }: Extract<FunctionBlocker, { kind: "two-forms" }>,
-): KeyReason {
+export function explainTwoForms({ access, route, other }: Blocker<"two-forms">): Refusal {
   const { field } = access.cell;
-  const column = printKey(route);
-  const computed = other.cell.keys.map(print).join(", ");
   return {
     code: "RVN322",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${column}\` as it arrives, and \`${other.handler}\` keys \`${field}\` by \`${computed}\`: one entry of \`${field}\` would be routed by two values, such as 1 and "1".`,
+    summary: `\`${field}\` is keyed in two ways`,
+    route,
     span: access.span,
-    related: [{ message: `\`${other.handler}\` uses \`${field}\` here.`, span: other.span }],
+    label: `this access uses ${quoteKey(route)} directly`,
+    related: [{ message: `\`${other.handler}\` converts or computes its key here`, span: other.span }],
     scenario: [
-      `A message to \`${access.handler}\` and one to \`${other.handler}\` are about one entry of \`${field}\`, and go to two partitions.`,
-      `Each finds a \`${field}\` without what the other did there.`,
+      `one entry of \`${field}\` could be routed by two values, such as 1 and "1". Then \`${access.handler}\` and \`${other.handler}\` would update it on different partitions.`,
     ],
-    help: "Let the columns have one type, and key all that a message touches by the column as it arrives.",
+    help: `give the column the same type in every message, and use it directly as the key of \`${field}\`.`,
   };
 }
 
-function unreliableReason(
-  step: Spreading,
-  { access, key, route, equation }: Extract<FunctionBlocker, { kind: "unreliable" }>,
-): KeyReason {
-  const { protocol } = step;
-  const { field } = access.cell;
-  const place = `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${print(key)}\`, and the messages would be routed by \`${printKey(route)}\``;
-  if (equation.why.kind === "circular") return restsReason(step, place, access, equation.why);
+export function explainUnreliable(step: PartitioningStep, blocker: Blocker<"unreliable">): Refusal {
+  const { access, key, route, equation } = blocker;
+  if (equation.why.kind === "circular") return explainCircular(step, blocker, equation.why);
   const { by } = equation.why;
-  const known = `\`${print(equation.of)}\` is \`${print(equation.is)}\``;
+  const [column, value] = [quoteKey(equation.of), quoteKey(equation.is)];
+  const restrict =
+    by.kind === "external" ? ` If ${describeSender(by)} never sends this message, exclude it from the type of \`from\`.` : "";
   return {
     code: "RVN323",
-    because: `${place}. That would do if ${known} in every message, and ${describeSender(by)} does not see to that.`,
+    summary: `senders of \`${access.handler}\` may disagree on the key`,
+    route,
     span: access.span,
-    related: [{ message: `Here nothing says that ${known}.`, span: by.span }],
+    label: `the key ${quoteKey(key)} matches the routing key only if ${column} equals ${value}`,
+    related: [{ message: `${describeSender(by)} does not guarantee that`, span: by.span }],
     scenario: [
-      `${describeSender(by)} sends a message in which \`${print(equation.of)}\` is something else.`,
-      `It is routed to another partition than the entry of \`${field}\` that it is about.`,
+      `if ${describeSender(by)} sends another value as ${column}, the message reaches a partition that does not hold its entry of \`${access.cell.field}\`.`,
     ],
-    help: `Let every sender compute \`${print(equation.of)}\` as \`${print(equation.is)}\`; or let \`${access.handler}\` compute it, and partition by the function.${
-      by.kind === "external" ? ` If no client sends it, say who does: \`from: Ref<…>\`.` : ""
-    }`,
+    help: `make every sender set ${column} to ${value}, or compute ${value} in \`${access.handler}\` and partition by it.${restrict}`,
   };
 }
 
-function restsReason(
-  { component, role }: Spreading,
-  place: string,
-  access: FunctionBlocker["access"],
+function explainCircular(
+  { component, role }: PartitioningStep,
+  { access, key, route }: Blocker<"unreliable">,
   { from, to, path }: Extract<UnreliableEquation["why"], { kind: "circular" }>,
-): KeyReason {
+): Refusal {
   const [first] = path;
-  const way = list(
+  const handlers = list(
     path.map(({ to: target }) => `\`${target.role}.${target.handler}\``),
     "then",
   );
   return {
     code: "RVN324",
-    because: `${place}. \`@Determines("${from}", "${to}")\` would allow that, but may be true only as long as \`${component}\` is one: what is sent depends on its state, and leads to such messages (${way}).`,
+    summary: "partitioning could break `@Determines`",
+    route,
     span: access.span,
+    label: `this access uses the key ${quoteKey(key)}, so it relies on \`${from}\` determining \`${to}\``,
     related: [
       ...(first === undefined
         ? []
-        : [{ message: `This is sent depending on the state of \`${component}\`.`, span: first.from.span }]),
-      { message: "The promise is made here.", span: findHandler(role, access.handler)?.nameSpan ?? access.span },
+        : [{ message: `this send depends on the state of \`${component}\``, span: first.from.span }]),
+      {
+        message: "this handler declares the assumption",
+        span: findHandler(role, access.handler)?.nameSpan ?? access.span,
+      },
     ],
     scenario: [
-      `Two messages with one \`${from}\` and two values of \`${to}\` are on their way to be decided by \`${component}\`, on two partitions.`,
-      `Each partition decides for the one that it has seen: now two messages with one \`${from}\` have two values of \`${to}\`.`,
+      `the assumption may hold only because \`${component}\` gives all senders the same answer, which flows to ${handlers}.`,
+      `two partitions could answer differently, and messages with the same \`${from}\` would then carry different values of \`${to}\`.`,
     ],
-    help: `Partition by \`${from}\`, or by something that does not rest on what \`${component}\` decides.`,
+    help: `partition by \`${from}\`, or by a column that does not depend on the answers of \`${component}\`.`,
   };
 }
 
-function ownerReason(
-  { protocol }: Spreading,
-  { access, route }: Extract<FunctionBlocker, { kind: "owner-unknown" }>,
-): KeyReason {
+export function explainUnknownOwner({ access, route }: Blocker<"owner-unknown">): Refusal {
   const { field } = access.cell;
+  const key = quoteKey(route);
   return {
     code: "RVN325",
-    because: `\`${field}\` is durable, and from the key of ${quoteAccess(protocol, access)} in \`${access.handler}\` nobody can compute \`${printKey(route)}\`, so entries could not be found, or moved, on storage.`,
+    summary: `stored keys of \`${field}\` hide their partition`,
+    route,
     span: access.span,
+    label: `Riven cannot extract ${key} from this key`,
     scenario: [
-      `The number of partitions is changed: every entry of \`${field}\` has to go to the partition of its \`${printKey(route)}\`, which its key does not tell.`,
+      `\`${field}\` is durable. When the number of partitions changes, each stored entry must move to the partition of its ${key}, which cannot be computed from the stored key.`,
     ],
-    help: `Keep \`${field}\` under \`${printKey(route)}\` first, in nested maps; or do not make it durable.`,
+    help: `use nested maps with ${key} as the outer key of \`${field}\`, or make \`${field}\` volatile.`,
   };
 }
 
-function describeSender(sender: Sender): string {
-  return sender.kind === "external" ? `\`${sender.role}\`` : `\`${sender.role}.${sender.handler}\``;
-}
-
-function print(term: Term): string {
-  return isKeyTerm(term) ? printKey(term) : printTerm(term);
+export function otherUse(other: StateAccess | undefined): readonly Related[] {
+  return other === undefined ? [] : [{ message: `\`${other.handler}\` also uses \`${other.cell.field}\``, span: other.span }];
 }

@@ -1,362 +1,280 @@
-/** Why a component cannot be spread by a key, in words. */
-import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
-import { isKeyTerm, printKey } from "../../../analysis/keys/keyTerms.ts";
-import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
+/** Refusals for state accesses that do not use the routing key. */
 import { isPrintable, unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
-import { names } from "../../../analysis/quote.ts";
-import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Code } from "../../../diagnostics/catalog.ts";
-import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { list, names } from "../../../analysis/quote.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
-import type { Span } from "../../../model/span.ts";
-import { printTerm, type Term } from "../../../model/term.ts";
+import type { Term } from "../../../model/term.ts";
+import type { PartitioningStep } from "../../rule.ts";
+import { askedFor, columnsBehind, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
-import { recoveryReason } from "./recoveryRefusals.ts";
-import { columnReason } from "./columnRefusals.ts";
-import { functionReason } from "./functionRefusals.ts";
-import type { Spreading } from "../../rule.ts";
+import { explainColumn } from "./columnRefusals.ts";
 import {
-  askedFor,
-  columnsBehind,
-  exampleCell,
-  exampleOf,
-  exampleRun,
-  printIn,
-  quoteAccess,
-  verbOf,
-} from "../../wording.ts";
+  explainComposite,
+  explainOtherFunction,
+  explainTwoForms,
+  explainUnknownOwner,
+  explainUnreliable,
+  otherUse,
+} from "./functionRefusals.ts";
+import { explainRecovery } from "./recoveryRefusals.ts";
+import { quoteKey, refuse, type Refusal } from "./refusal.ts";
 
-/** A refusal, less what all of them have in common. */
-export interface KeyReason {
-  readonly code: Code;
-  /** Completes "`main` cannot be partitioned: ". */
-  readonly because: string;
-  readonly span: Span;
-  readonly related?: readonly Related[];
-  readonly scenario: readonly string[];
-  readonly help: string;
+export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
+  return refuse(step, explain(step, blocker));
 }
 
-export function refuseKey(step: Spreading, blocker: Blocker): Diagnostic {
-  const reason = reasonOf(step, blocker);
-  const by = wantedBy(blocker);
-  return createDiagnostic(
-    reason.code,
-    `\`${step.component}\` cannot be partitioned${by === undefined ? "" : ` by \`${by}\``}: ${reason.because}`,
-    reason.span,
-    {
-      related: [...(reason.related ?? []), ...askedFor(step.by?.span ?? step.request, "the partitions")],
-      scenario: reason.scenario,
-      help: reason.help,
-    },
-  );
-}
-
-/** A handler that is not understood may touch any entry. */
 export function refuseOpaquePartitioning(
-  step: Spreading,
-  why: OpaqueConstruct & { readonly handler: string },
+  step: PartitioningStep,
+  { handler, why, span }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
-  return createDiagnostic(
-    "RVN315",
-    `\`${step.component}\` cannot be partitioned: in \`${why.handler}\` the analysis does not follow ${why.why}, so ` +
-      `\`${why.handler}\` may touch the state of any key.`,
-    why.span,
-    {
-      related: askedFor(step.request, "the partitions"),
-      scenario: [
-        `\`${why.handler}\` runs on one partition, and this expression touches an entry that another partition keeps.`,
-        "It finds nothing there, or changes a copy that nobody reads.",
-      ],
-      help: `Write it so that it can be followed, or leave \`${why.handler}\` in a component that is not partitioned.`,
-    },
-  );
+  const refusal: Refusal = {
+    code: "RVN315",
+    summary: `\`${handler}\` contains code that Riven cannot analyse`,
+    span,
+    label: `Riven cannot analyse ${why}`,
+    scenario: [
+      `this code may access any entry, including one on another partition, where \`${handler}\` would miss it or create a duplicate.`,
+    ],
+    help: `rewrite this code in the supported subset of TypeScript, or keep \`${handler}\` in an unpartitioned component.`,
+  };
+  return refuse(step, refusal, askedFor(step.request, "the partitioning"));
 }
 
-/** There is no message in the component that any key could be taken from. */
-export function refuseMissingKey(step: Spreading): Diagnostic {
-  return createDiagnostic(
-    "RVN316",
-    `\`${step.component}\` cannot be partitioned: no message that it handles has a column that it could be routed by, so ` +
-      "the first partition would get all of them.",
-    step.request ?? step.role.nameSpan,
-    {
-      scenario: [`Every message goes to partition 0 of \`${step.component}\`; the other partitions stay idle.`],
-      help: "Leave out `into`, or add a column to the messages that says what they are about.",
-    },
-  );
+/** Refuses a component in which no message has a routing key. */
+export function refuseMissingKey(step: PartitioningStep): Diagnostic {
+  const refusal: Refusal = {
+    code: "RVN316",
+    summary: "no message has a column to route by",
+    span: step.request ?? step.role.nameSpan,
+    label: "only the first partition would be used",
+    scenario: [`every message to \`${step.component}\` would go to partition 0, and the other partitions would stay idle.`],
+    help: "add a key column to the messages, or remove `into` from the plan.",
+  };
+  return refuse(step, refusal, []);
 }
 
-function reasonOf(step: Spreading, blocker: Blocker): KeyReason {
+function explain(step: PartitioningStep, blocker: Blocker): Refusal {
   switch (blocker.kind) {
     case "out-of-scope":
-      return {
-        code: "RVN305",
-        because: `the statement of \`${blocker.forward.handler}\` that moved there does not see \`${printKey(blocker.key)}\`, so the message that is forwarded cannot be routed by it.`,
-        span: blocker.forward.region,
-        scenario: [
-          `\`${blocker.forward.name}\` is forwarded without \`${printKey(blocker.key)}\`: there is nothing to compute the partition from.`,
-        ],
-        help: `Pass \`${printKey(blocker.key)}\` to the helper that the statement is in, or choose a column that the statement uses.`,
-      };
+      return explainOutOfScope(blocker);
     case "column":
-      return columnReason(step, blocker);
+      return explainColumn(step, blocker);
     case "timer":
-      return timerReason(step, blocker.access, blocker.other);
+      return explainMessageless(blocker);
     case "keyless":
-      return isTimer(step, blocker.access)
-        ? unkeyedTimerReason(step, blocker.access)
-        : keylessReason(step, blocker.access);
+      return explainUnkeyedTimer(step, blocker.access) ?? explainKeyless(blocker.access);
     case "whole":
-      return isTimer(step, blocker.access)
-        ? unkeyedTimerReason(step, blocker.access)
-        : wholeReason(step, blocker.access, blocker.keyed);
+      return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(blocker);
     case "recovery":
-      return recoveryReason(step, blocker);
+      return explainRecovery(blocker);
     case "two-keys":
-      return twoKeysReason(step, blocker);
+      return explainTwoKeys(blocker);
     case "other-key":
-      return otherKeyReason(step, blocker);
+      return explainOtherKey(blocker);
     case "derived":
     case "from-state":
     case "per-element":
     case "constant":
     case "unknown":
-      return computedReason(step, blocker);
+      return explainComputed(step, blocker);
     case "composite":
+      return explainComposite(blocker);
     case "other-function":
+      return explainOtherFunction(blocker);
     case "two-forms":
+      return explainTwoForms(blocker);
     case "unreliable":
+      return explainUnreliable(step, blocker);
     case "owner-unknown":
-      return functionReason(step, blocker);
+      return explainUnknownOwner(blocker);
   }
 }
 
-function isTimer({ role }: Spreading, { cell }: StateAccess): boolean {
-  return findTimer(role, cell.field) !== undefined;
+function explainOutOfScope({ forward, key: route }: Extract<Blocker, { kind: "out-of-scope" }>): Refusal {
+  const key = quoteKey(route);
+  return {
+    code: "RVN305",
+    summary: `the forward from \`${forward.handler}\` lacks the routing key`,
+    route,
+    span: forward.region,
+    label: `${key} is not in scope in this moved statement`,
+    scenario: [`\`${forward.handler}\` would forward this statement without ${key}, so it could not choose a partition.`],
+    help: `pass ${key} to the helper that contains this statement, or partition by a column that the statement uses.`,
+  };
 }
 
-/** A one-shot timer of which the node has one. */
-function unkeyedTimerReason({ protocol, role }: Spreading, access: StateAccess): KeyReason {
-  const name = findTimer(role, access.cell.field)?.timer ?? access.cell.field;
+/** Returns undefined unless the access is to a one-shot timer. */
+function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): Refusal | undefined {
+  const name = findTimer(role, access.cell.field)?.timer;
+  if (name === undefined) return undefined;
   const fires = findHandler(role, access.handler)?.trigger.kind === "after";
   return {
     code: "RVN317",
-    because: fires
-      ? `\`${access.handler}\` runs for the timer \`${name}\`, which is armed without a key: there is one of it for the whole node, and there would be one for each partition.`
-      : `${quoteAccess(protocol, access)} in \`${access.handler}\` concerns the timer \`${name}\` without a key: there is one of it for the whole node, and there would be one for each partition.`,
+    summary: `the timer \`${name}\` has no key`,
     span: access.span,
+    label: fires ? `this handler takes no key from \`${name}\`` : `this uses \`${name}\` without a key`,
     scenario: [
-      `A handler arms \`${name}\` on partition 0; for another key it is armed again, or disarmed, on partition 1.`,
-      `The two know nothing of each other: \`${name}\` fires twice, or although it was disarmed, and sees only what its partition has.`,
+      `each partition would have its own \`${name}\`. Resetting or clearing it on one partition would leave it pending on another, so it could fire twice or after it was cleared.`,
     ],
-    help: `Arm it with a key, \`${name}.set(milliseconds, key)\`, and take the key in its handler; or leave its handlers in a component that is not partitioned.`,
+    help: `set the timer with a key, \`${name}.set(milliseconds, key)\`, and take that key as the parameter of its handler.`,
   };
 }
 
-function keylessReason({ protocol, role }: Spreading, access: StateAccess): KeyReason {
+function explainKeyless(access: StateAccess): Refusal {
   const { field } = access.cell;
   return {
     code: "RVN301",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` ${verbOf(access)} \`${field}\`, which has no key: there is one of it for the whole node, and there would be one for each partition.`,
+    summary: `\`${field}\` has no key`,
     span: access.span,
+    label: `\`${access.handler}\` ${verbOf(access)} \`${field}\`, which all keys share`,
     scenario: [
-      `${exampleRun(role, access)} runs on partition 0 and ${verbOf(access)} the \`${field}\` of partition 0.`,
-      `\`${access.handler}\` for another key runs on partition 1, whose \`${field}\` is still what it was at the start: both see the same value.`,
+      `each partition would have its own \`${field}\`. After a message changes it on partition 0, \`${access.handler}\` on partition 1 would still see the old value.`,
     ],
-    help: `Move the handlers that use \`${field}\` to a component that is not partitioned, or keep \`${field}\` per key, in a \`Map\`.`,
+    help: `store \`${field}\` per key in a \`Map\`, or keep the handlers that use it in an unpartitioned component.`,
   };
 }
 
-function wholeReason({ protocol, role }: Spreading, access: StateAccess, keyed: StateAccess): KeyReason {
+function explainWhole({ access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
   const { field } = access.cell;
   return {
     code: "RVN302",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` ${verbOf(access)} all of \`${field}\` at once, and each partition has only its part.`,
+    summary: `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
     span: access.span,
-    related: [{ message: `Elsewhere one entry of \`${field}\` is meant, by its key.`, span: keyed.span }],
+    label: "this involves the entries of every partition",
+    related: [{ message: `\`${keyed.handler}\` accesses \`${field}\` by key here`, span: keyed.span }],
     scenario: [
-      `${exampleRun(role, keyed)} changes ${exampleCell(findHandler(role, keyed.handler), keyed.cell)} on partition 1.`,
-      `\`${access.handler}\` runs on partition 0, where that entry does not exist: what it sees was never true of the node.`,
+      `each partition would hold only some entries of \`${field}\`. On partition 0, \`${access.handler}\` would miss the entries on partition 1.`,
     ],
-    help: `Leave \`${access.handler}\` out of the partitioned component together with \`${field}\`, or let it ask for one entry by its key.`,
+    help: `access one entry of \`${field}\` by its key, or keep \`${field}\` and its handlers in an unpartitioned component.`,
   };
 }
 
-function twoKeysReason(
-  { protocol, role }: Spreading,
-  { access, key, other }: Extract<Blocker, { kind: "two-keys" }>,
-): KeyReason {
-  const handler = findHandler(role, access.handler);
+function explainTwoKeys({ access, key, other }: Extract<Blocker, { kind: "two-keys" }>): Refusal {
   return {
     code: "RVN303",
-    because: `\`${access.handler}\` touches the state of two keys: ${quoteAccess(protocol, access)} is keyed by \`${printIn(handler, key)}\`, ${quoteAccess(protocol, other)} is not.`,
+    summary: `\`${access.handler}\` uses two different keys`,
     span: access.span,
-    related: [{ message: "This is the state of another key.", span: other.span }],
+    label: `this access uses the key ${quoteKey(key)}`,
+    related: [{ message: "this access uses a different key", span: other.span }],
     scenario: [
-      `\`${access.handler}\` touches ${exampleCell(handler, other.cell)} and ${exampleCell(handler, access.cell)}, and runs on the partition of the first.`,
-      `${exampleCell(handler, access.cell)} is kept by another partition: what is changed here, the messages for ${exampleOf(handler, key)} never see.`,
+      `\`${access.handler}\` runs on one partition, but the entry of \`${access.cell.field}\` for ${quoteKey(key)} may live on another. The handler would miss that entry or create a duplicate.`,
     ],
-    help: "Key all of the state that one message touches by one column, or split the message into one for each key.",
+    help: `key all state that \`${access.handler}\` uses by one column, or split it into one message per key.`,
   };
 }
 
-function otherKeyReason({ protocol, role }: Spreading, blocker: Extract<Blocker, { kind: "other-key" }>): KeyReason {
-  const { access, key, route, other } = blocker;
-  const handler = findHandler(role, access.handler);
+function explainOtherKey({ access, key, route, other }: Extract<Blocker, { kind: "other-key" }>): Refusal {
   const { field } = access.cell;
+  const [actual, routed] = [quoteKey(key), quoteKey(route)];
   return {
     code: "RVN304",
-    because: `${quoteAccess(protocol, access)} in \`${access.handler}\` is keyed by \`${printIn(handler, key)}\`, and the messages would be routed by \`${printIn(handler, route)}\`.`,
+    summary: `\`${field}\` is keyed by ${actual}`,
+    route,
     span: access.span,
-    related: other === undefined ? [] : [{ message: `\`${other.handler}\` uses \`${field}\` here.`, span: other.span }],
+    label: `this access uses the key ${actual}, not ${routed}`,
+    related: otherUse(other),
     scenario: [
-      `Two messages for ${exampleCell(handler, access.cell)} have different values of \`${printIn(handler, route)}\`, so they go to two partitions.`,
-      `Each finds a \`${field}\` without what the other did there: what belongs together never meets.`,
+      `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
-    help: `Partition by \`${key.kind === "payload" || key.kind === "sender" ? printKey(key) : printTerm(key)}\`, if every access allows that, or key \`${field}\` by \`${printIn(handler, route)}\`.`,
+    help: `partition by ${actual} if every access uses it, or key \`${field}\` by ${routed}.`,
   };
 }
 
-function timerReason({ protocol }: Spreading, access: StateAccess, other: StateAccess | undefined): KeyReason {
+function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" }>): Refusal {
   const { field } = access.cell;
   return {
     code: "RVN314",
-    because: `\`${access.handler}\` has no message, hence no key, and ${quoteAccess(protocol, access)} ${verbOf(access)} \`${field}\`, which is spread. It runs on the first partition only.`,
+    summary: `\`${access.handler}\` has no message to take a key from`,
     span: access.span,
-    related:
-      other === undefined
-        ? []
-        : [{ message: `\`${other.handler}\` uses \`${field}\` too, on any partition.`, span: other.span }],
+    label: `this ${verbOf(access)} \`${field}\`, whose entries would be on several partitions`,
+    related: otherUse(other),
     scenario: [
-      `\`${access.handler}\` runs on partition 0.`,
-      `What \`${field}\` holds on partition 1 it never sees: there nothing expires, is retried, or gets its first value.`,
+      `\`${access.handler}\` would run only on partition 0, so it would never expire, retry or initialise the entries on other partitions.`,
     ],
-    help: `Leave \`${field}\` and the handlers that use it in a component that is not partitioned.`,
+    help: `keep \`${field}\` and the handlers that use it in an unpartitioned component.`,
   };
 }
 
-type Computed = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
+type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
-function computedReason({ protocol, role }: Spreading, { kind, access, key }: Computed): KeyReason {
+function explainComputed({ role }: PartitioningStep, { kind, access, key, route }: ComputedKey): Refusal {
   const { field } = access.cell;
-  const handler = findHandler(role, access.handler);
-  const expression = quoteAccess(protocol, access);
-  const related: readonly Related[] =
-    handler === undefined ? [] : [{ message: `The message of \`${access.handler}\`.`, span: handler.nameSpan }];
-  const common = { span: access.span, related };
-  const columns = columnsBehind(key);
-  const sources = names(columns.map((column) => printIn(handler, column)));
+  const name = access.handler;
+  const handler = findHandler(role, name);
+  const routedBy = route === undefined ? "a column of this message" : quoteKey(route);
+  const related = handler === undefined ? [] : [{ message: `\`${name}\` would be routed by ${routedBy}`, span: handler.nameSpan }];
+  const common = { route, span: access.span, related };
   switch (kind) {
-    case "derived":
+    case "derived": {
+      const columns = columnsBehind(key).map(quoteKey);
       return {
         ...common,
         code: "RVN306",
-        because: `${expression} in \`${access.handler}\` is keyed by a value that is computed from ${sources}, and not by a column as it arrives.`,
-        scenario: derivedScenario(
-          field,
-          key,
-          columns.map((column) => printIn(handler, column)),
-        ),
-        help: derivedHelp(field, key),
+        summary: `\`${field}\` has a computed key`,
+        label: columns.length === 0 ? "this key is computed" : `this key is computed from ${list(columns)}`,
+        // An injective function has no collisions, so there is no failure to describe.
+        scenario:
+          key.kind === "pure" && key.injective
+            ? []
+            : [
+                `two messages that differ in ${route === undefined ? "their routing key" : routedBy} can compute the same key. They would go to different partitions, and one entry of \`${field}\` would exist twice.`,
+              ],
+        help: helpForDerivedKey(field, key),
       };
+    }
     case "from-state":
       return {
         ...common,
         code: "RVN307",
-        because: `the key of ${expression} in \`${access.handler}\` is read from state${inBrackets(key)}, and the senders, who choose the partition, do not know it.`,
+        summary: `\`${name}\` reads a key of \`${field}\` from state`,
+        label: "this key comes from state, not from the message",
         scenario: [
-          `\`${access.handler}\` is sent to some partition; only there it turns out which entry of \`${field}\` it is about.`,
-          "That entry is kept by another partition.",
+          `the sender chooses the partition before \`${name}\` looks up this key, so the entry of \`${field}\` may live on another partition.`,
         ],
-        help: "Let the message carry the key, and use that. The senders then need it too, and it has to agree with what the state says.",
+        help: "add the key to the message and use that column here; senders must send the value that the state holds.",
       };
     case "per-element":
       return {
         ...common,
         code: "RVN308",
-        because: `${expression} in \`${access.handler}\` touches one entry of \`${field}\` for each element of a list${inBrackets(key)}, and the entries are on several partitions.`,
+        summary: `\`${name}\` uses many entries of \`${field}\``,
+        label: "this key changes with each element of a collection",
         scenario: [
-          `One message names x1 and x2; \`${access.handler}\` runs on the partition of one of them.`,
-          `There the entry of the other does not exist: two such messages can both take the last of what \`${field}\` counts.`,
+          `one message can involve entries on two partitions. \`${name}\` runs on only one of them, so it would miss the other entry or create a duplicate.`,
         ],
-        help: "Send one message for each element, if they need not succeed or fail together; otherwise do not partition.",
+        help: "send one message per element if the updates need not be atomic; otherwise remove `into` from the plan.",
       };
     case "constant":
       return {
         ...common,
         code: "RVN301",
-        because: `${expression} in \`${access.handler}\` ${verbOf(access)} an entry of \`${field}\` that does not depend on the message${inBrackets(key)}: there is one of it for the whole node.`,
+        summary: `all messages share one entry of \`${field}\``,
+        label: "this key does not depend on the message",
         scenario: [
-          `\`${access.handler}\` runs on partition 0 and ${verbOf(access)} the entry there; for another key it runs on partition 1, which has an entry of its own.`,
-          "The two never agree.",
+          `each partition would have its own version of this entry. After a message changes it on partition 0, \`${name}\` on partition 1 would still see the old value.`,
         ],
-        help: `Move the handlers that use it to a component that is not partitioned, or keep it per key.`,
+        help: "key the entry by a column of the message, or keep the handlers that use it in an unpartitioned component.",
       };
     case "unknown":
       return {
         ...common,
         code: "RVN315",
-        because: `the key of ${expression} in \`${access.handler}\` is not understood.`,
-        scenario: [`It may name any entry of \`${field}\`, also one that another partition keeps.`],
-        help: "Take the key from the message as it stands.",
+        summary: `Riven cannot analyse a key of \`${field}\``,
+        label: "Riven cannot determine where this key comes from",
+        scenario: [`the key may name any entry of \`${field}\`, including one on another partition.`],
+        help: "use a column of the message directly as the key.",
       };
   }
 }
 
-/** A key as people would write it, where that says more than it hides. */
-function inBrackets(key: Term): string {
-  const text = printTerm(key);
-  return text.length > 40 || text.includes("mix(") ? "" : ` (\`${text}\`)`;
-}
-
-/** What senders can compute too may be what is routed by. */
-function derivedHelp(field: string, key: Term): string {
-  const hidden = isKeyTerm(key) ? [...new Set(unexportedIn(key).map(({ name }) => name))] : [];
-  if (isKeyTerm(key) && hidden.length > 0) {
-    return `Export ${names(hidden)}: then senders can compute \`${printKey(key)}\`, and it may be partitioned by that. Or let the message carry the key as a column of its own.`;
-  }
-  const mend = `Let the message carry the key as a column of its own and key \`${field}\` by that, or use nested maps.`;
-  return isKeyTerm(key) && isPrintable(key)
-    ? `Partition by \`${printKey(key)}\`, which senders can compute, if every access allows that. Or let the message carry the key as a column of its own.`
-    : `${mend} What an exported function computes from the columns may be routed by too, since senders can compute it.`;
-}
-
-function derivedScenario(field: string, key: Term, columns: readonly string[]): readonly string[] {
-  // What is injective gives every column a key of its own: nothing would go wrong, it is only not decided here.
-  if (key.kind === "pure" && key.injective) return [];
-  const collision =
-    columns.length > 1
-      ? `Two messages differ in ${names(columns, "or")} and give one key: "a" and "bc" joined are "ab" and "c" joined.`
-      : `Two messages differ in ${names(columns)}, and what is computed from them is one key.`;
-  return [collision, `They are routed to two partitions, so one entry of \`${field}\` exists twice.`];
-}
-
-function wantedBy(blocker: Blocker): string | undefined {
-  switch (blocker.kind) {
-    case "column":
-      return isForwarded(blocker.key) ? undefined : printKey(blocker.key);
-    case "out-of-scope":
-      return printKey(blocker.key);
-    case "other-key":
-    case "composite":
-    case "other-function":
-    case "two-forms":
-    case "unreliable":
-    case "owner-unknown":
-      return printKey(blocker.route);
-    case "derived":
-    case "from-state":
-    case "per-element":
-    case "constant":
-    case "unknown":
-      return blocker.route === undefined ? undefined : printKey(blocker.route);
-    case "timer":
-    case "keyless":
-    case "whole":
-    case "two-keys":
-    case "recovery":
-      return undefined;
-  }
+/** Suggests routing by the computed key itself where senders can evaluate it. */
+function helpForDerivedKey(field: string, key: Term): string {
+  const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
+  if (!isKeyTerm(key)) return `${asColumn}, or compute the key in an exported function and partition by that function.`;
+  const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
+  if (unexported.length > 0) return `export ${names(unexported)} and partition by ${quoteKey(key)}, or ${asColumn}.`;
+  return isPrintable(key) ? `partition by ${quoteKey(key)} if every access uses it, or ${asColumn}.` : `${asColumn}.`;
 }

@@ -1,73 +1,62 @@
-/** Per-sender order across partitions: kept only when one partition receives, or sends, all of it. */
-import { printKey, type KeyTerm } from "../../../analysis/keys/keyTerms.ts";
+/** Per-sender order survives partitioning only if a single partition sends, or receives, all ordered messages of a sender. */
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
-import { quote } from "../../../analysis/quote.ts";
-import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { KeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { list } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
-import type { Spreading } from "../../rule.ts";
+import type { PartitioningStep } from "../../rule.ts";
 import { askedFor } from "../../wording.ts";
+import { quoteKey, refuse, type Refusal } from "./refusal.ts";
 
-export function refusePartitionedFifo(
-  step: Spreading,
-  keys: { readonly [name: string]: readonly KeyTerm[] },
-): readonly Diagnostic[] {
+type Keys = { readonly [name: string]: readonly KeyTerm[] };
+
+export function refusePartitionedFifo(step: PartitioningStep, keys: Keys): readonly Diagnostic[] {
   return [...refuseReceivers(step, keys), ...refuseSenders(step)];
 }
 
-function refuseReceivers(
-  step: Spreading,
-  keys: { readonly [name: string]: readonly KeyTerm[] },
-): readonly Diagnostic[] {
+function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnostic[] {
   const ordered = step.handlers.flatMap((name) => {
     const handler = findHandler(step.role, name);
     return handler !== undefined && isFifo(handler) ? [{ name, handler, key: keys[name] ?? [] }] : [];
   });
-  // One partition takes all of them, or each sender has its own.
+  // Without keys, the first partition receives every ordered message.
   if (ordered.every(({ key }) => key.length === 0)) return [];
   return ordered.flatMap(({ name, handler, key }) => {
     if (key.length === 1 && key[0]?.kind === "sender") return [];
-    const asked = key.length === 0 ? "another key than its sender" : `\`${key.map(printKey).join(", ")}\``;
-    return [
-      createDiagnostic(
-        "RVN312",
-        `\`${name}\` is \`@Fifo\`, so it sees the messages of one sender in the order in which it sent them; routed by ${asked}, ` +
-          `these messages go to several partitions of \`${step.component}\` and overtake each other.`,
-        handler.nameSpan,
-        {
-          related: askedFor(step.by?.span ?? step.request, "the partitions"),
-          scenario: [
-            `A sender calls \`${name}\` twice; the two messages have different keys.`,
-            "The second is handled, on its partition, before the first, which one node would never do.",
-          ],
-          help: "Partition by `from.id`, which keeps each sender on one partition, or drop `@Fifo` where the order does not matter.",
-        },
-      ),
-    ];
+    return refuse(step, {
+      code: "RVN312",
+      summary: `\`${name}\` would lose its \`@Fifo\` order`,
+      span: handler.nameSpan,
+      label:
+        key.length === 0
+          ? "this handler would not be routed by its sender"
+          : `this handler would be routed by ${list(key.map(quoteKey))}, not by its sender alone`,
+      scenario: [
+        "two ordered messages from one sender could go to different partitions, and the second could be handled before the first.",
+      ],
+      help: "partition by `from.id`, which keeps each sender on one partition, or remove `@Fifo` if the order does not matter.",
+    });
   });
 }
 
-/** Handlers that send to a `@Fifo` handler; forwards never do. */
-function refuseSenders(step: Spreading): readonly Diagnostic[] {
+/** Checks handlers only: a forward never sends to a `@Fifo` handler. */
+function refuseSenders(step: PartitioningStep): readonly Diagnostic[] {
   const sends = step.handlers.flatMap((handler) => orderedSends(step.protocol, step.role, handler));
-  return sends.map(({ handler, span, message, target }) =>
-    createDiagnostic(
-      "RVN313",
-      `\`${step.component}\` cannot be partitioned: ${quote(step.protocol, span, message)} in \`${handler}\` sends to ` +
-        `\`${target.role}.${target.name}\`, which is \`@Fifo\`, and what the partitions of one node send overtakes each other.`,
-      span,
-      {
-        related: [
-          { message: `\`${target.name}\` relies on per-sender order.`, span: target.nameSpan },
-          ...askedFor(step.request, "the partitions"),
-        ],
-        scenario: [
-          `\`${handler}\` runs on partition 0, then on partition 1, and both send \`${message}\`.`,
-          `\`${target.role}\` receives the second first: a gap that one node would not have left.`,
-        ],
-        help: `Leave \`${handler}\` in a component that is not partitioned, or make \`${target.name}\` independent of the order.`,
-      },
-    ),
-  );
+  return sends.map(({ handler, span, target }) => {
+    const related = [{ message: `\`${target.role}.${target.name}\` relies on per-sender order`, span: target.nameSpan }];
+    return refuse(step, { ...explainOrderedSend(handler), span, related }, askedFor(step.request, "the partitioning"));
+  });
+}
+
+export function explainOrderedSend(handler: string): Omit<Refusal, "span"> {
+  return {
+    code: "RVN313",
+    summary: `\`${handler}\` sends to a \`@Fifo\` handler`,
+    label: "sends from different partitions are not ordered",
+    scenario: [
+      `\`${handler}\` could send from partition 0 and then from partition 1, and the receiver could get the second message first.`,
+    ],
+    help: `keep \`${handler}\` in an unpartitioned component, or make the receiver tolerate reordering and remove its \`@Fifo\`.`,
+  };
 }

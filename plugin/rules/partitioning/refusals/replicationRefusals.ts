@@ -1,294 +1,268 @@
-/** Why a part of the state cannot have a copy on every partition, in words. */
-import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
-import type { Division } from "../../../analysis/replication/divideState.ts";
-import type { ReplicationBlocker } from "../../../analysis/replication/replicatedHandler.ts";
+/** Refusals of partial partitioning: handlers that every partition would have to run, and cannot. */
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
-import { names, quote } from "../../../analysis/quote.ts";
-import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Code } from "../../../diagnostics/catalog.ts";
-import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
-import { printEffect } from "../../../model/effect.ts";
+import type { Division } from "../../../analysis/replication/divideState.ts";
+import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
+import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
+import { names } from "../../../analysis/quote.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
-import type { Span } from "../../../model/span.ts";
+import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
-import type { Spreading } from "../../rule.ts";
 import { refuseOpaquePartitioning } from "./keyRefusals.ts";
-import { askedFor, quoteAccess, verbOf } from "../../wording.ts";
+import { explainOrderedSend } from "./partitionedFifo.ts";
+import { explainRecovery } from "./recoveryRefusals.ts";
+import { refuse, type Refusal } from "./refusal.ts";
 
-interface Reason {
-  readonly code: Code;
-  /** Completes "`main` cannot be partitioned: ". */
-  readonly because: string;
-  readonly related?: readonly Related[];
-  readonly scenario: readonly string[];
-  readonly help: string;
-}
-
-export function refuseReplication(step: Spreading, division: Division, blocker: ReplicationBlocker): Diagnostic {
+export function refuseReplication(step: PartitioningStep, division: Division, blocker: ReplicationBlocker): Diagnostic {
   const { reason, span, handler } = blocker;
   if (reason.kind === "opaque") return refuseOpaquePartitioning(step, { why: reason.why, span, handler });
-  return refuse(step, span, reasonOf(step, division, handler, reason));
+  return refuse(step, { ...explainReplication(step, division, handler, reason), span });
 }
 
-function refuse(step: Spreading, span: Span, { code, because, related = [], scenario, help }: Reason): Diagnostic {
-  return createDiagnostic(code, `\`${step.component}\` cannot be partitioned: ${because}`, span, {
-    related: [...related, ...askedFor(step.by?.span ?? step.request, "the partitions")],
-    scenario,
-    help,
-  });
+export function refuseDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Diagnostic {
+  return refuse(step, { ...explainDivision(step, division, blocker), span: blocker.span });
 }
 
-type Understood = Exclude<ReplicationBlocker["reason"], { readonly kind: "opaque" }>;
-
-function reasonOf(step: Spreading, division: Division, handler: string, reason: Understood): Reason {
-  const everywhere = `\`${handler}\` ${whyEverywhere(step, division, handler)}, so every partition runs it`;
-  const { protocol } = step;
+function explainReplication(
+  step: PartitioningStep,
+  division: Division,
+  handler: string,
+  reason: Exclude<ReplicationProblem, { readonly kind: "opaque" }>,
+): Omit<Refusal, "span"> {
+  const everywhere = whyEverywhere(step, division, handler);
   switch (reason.kind) {
     case "keyed": {
-      const copy = reason.write?.cell.field ?? "";
-      const entry = quoteAccess(protocol, reason.access);
+      const replica = reason.write === undefined ? "shared state" : `\`${reason.write.cell.field}\``;
+      const writers = division.replicated.map(({ name }) => name).filter((name) => name !== handler);
       return {
         code: "RVN330",
-        because:
-          `\`${copy}\` would be a copy on every partition, and \`${handler}\` changes it whenever it comes to ${entry}, which is on one: ` +
-          "every such message would run on all partitions, and nothing would be spread.",
+        summary: `\`${handler}\` uses one key but also writes ${replica}`,
+        label: `this access ties \`${handler}\` to one partition`,
         related:
           reason.write === undefined
             ? []
-            : [{ message: `This changes \`${copy}\`, of which the node has one.`, span: reason.write.span }],
+            : [{ message: `this writes ${replica}, which every partition replicates`, span: reason.write.span }],
         scenario: [
-          `\`${handler}\` runs on partition 0 and changes \`${copy}\` there; partition 1 does not hear of it.`,
-          `\`${handler}\` runs on partition 1, for another key, and still finds the old \`${copy}\`: one node would have found the new one.`,
+          `if \`${handler}\` changed ${replica} on its own partition only, the others would keep the old value. Running it on all partitions would defeat the partitioning.`,
         ],
-        help:
-          `Change \`${copy}\` only in handlers that touch no single entry (${names(division.replicated.filter(({ name }) => name !== handler).map(({ name }) => name))}), and only compare with it in \`${handler}\`: ` +
-          `what is below is ignored, and where it could be above, answer with a rejection instead of changing \`${copy}\`.`,
+        help: `write ${replica} only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
       };
     }
     case "replica-from-entries": {
-      const copy = reason.effect.kind === "write" ? reason.effect.cell.field : "";
+      const replica = reason.effect.kind === "write" ? `\`${reason.effect.cell.field}\`` : "this state";
       return {
         code: "RVN331",
-        because: `${everywhere}, and ${quote(protocol, reason.effect.span, printEffect(reason.effect))} makes \`${copy}\` depend on entries, of which each partition has its own.`,
-        scenario: [
-          `\`${handler}\` runs on partition 0, and on partition 1; each looks at its own entries.`,
-          `\`${copy}\` has two values from then on.`,
-        ],
-        help: `Compute \`${copy}\` from the message, or from other state without keys.`,
+        summary: `the replicas of ${replica} would diverge`,
+        label: "this write depends on partitioned entries",
+        scenario: [everywhere, `each partition has different entries, so each would compute a different ${replica}.`],
+        help: `compute ${replica} only from the message and from other state without keys.`,
       };
     }
     case "not-a-union": {
-      const column =
-        reason.column === undefined || reason.column.length === 0 ? "the payload" : `\`${reason.column.join(".")}\``;
+      const { effect, column: path = [] } = reason;
+      const column = path.length === 0 ? "the payload" : `\`${path.join(".")}\``;
       return {
         code: "RVN332",
-        because: `${everywhere}, and ${column} of ${quote(protocol, reason.effect.span, reason.effect.message)} is no list of entries that could be put together from those of the partitions.`,
+        summary: `\`${effect.message}\` aggregates entries of all partitions`,
+        label: `${column} is not a plain collection of entries`,
         scenario: [
-          `\`${handler}\` runs on partition 0 and on partition 1; each has a part of the entries.`,
-          `What they know of ${column} does not add up to what one node would have sent as \`${reason.effect.message}\`.`,
+          everywhere,
+          `each partition would compute ${column} from its own entries, and Riven can merge such results only by taking their union.`,
         ],
-        help: `Send the entries themselves, one element for each (\`[...entries.values()]\`, a map, a record), and let \`${reason.effect.roles.join("` or `")}\` compute the rest.`,
+        help: `send the entries themselves, such as \`[...entries.values()]\`, and let ${names(effect.roles, "or")} compute the result.`,
       };
     }
-    case "sent-by-entries":
+    case "sent-by-entries": {
+      const { message } = reason.effect;
       return {
         code: "RVN333",
-        because: `${everywhere}, and whether, to whom or what ${quote(protocol, reason.effect.span, reason.effect.message)} sends depends on several entries together, of which each partition has its own.`,
+        summary: `sending \`${message}\` depends on entries of all partitions`,
+        label: "this send depends on several entries at once",
         scenario: [
-          `\`${handler}\` runs on partition 0, where there are such entries, and on partition 1, where there are none.`,
-          `One sends \`${reason.effect.message}\` and the other does not; one node would have decided once.`,
+          everywhere,
+          `each partition would decide from its own entries, so one could send \`${message}\` while another does not. The original node decides once.`,
         ],
-        help: `Send \`${reason.effect.message}\` whatever the entries are, or one for each entry in a loop over all.`,
+        help: `send \`${message}\` regardless of the entries, or send one message per entry from a loop over all entries.`,
       };
+    }
     case "other-entry":
       return {
         code: "RVN334",
-        because: `${everywhere}, each for its own entries, and ${quote(protocol, reason.effect.span, printEffect(reason.effect))} is not about the entry of one turn of a loop over them.`,
-        scenario: [
-          `\`${handler}\` runs on partition 0, which changes an entry that belongs to partition 1.`,
-          "Partition 1 keeps what it had; partition 0 has an entry that nobody asks for.",
-        ],
-        help: `In \`${handler}\`, loop over all entries, and change in each turn only what is kept under its own key.`,
+        summary: `\`${handler}\` does not update each entry independently`,
+        label: "this involves more than the current entry of a loop",
+        scenario: [everywhere, "this write could change, or depend on, an entry that lives on another partition."],
+        help: `make \`${handler}\` loop over all entries without exiting early, and use only the current entry in each iteration.`,
       };
     case "throws":
       return {
         code: "RVN337",
-        because: `${everywhere}, and this may throw on one of them and not on another (${reason.site.why}).`,
+        summary: `\`${handler}\` may throw on only some partitions`,
+        label: `this may throw: ${reason.site.why}`,
         scenario: [
-          `\`${handler}\` runs on partition 0, where it throws and is undone, and on partition 1, where it does not.`,
-          "The two differ from then on; one node would have done all of it, or nothing.",
+          everywhere,
+          "a partition that throws rolls back while the others commit. The original node applies all of the handler or none of it.",
         ],
-        help: "Throw only for reasons that are in the message or in state without keys, or do not throw.",
+        help: "avoid the exception, or make it depend only on the message and on state without keys.",
       };
     case "journal":
-    case "timer":
-      return onceReason(step, everywhere, handler, quote(protocol, reason.effect.span, printEffect(reason.effect)));
+    case "timer": {
+      const [action, result] =
+        reason.kind === "journal" ? ["appends to a journal", "record would be appended"] : ["uses a shared timer", "timer would be set or cleared"];
+      return {
+        code: "RVN338",
+        summary: `\`${handler}\` ${action} on every partition`,
+        label: "this must happen once, not once per partition",
+        scenario: [everywhere, `the ${result} ${String(step.partitions)} times instead of once.`],
+        help: `move this statement to a handler that runs on one partition, or keep \`${handler}\` in an unpartitioned component.`,
+      };
+    }
     case "fifo":
       return {
         code: "RVN312",
-        because: `${everywhere}, in an order that a coordinator decides, and it is \`@Fifo\`: other messages of the same sender do not pass through the coordinator.`,
+        summary: `\`${handler}\` would lose its \`@Fifo\` order`,
+        label: "messages to this handler would pass through a coordinator",
         scenario: [
-          `A sender calls \`${handler}\`, and then another \`@Fifo\` handler of the role.`,
-          `The second is handled while \`${handler}\` still waits for all partitions.`,
+          everywhere,
+          `a later ordered message from the same sender could bypass the coordinator and be handled before \`${handler}\`.`,
         ],
-        help: `Drop \`@Fifo\` where the order does not matter, or leave \`${handler}\` in a component that is not partitioned.`,
+        help: `remove \`@Fifo\` if the order does not matter, or keep \`${handler}\` in an unpartitioned component.`,
       };
-    case "two-ways":
+    case "two-ways": {
+      const { message } = reason.effect;
       return {
         code: "RVN339",
-        because: `${everywhere}, and \`${reason.effect.message}\` is sent by one of them in one place, and by each in another.`,
-        related: [{ message: "The same message is sent here in another way.", span: reason.other.span }],
+        summary: `\`${handler}\` sends \`${message}\` in two incompatible ways`,
+        label: "this send depends on the entries in one way",
+        related: [{ message: "this send depends on them in another way, or not at all", span: reason.other.span }],
         scenario: [
-          `\`${handler}\` sends \`${reason.effect.message}\`: once for the node, or once for each partition.`,
-          "By its name alone nobody can tell a whole message from a part of one.",
+          everywhere,
+          `Riven decides per message name whether one partition sends it, each sends its own, or all send fragments to be merged. Any choice would duplicate or lose some \`${message}\` messages.`,
         ],
-        help: `Give one of the two another name than \`${reason.effect.message}\`.`,
+        help: "give the two messages different names.",
       };
+    }
   }
 }
 
-function whyEverywhere({ role }: Spreading, { replicas: copies }: Division, name: string): string {
+/** Returns the note that says why every partition must run a handler. */
+function whyEverywhere({ role }: PartitioningStep, division: Division, name: string): string {
   const handler = findHandler(role, name);
-  const written =
-    handler === undefined ? [] : inferFootprint(role, handler).accesses.filter(({ write }) => write !== undefined);
-  const changed = [...new Set(written.map(({ cell }) => cell.field))].filter((field) => copies.has(field));
-  return changed.length === 0
-    ? "concerns all entries"
-    : `changes ${names(changed)}, of which every partition has a copy`;
+  const accesses = handler === undefined ? [] : inferFootprint(role, handler).accesses;
+  const written = accesses.filter(({ cell, write }) => write !== undefined && division.replicas.has(cell.field));
+  const fields = [...new Set(written.map(({ cell }) => cell.field))];
+  const why =
+    fields.length === 0 ? "uses a whole collection" : `writes ${names(fields)}, which every partition replicates`;
+  return `\`${name}\` must run on all partitions because it ${why}.`;
 }
 
-function onceReason(step: Spreading, everywhere: string, handler: string, what: string): Reason {
-  return {
-    code: "RVN338",
-    because: `${everywhere}, and ${what} happens once on one node.`,
-    scenario: [`\`${handler}\` runs on all ${String(step.partitions)} partitions, and ${what} happens as often.`],
-    help: `Do it in a handler that runs on one partition, or leave \`${handler}\` in a component that is not partitioned.`,
-  };
-}
-
-export function refuseDivision(step: Spreading, division: Division, blocker: DivisionBlocker): Diagnostic {
-  return refuse(step, blocker.span, divisionReason(step, division, blocker));
-}
-
-function divisionReason(step: Spreading, division: Division, blocker: DivisionBlocker): Reason {
-  const { protocol } = step;
-  const together = names(division.replicated.map(({ name }) => name));
+function explainDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Omit<Refusal, "span"> {
+  const replicated = names(division.replicated.map(({ name }) => name));
   switch (blocker.kind) {
     case "mixed-durability":
       return {
         code: "RVN336",
-        because: `${together} would run on all partitions, and again on those that have not made it durable when the node comes back; \`${blocker.durable}\` survives a crash, and \`${blocker.volatile}\` does not.`,
+        summary: "it mixes durable and volatile state",
+        label: `\`${blocker.volatile}\` is volatile, but \`${blocker.durable}\` is durable`,
         scenario: [
-          `${together} runs on partition 0, and the node crashes before partition 1 has run it.`,
-          `The node comes back and partition 1 runs it, without the \`${blocker.volatile}\` that it would have found.`,
+          `${replicated} must run on all partitions. If the node crashes midway, the remaining partitions catch up after the restart, when \`${blocker.volatile}\` is already lost.`,
         ],
-        help: `Make \`${blocker.volatile}\` \`@Durable()\` as well, or move it and its handlers to a component of their own.`,
+        help: `mark \`${blocker.volatile}\` as \`@Durable()\`, or move it and its handlers to a separate component.`,
       };
-    case "deeper-key":
+    case "deeper-key": {
+      const { handler, cell } = blocker.access;
       return {
         code: "RVN334",
-        because: `\`${blocker.access.handler}\` concerns all of \`${blocker.access.cell.field}\` (${quoteAccess(protocol, blocker.access)} ${verbOf(blocker.access)} it), whose entries are not spread by their first key.`,
+        summary: `\`${cell.field}\` is not partitioned by its outer key`,
+        label: `\`${handler}\` uses whole entries of \`${cell.field}\` here`,
         scenario: [
-          `An entry of \`${blocker.access.cell.field}\` has parts on partition 0 and on partition 1.`,
-          `\`${blocker.access.handler}\` goes through it on both, and each takes its part for the whole.`,
+          `one entry of \`${cell.field}\` would be split across partitions, and \`${handler}\` would treat each piece as the whole entry.`,
         ],
-        help: `Keep \`${blocker.access.cell.field}\` under the routing key first, or have \`${blocker.access.handler}\` do without all of it.`,
+        help: `make the routing key the outer key of \`${cell.field}\`, or stop using the whole collection in \`${handler}\`.`,
       };
-    case "two-ways":
+    }
+    case "two-ways": {
+      const { handler, cell } = blocker.access;
       return {
         code: "RVN334",
-        because: `\`${blocker.access.handler}\` uses \`${blocker.access.cell.field}\` and \`${blocker.other}\` together, and the two are spread by different functions of their keys.`,
+        summary: `\`${cell.field}\` and \`${blocker.other}\` are partitioned differently`,
+        label: `\`${handler}\` uses \`${cell.field}\` together with \`${blocker.other}\``,
         scenario: [
-          `An entry of \`${blocker.other}\` is on partition 0, and that of \`${blocker.access.cell.field}\` under the same key on partition 1.`,
-          `\`${blocker.access.handler}\` does not find one when it has the other.`,
+          `the entries of \`${cell.field}\` and \`${blocker.other}\` for one key could live on different partitions, so \`${handler}\` would find one without the other.`,
         ],
-        help: "Keep both under the same key.",
+        help: `key \`${cell.field}\` and \`${blocker.other}\` in the same way.`,
       };
+    }
     case "initial-entries":
       return {
         code: "RVN340",
-        because: `\`${blocker.field}\` does not start empty, and ${together} ${division.replicated.length === 1 ? "goes" : "go"} through all of it on every partition.`,
+        summary: `\`${blocker.field}\` does not start empty`,
+        label: "every partition would start with these entries",
         scenario: [
-          `Every partition starts with the same entries of \`${blocker.field}\`.`,
-          `${together} finds each of them as often as there are partitions.`,
+          `${replicated} must run on all partitions, so each initial entry of \`${blocker.field}\` would be processed once per partition instead of once.`,
         ],
-        help: `Start with an empty \`${blocker.field}\`, and let messages put the entries there.`,
+        help: `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`,
       };
-    case "recovery":
-      return {
-        code: "RVN318",
-        because: `\`${blocker.handler.name}\` runs on every partition when the node comes back, each for its own entries, and ${quote(protocol, blocker.effect.span, printEffect(blocker.effect))} belongs to no entry.`,
-        scenario: [
-          `The node comes back: \`${blocker.handler.name}\` runs on partition 0, and on partition 1.`,
-          "What one node would have done once is done twice.",
-        ],
-        help: `In \`${blocker.handler.name}\`, loop over the entries, and in each turn use only its own.`,
-      };
-    case "forwards":
+    case "recovery": {
+      const { handler, effect, span } = blocker;
+      const refusal = explainRecovery({ kind: "recovery", handler: handler.name, span, reason: { kind: "outside-loop", effect } });
+      return { ...refusal, label: "this does not belong to a single partitioned entry" };
+    }
+    case "forwards": {
+      const { name } = blocker.handler;
       return {
         code: "RVN338",
-        because: `\`${blocker.handler.name}\` ${whyEverywhere(step, division, blocker.handler.name)}, so every partition would run it, and a piece of its work is in another component, which would hear of it from each.`,
+        summary: `\`${name}\` is split across components`,
+        label: "the plan runs some of this handler in another component",
         scenario: [
-          `\`${blocker.handler.name}\` runs on all ${String(step.partitions)} partitions, and what it forwards arrives as often.`,
+          whyEverywhere(step, division, name),
+          `each forward between its fragments would happen ${String(step.partitions)} times instead of once.`,
         ],
-        help: `Move all of \`${blocker.handler.name}\`, or none of it.`,
+        help: `change \`moves\` so that all of \`${name}\` runs in one component.`,
       };
-    case "one-shot":
+    }
+    case "one-shot": {
+      const { name } = blocker.handler;
       return {
         code: "RVN338",
-        because: `\`${blocker.handler.name}\` changes what every partition would have a copy of, and its timer fires on one of them.`,
-        scenario: [
-          `The timer of \`${blocker.handler.name}\` fires on partition 0; the copies of the others stay as they are.`,
-        ],
-        help: `Do it in an \`@Every\` handler, or leave \`${blocker.handler.name}\` in a component that is not partitioned.`,
+        summary: `the timer handler \`${name}\` writes replicated state`,
+        label: "a one-shot timer fires on one partition only",
+        scenario: [`\`${name}\` would update the replica on its own partition, and the other replicas would become stale.`],
+        help: `make the change in an \`@Every\` handler, or keep \`${name}\` in an unpartitioned component.`,
       };
-    case "start":
+    }
+    case "start": {
+      const { name } = blocker.handler;
       return {
         code: "RVN338",
-        because: `\`${blocker.handler.name}\` ${whyEverywhere(step, division, blocker.handler.name)}, so every partition would run it, when it hears that the others do; and one node runs it before anything else.`,
+        summary: `the start handler \`${name}\` needs all partitions`,
+        label: "this handler must run before any message",
         scenario: [
-          `A message arrives at partition 1 before it has heard that \`${blocker.handler.name}\` is to run.`,
-          `It is handled without what \`${blocker.handler.name}\` does at the start.`,
+          whyEverywhere(step, division, name),
+          `a partition could handle a message before the coordinator tells it to run \`${name}\`.`,
         ],
-        help: `Begin with these values where the fields are declared, or leave \`${blocker.handler.name}\` in a component that is not partitioned.`,
+        help: `set these values in the field initialisers, or keep \`${name}\` in an unpartitioned component.`,
       };
+    }
     case "ordered-send":
-      return {
-        code: "RVN313",
-        because: `${quote(protocol, blocker.span, blocker.handler.name)} in \`${blocker.handler.name}\` sends to a handler that is \`@Fifo\`, and what the partitions of one node send overtakes each other.`,
-        scenario: [
-          `\`${blocker.handler.name}\` sends from partition 0, and another handler from partition 1.`,
-          "The second arrives first: a gap that one node would not have left.",
-        ],
-        help: `Leave \`${blocker.handler.name}\` in a component that is not partitioned, or make the receiver independent of the order.`,
-      };
+      return explainOrderedSend(blocker.handler.name);
   }
 }
 
-export function refuseSealing(step: Spreading, { send, seal, receiver, seen }: SealBlocker): Diagnostic {
-  const column = seal.column.path.join(".");
-  const message = `${receiver}.${send.effect.message}`;
-  const sentAt: Related = {
-    message: `Each partition sends its part of \`${column}\` here.`,
-    span: send.effect.span,
-  };
-  const where =
-    seen === undefined
-      ? `\`${receiver}\` is outside of the system, where anything may depend on it`
-      : seen.field === undefined
-        ? `\`${seen.handler}\` of \`${receiver}\` depends on it`
-        : `\`${seen.field}\` of \`${receiver}\` takes it over, and \`${seen.handler}\` depends on it`;
-  return refuse(step, seen?.span ?? send.effect.span, {
+export function refuseSealing(step: PartitioningStep, { send, seal, receiver, seen }: SealBlocker): Diagnostic {
+  const column = `\`${seal.column.path.join(".")}\``;
+  const source = seen?.field === undefined ? column : `\`${seen.field}\`, which inherits it from ${column}`;
+  return refuse(step, {
     code: "RVN335",
-    because: `\`${column}\` of \`${message}\` would be put together from the parts of the partitions, which loses its order, and ${where}.`,
-    related: seen === undefined ? [] : [sentAt],
-    scenario: [
-      `\`${send.handler}\` lists entries that were made one after the other, the first on partition 1 and the second on partition 0.`,
-      `\`${receiver}\` finds the second before the first, which no node had ever listed so.`,
-    ],
-    help:
+    summary: `the order of ${column} in \`${send.effect.message}\` would change`,
+    span: seen?.span ?? send.effect.span,
+    label:
       seen === undefined
-        ? `Build \`${column}\` from a list that is sorted by the numeric key of its entries, such as \`.sort((a, b) => a.slot - b.slot)\`.`
-        : `Sort \`${column}\` by the key of its entries where it is sent, or send a map.`,
+        ? `\`${receiver}\` is external, so it can observe the order of ${column}`
+        : `\`${receiver}.${seen.handler}\` depends on the order of ${source}`,
+    related: seen === undefined ? [] : [{ message: `each partition sends its own entries of ${column} here`, span: send.effect.span }],
+    scenario: [
+      `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
+    ],
+    help: `build ${column} from a list that is sorted by the numeric key of its entries, such as \`.sort((a, b) => a.slot - b.slot)\`.`,
   });
 }

@@ -3,7 +3,7 @@ import type { OrderBlocker } from "../../../../../plugin/analysis/monotonicity/o
 import type { SendEffect } from "../../../../../plugin/model/effect.ts";
 import { refuseOrders } from "../../../../../plugin/rules/decoupling/refusals/orderRefusals.ts";
 import { cell, column, handler, role, freshSpan } from "../../../../support/model.ts";
-import { decoupling } from "../../refusals/steps.ts";
+import { decoupling } from "../../steps.ts";
 
 const SENT: SendEffect = {
   kind: "send",

@@ -1,7 +1,7 @@
 /** What is said of state that partitions do not have when they come back. */
 import { recoveryReason } from "../../../../../plugin/rules/partitioning/refusals/recoveryRefusals.ts";
 import { cell, handler, mapField, role, freshSpan } from "../../../../support/model.ts";
-import { spreading } from "../../refusals/steps.ts";
+import { spreading } from "../../steps.ts";
 
 it.each([
   ["not-partitioned", "`epoch` reads `epoch`, which is not spread by the key."],

@@ -8,7 +8,7 @@ import {
   refuseReplication,
 } from "../../../../../plugin/rules/partitioning/refusals/replicationRefusals.ts";
 import { handler, mapField, read, role, freshSpan, write } from "../../../../support/model.ts";
-import { spreading } from "../../refusals/steps.ts";
+import { spreading } from "../../steps.ts";
 
 const span = freshSpan();
 const raise = handler("raise", { writes: [write("epoch")] });

@@ -1,5 +1,5 @@
 /** State that follows in order: an activation arrives there in one piece, unless nobody can come in between. */
-import { applySource, codesOf } from "../../support/protocolInMemory.ts";
+import { applySource, codesOf } from "../../../../support/protocolInMemory.ts";
 
 const READ = "@On() read(m: { id: string }, from: Ref<Client>): void { from.listed({ ids: [...this.book] }); }";
 const OPEN = '@OnStart() open(): void { this.book.push("opened"); }';

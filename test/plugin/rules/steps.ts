@@ -1,17 +1,17 @@
 /** Steps that ask for nothing, for tests of what is said about them. */
-import type { Role } from "../../../../plugin/model/protocol.ts";
-import type { Decoupling, Spreading } from "../../../../plugin/rules/rule.ts";
-import { protocolOf } from "../../../support/model.ts";
+import type { Role } from "../../../plugin/model/protocol.ts";
+import type { DecouplingStep, PartitioningStep } from "../../../plugin/rules/rule.ts";
+import { protocolOf } from "../../support/model.ts";
 
 /** Code of a role goes to `office`. */
-export function decoupling(role: Role): Decoupling {
+export function decoupling(role: Role): DecouplingStep {
   return {
     protocol: protocolOf(role),
     role,
     component: "office",
     handlers: [],
     left: [],
-    parts: [],
+    fragments: [],
     returned: [],
     owned: [],
     hold: undefined,
@@ -20,7 +20,7 @@ export function decoupling(role: Role): Decoupling {
 }
 
 /** All of a role is spread over two instances. */
-export function spreading(role: Role): Spreading {
+export function spreading(role: Role): PartitioningStep {
   return {
     protocol: protocolOf(role),
     role,

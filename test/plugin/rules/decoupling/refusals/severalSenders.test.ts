@@ -1,14 +1,14 @@
 /** Who has no order among themselves, and where. */
-import { refuseTwoSequences } from "../../../../../plugin/rules/decoupling/refusals/sequenceRefusals.ts";
+import { refuseTwoSequences } from "../../../../../plugin/rules/decoupling/refusals/severalSenders.ts";
 import type { SplitSlice } from "../../../../../plugin/rules/split.ts";
 import { region, role } from "../../../../support/model.ts";
-import { decoupling } from "../../refusals/steps.ts";
+import { decoupling } from "../../steps.ts";
 
 const cutOf = (handler: string): SplitSlice => ({
   name: `${handler}Book`,
   handler,
   slice: { region: region("statement", [0]), whole: false, effects: [0], live: [], references: [], hoisted: [] },
-  part: { handler, request: undefined, effects: [0], field: "book" },
+  fragment: { handler, request: undefined, effects: [0], field: "book" },
   whole: false,
 });
 

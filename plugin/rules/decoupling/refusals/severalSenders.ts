@@ -1,0 +1,31 @@
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { names } from "../../../analysis/quote.ts";
+import type { DecouplingStep, OtherComponent } from "../../rule.ts";
+import type { Split } from "../../split.ts";
+import { askedFor, headline } from "../../wording.ts";
+
+/** Refuses ordered forwards that do not all come from one component, because only a single sender defines an order. */
+export function refuseTwoSequences(step: DecouplingStep, split: Split, from: readonly OtherComponent[]): readonly Diagnostic[] {
+  const [slice] = split.slices;
+  const senders = from.length === 0 ? "no other component" : names(from.map(({ name }) => name));
+  const handlers = names([...new Set(split.slices.map(({ handler }) => handler))]);
+  return [
+    createDiagnostic(
+      "RVN227",
+      headline(
+        `\`${step.component}\` needs its forwards in one order, but they come from ${senders}`,
+        `\`${step.component}\` needs a single upstream component`,
+      ),
+      slice?.slice.region.span ?? step.role.nameSpan,
+      {
+        label: `this is forwarded to \`${step.component}\``,
+        related: askedFor(slice?.fragment.request, `\`${step.component}\``),
+        scenario: [
+          `forwards from different components can overtake each other, so \`${step.component}\` could apply ${handlers} in the wrong order.`,
+        ],
+        help: `keep ${handlers} in one component.`,
+      },
+    ),
+  ];
+}

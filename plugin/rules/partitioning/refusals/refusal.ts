@@ -1,0 +1,40 @@
+import { printKey } from "../../../analysis/keys/keyTerms.ts";
+import type { Code } from "../../../diagnostics/catalog.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import type { Span } from "../../../model/span.ts";
+import type { Term } from "../../../model/term.ts";
+import type { PartitioningStep } from "../../rule.ts";
+import { askedFor, headline } from "../../wording.ts";
+
+/** The text of one partitioning diagnostic. */
+export interface Refusal {
+  readonly code: Code;
+  /** Completes the headline "cannot partition `main`: ". The headline omits it if it does not fit, so the label and notes must suffice. */
+  readonly summary: string;
+  /** The routing key that was tried, if the refusal depends on it. */
+  readonly route?: Term | undefined;
+  readonly span: Span;
+  readonly label: string;
+  readonly related?: readonly Related[];
+  readonly scenario: readonly string[];
+  readonly help: string;
+}
+
+/** Creates the diagnostic for a refusal. `request` is the part of the plan that the diagnostic points at. */
+export function refuse(
+  step: PartitioningStep,
+  { code, summary, route, span, label, related = [], scenario, help }: Refusal,
+  request: readonly Related[] = askedFor(step.by?.span ?? step.request, "the partitioning"),
+): Diagnostic {
+  const subject = `cannot partition \`${step.component}\``;
+  const byKey = route?.kind === "payload" || route?.kind === "sender" ? `${subject} by ${quoteKey(route)}` : subject;
+  const message = headline(`${byKey}: ${summary}`, `${subject}: ${summary}`, byKey, subject, "cannot partition this component");
+  return createDiagnostic(code, message, span, { label, related: [...related, ...request], scenario, help });
+}
+
+/** Quotes a key as a plan would name it. A template literal brings its own backquotes. */
+export function quoteKey(key: Term): string {
+  const text = printKey(key);
+  return /^`[^`]*`$/.test(text) ? text : `\`${text}\``;
+}

@@ -1,10 +1,10 @@
 /**
- * The order in which all partitions of a component do what all of them have to do: a two-phase commit for each input, as a
- * state machine that knows no network and no storage.
+ * Orders the inputs that all partitions of a component must apply. Each input is one round of two-phase commit. This is
+ * a pure state machine, without network or storage.
  *
- * An input gets the next number, and every partition is asked to vote. A partition that has voted handles nothing but what
- * it is told next; so when all have, all of them stand still, and the input is decided. Partitions hear of numbers, and
- * vote, in order, so inputs are decided in the order of their numbers, although many may be under way.
+ * An input gets the next round number, and every partition is asked to vote. A partition that has voted is frozen until
+ * the coordinator's commit arrives. Once all have voted, all are frozen, and the input is decided. Partitions receive
+ * rounds and vote in order, so inputs are decided in round order although many may be in flight.
  */
 import type { Description } from "../wire/description.ts";
 
@@ -21,22 +21,22 @@ interface Ballot<Input> {
 
 export class Coordinator<Input> {
   readonly #partitions: number;
-  /** The rounds that are not decided, in order. */
+  /** The undecided rounds, in order. */
   readonly #open: Ballot<Input>[] = [];
   #last: number;
 
-  /** @param decided how many rounds were decided in earlier lives */
+  /** @param decided The number of rounds that earlier incarnations decided. */
   constructor(partitions: number, decided = 0) {
     this.#partitions = partitions;
     this.#last = decided;
   }
 
-  /** How many inputs wait for votes. */
+  /** The number of inputs that wait for votes. */
   get underway(): number {
     return this.#open.length;
   }
 
-  /** How many inputs have been decided, in all lives. */
+  /** The number of inputs decided by all incarnations. */
   get decided(): number {
     return this.#last - this.#open.length;
   }
@@ -48,7 +48,7 @@ export class Coordinator<Input> {
     ];
   }
 
-  /** Takes an input, and gives its round, for which all partitions have to be asked to vote. */
+  /** Starts a round for an input, and returns its number. The caller must ask every partition to vote. */
   begin(input: Input): number {
     const round = ++this.#last;
     this.#open.push({ round, input, missing: new Set(Array.from({ length: this.#partitions }, (_, part) => part)) });
@@ -56,10 +56,10 @@ export class Coordinator<Input> {
   }
 
   /**
-   * A partition stands still, and waits for the input of a round. Gives that input when no vote is missing any more: it is
-   * decided, and all partitions have to be told. A vote that comes again changes nothing.
+   * Records a partition's vote, and returns the decision if that vote was the last. The caller must then send the
+   * decision to every partition. Voting is idempotent.
    *
-   * @throws Error when a later round would be decided before an earlier one, or there is no such round.
+   * @throws Error when the round does not exist, or would be decided before an earlier one.
    */
   vote(round: number, partition: number): Decided<Input> | undefined {
     if (round <= this.decided) return undefined;

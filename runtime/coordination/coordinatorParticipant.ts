@@ -1,4 +1,4 @@
-/** A coordinator as the host of its instance runs it: what arrives there, what that forwards, and what is written down. */
+/** Connects a {@link Coordinator} to its host: handles inputs and votes, sends forwards, and logs decisions. */
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
@@ -13,14 +13,14 @@ import { Coordinator, type Decided } from "./coordinator.ts";
 import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
 
-/** A message to a replicated handler, or the firing of a replicated timer, which has a payload of nothing. */
+/** A message to a replicated handler, or the firing of a replicated timer, whose payload is `undefined`. */
 interface Input {
   readonly handler: string;
   readonly from: DeployedNode;
   readonly payload: Uint8Array;
 }
 
-/** As it is written down. */
+/** An input in the form in which the log stores it. */
 export type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array];
 
 export class CoordinatorParticipant implements Participant {
@@ -32,16 +32,16 @@ export class CoordinatorParticipant implements Participant {
   readonly isStopped = false;
   readonly #context: CoordinationContext;
   readonly #partitions: readonly DeployedInstance[];
-  /** The component that it coordinates. */
+  /** The name of the coordinated component. */
   readonly #component: string;
   readonly #written = new WrittenDecisions();
   #coordinator: Coordinator<Input>;
   #decisions: Decisions<Input>;
   #repeats: readonly number[] = [];
-  /** There when no more inputs are taken: hears when nothing is left to do. */
+  /** Set once the coordinator has stopped accepting inputs. */
   #onSettled: (() => void) | undefined;
 
-  /** @param component the one that it coordinates, an index into those of the role */
+  /** @param component The index of the coordinated component within the role. */
   constructor(context: CoordinationContext, component: number) {
     const { role, instance } = context;
     this.#context = context;
@@ -190,13 +190,15 @@ export class CoordinatorParticipant implements Participant {
   }
 }
 
-/** What a partition says. */
 export interface Vote {
   readonly round: number;
   readonly partition: number;
 }
 
-/** The decisions as they are in the log: the inputs by round, and the last round. What is dropped is written with what comes. */
+/**
+ * The coordinator's entries in the write-ahead log: the inputs by round, and the last round. Removals are written with
+ * the next decision, which saves a sync.
+ */
 class WrittenDecisions {
   readonly #inputs = new FieldSlot("#decisions", {});
   readonly #last = new FieldSlot("#round", 0);
@@ -250,7 +252,7 @@ class WrittenDecisions {
     this.#touched.push(String(round));
   }
 
-  /** What the next record is going to say, besides what it holds. */
+  /** Includes the changes that the next record will contain. */
   describe(): Description {
     return [this.last, Object.keys(this.#record), this.#touched, this.#hasNew];
   }

@@ -3,9 +3,9 @@ import { CoordinatorParticipant } from "./coordinatorParticipant.ts";
 import { PartitionParticipant } from "./partitionParticipant.ts";
 
 /**
- * The part that an instance has in coordination; undefined when it has none.
+ * Creates the coordination logic of a coordinator or of a coordinated partition. Returns undefined for other instances.
  *
- * @param component its component, an index into those of the role
+ * @param component The index of the instance's component within the role.
  */
 export function createCoordination(context: CoordinationContext, component: number): Participant | undefined {
   const deployed = context.role.components[component];

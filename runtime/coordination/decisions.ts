@@ -1,18 +1,18 @@
 import type { Description } from "../wire/description.ts";
 
-/** What was decided, until every partition is known to have it on stable storage. Knows no network and no storage. */
+/** Retains each decision until every partition has acknowledged that it is on stable storage. */
 export class Decisions<Input> {
   readonly #inputs: Map<number, Input>;
-  /** By partition: the last round that it is known to have. */
+  /** The last round that each partition has acknowledged. */
   readonly #stable: number[];
 
-  /** @param earlier what was decided in earlier lives, and some partition may not have, by round */
+  /** @param earlier The decisions of earlier incarnations that some partition may lack, by round. */
   constructor(partitions: number, earlier: ReadonlyMap<number, Input> = new Map()) {
     this.#inputs = new Map([...earlier].sort(([a], [b]) => a - b));
     this.#stable = Array.from({ length: partitions }, () => 0);
   }
 
-  /** In the order of their rounds. */
+  /** The retained rounds, in ascending order. */
   get rounds(): readonly number[] {
     return [...this.#inputs.keys()];
   }
@@ -21,7 +21,7 @@ export class Decisions<Input> {
     return this.#inputs.get(round);
   }
 
-  /** @param round a later one than all before */
+  /** @param round Must exceed every earlier round. */
   add(round: number, input: Input): void {
     this.#inputs.set(round, input);
   }
@@ -30,7 +30,9 @@ export class Decisions<Input> {
     return [[...this.#inputs].map(([round, input]) => [round, describeInput(input)]), this.#stable];
   }
 
-  /** A partition has everything up to a round on stable storage. Gives the rounds that need not be kept any more. */
+  /**
+   * Records that a partition has stored every round up to `round`. Drops and returns the rounds that all have stored.
+   */
   acknowledge(partition: number, round: number): readonly number[] {
     if (round <= (this.#stable[partition] ?? 0)) return [];
     this.#stable[partition] = round;

@@ -1,4 +1,4 @@
-/** Where the messages that an instance receives in parts are put together. */
+/** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
 import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { describeMessage, type Description } from "../wire/description.ts";
@@ -9,9 +9,12 @@ import { Fragments } from "./fragments.ts";
 import { mergePayloads } from "./mergePayloads.ts";
 
 export interface FragmentCounters {
-  /** Parts of messages that arrived. */
+  /** The number of fragments received. */
   fragments: number;
-  /** Of these, parts that were given up with a message that never became complete, or did not fit: an omission. */
+  /**
+   * The number of fragments dropped because their message stayed incomplete or could not be merged: an omission
+   * failure.
+   */
   fragmentsDropped: number;
 }
 
@@ -20,7 +23,7 @@ export interface FragmentIntakeOptions {
   readonly role: DeployedRole;
   readonly counters: FragmentCounters;
   readonly onDrop: (line: string) => void;
-  /** Makes of a message one that can be kept for long; the message itself unless said. */
+  /** Copies a message so that it can be retained. @defaultValue the identity function */
   readonly keep?: ((message: Incoming) => Incoming) | undefined;
   readonly limit?: number;
 }
@@ -34,14 +37,14 @@ export class FragmentIntake {
     this.#fragments = new Fragments(options.limit);
   }
 
-  /** The parts that wait for others. */
+  /** The fragments of incomplete messages. */
   get waiting(): readonly Incoming[] {
     return this.#fragments.waiting;
   }
 
   /**
-   * Takes what has arrived. Gives it back when it is a message; the message that it completes, as a new one with
-   * `fragmentsOf`, when it is the last of its parts; otherwise nothing.
+   * Returns an ordinary message unchanged. For a fragment, returns the merged message (with `fragmentsOf`) if the
+   * fragment completes it, and otherwise undefined.
    */
   accept(message: Incoming): Incoming | undefined {
     const { fragment } = message;

@@ -1,15 +1,12 @@
-/**
- * Collects the parts of messages until they are complete, at the instance that receives them. Knows no network, and not
- * what messages look like.
- */
+/** Collects fragments at the receiving instance until their message is complete. It never reads payloads. */
 import type { Description } from "../wire/description.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { Fragment } from "../wire/fragment.ts";
 
-/** How many messages may be incomplete at one instance. One more, and the oldest is dropped: an omission. */
+/** The maximum number of incomplete messages per instance. Beyond it the oldest is dropped: an omission failure. */
 const INCOMPLETE_LIMIT = 4_096;
 
-/** A part of a message: the sending node, what handles it, and which part it is. */
+/** The fields that identify the message to which a fragment belongs. */
 export interface Part {
   readonly handler: string;
   readonly from: LogicalAddress;
@@ -17,29 +14,29 @@ export interface Part {
 }
 
 export interface Collected<M> {
-  /** All parts of a message, in the order of the partitions, when this was the last one. */
+  /** All fragments of a message in partition order, if the added one completed it. */
   readonly whole?: readonly M[];
-  /** Parts that are given up: those of the oldest message, because too many are incomplete, or one that comes after that. */
+  /** The fragments of an evicted message, or a late fragment of such a message. */
   readonly dropped?: readonly M[];
 }
 
 export class Fragments<M extends Part> {
   readonly #limit: number;
-  /** By message, oldest first; by partition. */
+  /** Fragments by message, oldest first, and then by partition. */
   readonly #incomplete = new Map<string, Map<number, M>>();
-  /** The messages that were complete, or given up, last: a part of one of these is a repetition, or too late. */
+  /** The most recently completed or evicted messages. A further fragment of one is a duplicate or is late. */
   readonly #done = new Map<string, "complete" | "given up">();
 
   constructor(limit = INCOMPLETE_LIMIT) {
     this.#limit = limit;
   }
 
-  /** The parts that wait for others, oldest messages first. */
+  /** The fragments of incomplete messages, oldest message first. */
   get waiting(): readonly M[] {
     return [...this.#incomplete.values()].flatMap((parts) => [...parts.values()]);
   }
 
-  /** How many messages are incomplete. */
+  /** The number of incomplete messages. */
   get size(): number {
     return this.#incomplete.size;
   }
@@ -58,7 +55,7 @@ export class Fragments<M extends Part> {
     return this.#incomplete.size > this.#limit ? this.#dropOldest() : {};
   }
 
-  /** What is over is told in no order: it matters only when there are so many that the oldest is forgotten. */
+  /** Sorts the finished messages, because their order matters only when the oldest is forgotten. */
   describe(describeMessage: (message: M) => string): Description {
     return [
       [...this.#incomplete.values()].map((parts) => [...parts.values()].map(describeMessage)),
@@ -85,7 +82,7 @@ export class Fragments<M extends Part> {
   }
 }
 
-/** With the handler that sends it, for every component of a node has rounds of its own. */
+/** Includes the sending handler, because each component of a node numbers its own rounds. */
 function nameOf({ handler, from }: Part, { epoch, round, ordinal, of, by }: Fragment): string {
   return JSON.stringify([from.role, from.id, by, handler, epoch, round, ordinal, of]);
 }

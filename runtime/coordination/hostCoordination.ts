@@ -1,28 +1,28 @@
 /**
- * What a host says of coordination, to whoever runs it. A run, of processes or simulated, goes like this:
+ * The coordination state that a host exposes to its driver, which is the node runtime or the simulator. The driver
+ * must:
  *
- * 1. `host.repeats` first, of coordinators: each is {@link HostCoordination.repeat}ed, an activation that forwards the
- *    commit of a round of an earlier life to all partitions. It belongs to the protocol's activation of that round.
- * 2. Then the start handlers, unless {@link HostCoordination.isStopped}: then when it is so no longer. A coordinator of
- *    durable state has one of the runtime's (`#release …`), which belongs to no activation of the protocol: partitions
- *    start stopped, and wait for it. Timers do not fire while the host is stopped: a repeated one may skip that, a one-shot
- *    one fires later.
- * 3. What arrives goes through `channels.accept`, and what that gives through `deliver`; what `channels.takeWoken` gives
- *    after each of these is delivered before anything else. A stopped host keeps everything else (`channels.stopped`).
+ * 1. Call {@link HostCoordination.repeat} for each of a coordinator's `repeats`. Each call is an activation that
+ *    retransmits the commit of an earlier incarnation's round, and belongs to the protocol's activation of that round.
+ * 2. Run the start handlers once {@link HostCoordination.isStopped} is false. Durable partitions start frozen. Their
+ *    coordinator releases them from the runtime's start handler `#release …`, which belongs to no activation of the
+ *    protocol. Timers do not fire on a frozen host: a periodic timer may skip a tick, and a one-shot timer fires later.
+ * 3. Pass each arrival through `channels.accept`, and the result to `deliver`. After each delivery, deliver the result
+ *    of `channels.takeWoken` before any other message. A frozen host queues its other arrivals in `channels.stopped`.
  *
- * All of prepare, vote and commit are internal forwards of the activation whose message or timer came to the coordinator,
- * and each carries its `round`.
+ * Prepare, vote and commit are internal forwards of the activation whose message or timer reached the coordinator. Each
+ * carries its `round`.
  */
 export interface HostCoordination {
-  /** Whether it handles nothing but what its coordinator says. */
+  /** True while the partition is frozen, and handles only its coordinator's messages. */
   readonly isStopped: boolean;
-  /** Of a coordinator: the rounds of earlier lives that partitions may have to hear of again, in order. */
+  /** The rounds of earlier incarnations that a coordinator must retransmit, in order. */
   readonly repeats: readonly number[];
-  /** Has a coordinator repeat one of {@link repeats}. One activation. */
+  /** Retransmits one of {@link repeats} in an activation of its own. */
   repeat(round: number): void;
   /**
-   * Of a coordinator: how many rounds have been decided, in all lives. When it has grown by an activation, that activation
-   * has decided the round of this number, and written that down if the component has durable state.
+   * The number of rounds that all incarnations of a coordinator have decided. An activation that increments it has
+   * decided the round of that number, and has logged the decision if the component is durable.
    */
   readonly decided: number;
 }

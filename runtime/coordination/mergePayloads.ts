@@ -1,16 +1,14 @@
-/** One payload out of the parts that partitions have sent. */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import type { SealedColumn } from "../routing/routingTable.ts";
 
 /**
- * Puts together what partitions list in some columns; everything else has to be the same in all of them. Arrays are put
- * one after another, in the order of the partitions; Maps, Sets and records are united. All of them are sorted when the
- * column has an order.
+ * Merges the payloads of a sealed message. In each sealed column, arrays are concatenated in partition order, and Maps,
+ * Sets and records are united; the result is sorted if the column has an order. All other columns must be equal.
  *
- * @param parts encoded payloads, at least one, by partition
- * @throws Error when they do not fit together.
+ * @param fragments At least one encoded payload, in partition order.
+ * @throws Error when the payloads are incompatible.
  */
 export function mergePayloads(parts: readonly Uint8Array[], columns: readonly SealedColumn[]): Uint8Array {
   const payloads = parts.map((bytes) => decodePayload(bytes));
@@ -41,7 +39,7 @@ function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unkno
   throw new Error(`The parts of a message do not hold lists of one kind in ${path.join(".")}.`);
 }
 
-/** Without what is listed. */
+/** Encodes a payload with null in place of its sealed columns. */
 function skeletonOf(payload: unknown, columns: readonly SealedColumn[]): Uint8Array {
   const bones = columns.reduce(
     (rest, { path }) => (valueAt(payload, path) === undefined ? rest : withValueAt(rest, path, null)),

@@ -1,4 +1,4 @@
-/** What a host asks of its part in coordination: of a coordinator, or of a partition that has one. */
+/** The interface between a host and the coordination logic of a coordinator or a coordinated partition. */
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
@@ -9,61 +9,60 @@ import type { Fragment } from "../wire/fragment.ts";
 import type { HostCoordination } from "./hostCoordination.ts";
 import type { PartitionGate } from "./partitionGate.ts";
 
-/** What a part in coordination asks of its host. */
+/** The services that a host provides to its {@link Participant}. */
 export interface CoordinationContext {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
-  /** How often the node has lost its volatile state. */
+  /** The number of times that the node has lost its volatile state. */
   readonly incarnation: number;
-  /** The node of an address; undefined when it is not part of the system. */
+  /** Returns undefined for an address outside the system. */
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
-  /** Takes what the running activation forwards. */
+  /** Sends a forward from the running activation. */
   readonly forward: (message: Outgoing) => void;
-  /** Runs an activation. */
+  /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
-  /** An input was decided. */
   readonly onDecided: () => void;
 }
 
-/** What becomes of a message that a handler sends. */
+/** How one partition treats a message that its handler sends. */
 export interface Sending {
-  /** Whether this instance sends it, or another one does. */
+  /** False when another partition sends the message instead. */
   readonly leaves: boolean;
   readonly fragment?: Fragment | undefined;
 }
 
 export interface Participant extends HostCoordination {
-  /** The handlers that are the runtime's. */
+  /** The handlers that the runtime implements. */
   readonly methods: ReadonlyMap<string, Method>;
-  /** Start handlers that come before those of the protocol. */
+  /** Start handlers that run before those of the protocol. */
   readonly startHandlers: readonly string[];
-  /** What is to be written down; nothing when the component forgets everything. */
+  /** The runtime's entries in the log. Empty for a component without durable state. */
   readonly own: readonly OwnState[];
-  /** There when the instance stands still from time to time. */
+  /** Defined for a partition, which freezes during rounds. */
   readonly gate: PartitionGate<Incoming> | undefined;
-  /** Whether messages of the protocol are passed on as they are. */
+  /** True when protocol messages are relayed without being decoded. */
   readonly passesOn: boolean;
 
-  /** What earlier lives have written down is in {@link own}. */
+  /** Resumes from the recovered values in {@link own}. */
   recover(): void;
-  /** Why a message is not for this instance; undefined when it may be. */
+  /** Returns the reason why this instance must not handle a message, if there is one. */
   refusalOf(message: Incoming): string | undefined;
-  /** A message is about to be handled. Gives what is to be run for it. */
+  /** Is called before a message is handled, and returns the method to run. */
   begin(message: Incoming, method: Method): Method;
-  /** A message has been handled, with success or without. */
+  /** Is called after a message was handled, even if the handler failed. */
   end(message: Incoming): void;
-  /** What becomes of a message that the running activation sends. */
+  /** Decides how to treat a message that the running activation sends. */
   sendingOf(role: string, message: string): Sending;
   /**
-   * Takes no more inputs, which are lost then, and calls once: when all partitions have done what is decided, and have
-   * that on stable storage; at once when it is so, or nothing is stored.
+   * Drops all further inputs, and calls `done` once every partition has applied and stored every decision. Without
+   * durable state, it calls `done` immediately.
    */
   settle(done: () => void): void;
-  /** Between activations. */
+  /** Must be called between activations. */
   describe(): Description;
-  /** A forward of this instance has been applied, and what that wrote is on stable storage. */
+  /** Is called when the receiver of a forward has applied it, and its writes are on stable storage. */
   acknowledged(forward: Outgoing): void;
 }
 
-/** Every message leaves from where it is sent, as a whole. */
+/** The sending instance sends the whole message. */
 export const AS_IT_IS: Sending = { leaves: true };

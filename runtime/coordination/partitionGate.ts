@@ -1,31 +1,29 @@
 /**
- * What keeps a partition still between its vote and the message that it has voted for. A state machine that knows no
- * network: what arrives is shown to it, in order, and it says what is to be handled now, and keeps everything else in the
- * order of its arrival.
+ * The barrier that freezes a partition between its vote and the matching commit. This is a pure state machine: it sees
+ * every arrival in order, admits those that may be handled now, and queues the others.
  *
- * A request for the next vote that comes meanwhile is answered at once when nothing waits, so that rounds overlap, and
- * otherwise in its turn: so replicated messages that come without end do not keep others waiting without end.
+ * A frozen partition answers a further prepare immediately if its queue is empty, so that rounds overlap. Otherwise the
+ * prepare joins the queue, so that a stream of replicated messages cannot starve other messages.
  */
 
 import type { Description } from "../wire/description.ts";
 
-/** How many messages may wait at one partition. One more, and the oldest that may be lost is: an omission. */
+/** The maximum queue length. Beyond it the oldest ordinary message is dropped: an omission failure. */
 const STOPPED_LIMIT = 65_536;
 
-/** What something that arrives means to a partition. */
 export type Arrival =
   /** A request to vote. */
   | "prepare"
-  /** From the coordinator, to a partition that stands still: the message of a round, or the end of the wait after a start. */
+  /** A commit from the coordinator, or its release after a start. */
   | "order"
-  /** A forward that is sent again until it is applied: it must not be lost here. */
+  /** A forward, which is delivered at least once and must not be dropped here. */
   | "forward"
-  /** Anything else. */
+  /** Any other message. */
   | "message";
 
 export interface PartitionGateOptions<M> {
   readonly kindOf: (message: M) => Arrival;
-  /** Whether it stands still from the beginning, until {@link PartitionGate.release}. */
+  /** Freezes the partition from the start until {@link PartitionGate.release}. */
   readonly stopped: boolean;
   readonly limit?: number;
 }
@@ -34,7 +32,7 @@ export class PartitionGate<M> {
   readonly #kindOf: (message: M) => Arrival;
   readonly #limit: number;
   #kept: M[] = [];
-  /** Votes that were given, or are about to be, and whose messages have not been applied. */
+  /** The number of admitted prepares whose commits have not been applied. */
   #open = 0;
   #released: boolean;
 
@@ -44,21 +42,21 @@ export class PartitionGate<M> {
     this.#released = !stopped;
   }
 
-  /** Whether nothing is handled but what the coordinator says. */
+  /** True while the partition handles only its coordinator's messages. */
   get isStopped(): boolean {
     return this.#open > 0 || !this.#released;
   }
 
-  /** What waits, in the order of its arrival. */
+  /** The queued messages, in arrival order. */
   get kept(): readonly M[] {
     return this.#kept;
   }
 
   /**
-   * Whether something that arrives is to be handled now. If not it is kept, and `dropped` is what had to go for it, which
-   * is never a forward, for these must not be skipped.
+   * Admits a message for handling now, or queues it. `dropped` is the message that was evicted to make room, which is
+   * never a forward.
    *
-   * @param keep makes of a message one that can be kept for long; the message itself unless said
+   * @param keep Copies a message so that it can be queued.
    */
   admit(
     message: M,
@@ -74,17 +72,17 @@ export class PartitionGate<M> {
     return { now: false, dropped: this.#kept.length > this.#limit ? this.#dropOldest() : undefined };
   }
 
-  /** The message of a round has been handled. */
+  /** Records that the commit of a round was handled. */
   applied(): void {
     if (this.#open > 0) this.#open--;
   }
 
-  /** The coordinator has said all that was decided in earlier lives. */
+  /** Records that the coordinator has retransmitted all decisions of earlier incarnations. */
   release(): void {
     this.#released = true;
   }
 
-  /** Takes what need not wait any longer, in order: up to the next request to vote, and including it. */
+  /** Dequeues the messages that may now be handled, up to and including the next prepare. */
   takeReady(): readonly M[] {
     if (this.isStopped || this.#kept.length === 0) return [];
     const next = this.#kept.findIndex((message) => this.#kindOf(message) === "prepare");

@@ -1,4 +1,4 @@
-/** A partition of a coordinated component, as the host of its instance runs it. */
+/** Connects a partition of a coordinated component to its host. */
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { DeployedComponent, DeployedHandler } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
@@ -13,11 +13,10 @@ import type { Vote } from "./coordinatorParticipant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
 
-/** The replicated activation that is running. */
 interface Running {
   readonly round: number;
   readonly handler: DeployedHandler;
-  /** How many messages it has sent of which this partition sends a part. */
+  /** The number of sealed messages that the activation has sent. */
   parts: number;
 }
 
@@ -33,15 +32,12 @@ export class PartitionParticipant implements Participant {
   readonly decided = 0;
   readonly #context: CoordinationContext;
   readonly #partitions: number;
-  /** The last round that was applied: in the same record as what it wrote. */
+  /** The last applied round. It is logged in the same record as that round's writes. */
   readonly #round = new FieldSlot("#round", 0);
   #writtenRound = 0;
   #running: Running | undefined;
 
-  /**
-   * @param component its own
-   * @param coordinator that of its coordinator, an index into those of the role
-   */
+  /** @param coordinator The index of the coordinator's component within the role. */
   constructor(context: CoordinationContext, component: DeployedComponent, coordinator: number) {
     const { name, durable, partitions } = component;
     const { role, instance } = context;
@@ -73,7 +69,6 @@ export class PartitionParticipant implements Participant {
     return this.gate.isStopped;
   }
 
-  /** Partitions have nothing to repeat. */
   repeat(): void {
     return undefined;
   }
@@ -89,8 +84,8 @@ export class PartitionParticipant implements Participant {
   }
 
   /**
-   * The message of a round is a part of a replicated activation, unless an earlier life has done that already. When it
-   * fails it does so on every partition, and is done: the round counts, and is written down.
+   * Skips a commit that an earlier incarnation has applied. A handler that fails does so on every partition, so its
+   * round still counts as applied, and is logged.
    */
   begin(message: Incoming, method: Method): Method {
     const handler = this.#replicatedHandler(message);
@@ -126,12 +121,11 @@ export class PartitionParticipant implements Participant {
     return [this.gate.describe(describeMessage), this.#last, this.#writtenRound];
   }
 
-  /** It is the coordinator who knows. */
+  /** Returns immediately, because the coordinator tracks the pending rounds. */
   settle(done: () => void): void {
     done();
   }
 
-  /** Partitions hear nothing about what they forward. */
   acknowledged(): void {
     return undefined;
   }
@@ -147,7 +141,7 @@ export class PartitionParticipant implements Participant {
     forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
   }
 
-  /** @throws Error when this partition has applied what its coordinator has never decided. */
+  /** @throws Error when this partition has applied a round that its coordinator never decided. */
   #release({ round }: { readonly round: number }): void {
     if (this.#last > round) {
       throw new Error(

@@ -1,4 +1,4 @@
-/** The directory in which a deployment keeps what has to survive: a log for each instance that stores anything. */
+/** The directory that holds a deployment's write-ahead logs: one for each instance that stores anything. */
 import type { Server } from "node:net";
 import { resolve } from "node:path";
 import type { Deployment } from "../system/deployment.ts";
@@ -15,7 +15,7 @@ import { temporaryDirectory } from "../storage/temporaryDirectory.ts";
 
 export interface DataDirectory {
   readonly path: string;
-  /** What other processes that write here must hold. A temporary directory has no lock. */
+  /** The lock, which every other process that writes here must also hold. A temporary directory has none. */
   readonly lock: Server | undefined;
   /**
    * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the instances
@@ -28,14 +28,15 @@ export interface DataDirectory {
    * @throws Error when one of these instances had a log, and would now start with an empty or a different one.
    */
   requireLogs(instances: readonly InstanceAddress[]): void;
-  /** Lets the next run have the directory; a temporary one is removed. */
+  /** Unlocks the directory, or removes it if it is temporary. */
   release(): void;
 }
 
 /**
- * Takes a directory for a run. Without a path it is a temporary one.
+ * Locks and checks a data directory for a run. Without a path, it creates a temporary one.
  *
- * @throws Error when another run uses it, a log is missing or damaged, or the data does not fit. Nothing is changed then.
+ * @throws Error when another run uses the directory, a log is missing or damaged, or the data does not fit the
+ *   deployment. The data is then unchanged.
  */
 export async function takeDataDirectory(deployment: Deployment, path: string | undefined): Promise<DataDirectory> {
   if (path === undefined) {

@@ -1,7 +1,7 @@
 /**
- * What makes a component survive crashes: its durable fields and journals go to its storage, one record for each
- * activation that changed them, and its messages wait for the records that they depend on. Activations go on while a
- * sync is under way; all that they append meanwhile shares the next one.
+ * Makes a component survive crashes. Each activation that changes durable fields or journals appends one record to the
+ * write-ahead log, and its messages wait until the records that they depend on are stable. Activations continue during
+ * a sync, and their records share the next one (group commit).
  */
 import type { Storage } from "../storage/storage.ts";
 import type { Description, Rank } from "../wire/description.ts";
@@ -14,7 +14,7 @@ import type { Outgoing } from "../wire/message.ts";
 import { OutputGate, type Emit } from "./outputGate.ts";
 import type { OwnState } from "../state/ownState.ts";
 
-/** A snapshot is due when the records since the last one outweigh it this many times, and this many bytes. */
+/** A snapshot is due when the records since the last one exceed both this multiple of its size and `SNAPSHOT_BYTES`. */
 const SNAPSHOT_FACTOR = 2;
 const SNAPSHOT_BYTES = 4 * 1024 * 1024;
 
@@ -24,22 +24,22 @@ export class Durability {
   readonly #storage: Storage;
   readonly #journals: Journals;
   readonly #gate: OutputGate;
-  /** How many records were appended in this life. */
+  /** The number of records that this incarnation has appended. */
   #position = 0;
   #snapshotBytes = 0;
   #bytesSince = 0;
-  /** Of the running activation. */
+  /** The record of the running activation. */
   #record: Uint8Array | undefined;
   #wrote = false;
   #keepsEarlier = false;
-  /** Of the last activation: the record that what it did, or failed at, depends on. */
+  /** The last record that the latest activation depends on, whether it succeeded or failed. */
   #dependsOn = 0;
-  /** What is pending is state as well: what follows from a timer follows from the activation that set it. */
+  /** Pending timers count as state: a timer's activation depends on the activation that set it. */
   readonly #timers = new FieldSlot("timers", undefined);
 
   /**
-   * @param fields the durable fields of the class
-   * @param own what the runtime keeps beside them
+   * @param fields The durable fields of the class.
+   * @param own The runtime's entries in the same log.
    */
   constructor(
     fields: readonly string[],
@@ -54,18 +54,18 @@ export class Durability {
     this.#gate = new OutputGate(emit);
   }
 
-  /** How many activations have messages that are held back. */
+  /** The number of activations whose messages are held back. */
   get held(): number {
     return this.#gate.depth;
   }
 
   /**
-   * Puts what earlier lives left into the fields, and writes it down afresh: the first record of this life, which
-   * everything in it waits for, for what was recovered may not have reached the disk before.
+   * Restores the fields from the log, and writes a snapshot as the first record of this incarnation. Every output waits
+   * for that snapshot, because the recovered records may never have been synced.
    *
-   * @param trim see {@link DurableState.restore}
-   * @returns whether there was an earlier life.
-   * @throws Error when what is stored is damaged, or does not fit the class.
+   * @param trim See {@link DurableState.restore}.
+   * @returns whether an earlier incarnation left any records.
+   * @throws Error when the log is damaged, or does not fit the class.
    */
   recover(trim?: (field: string, initial: unknown) => boolean): boolean {
     const records = this.#storage.recover();
@@ -83,18 +83,18 @@ export class Durability {
     this.#wrote = false;
   }
 
-  /** A one-shot timer has fired, and the activation handles that. */
+  /** Records that the running activation handles a one-shot timer. */
   timerFired(): void {
     this.dependencies.touch(this.#timers);
   }
 
-  /** The running activation sets or clears a one-shot timer. */
+  /** Records that the running activation sets or clears a one-shot timer. */
   timerChanged(): void {
     this.dependencies.touch(this.#timers);
     this.#wrote = true;
   }
 
-  /** The activation has failed: it appended nothing. What the runtime keeps beside the fields may still have changed. */
+  /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
   rollback(): void {
     this.#journals.end();
     this.#dependsOn = Math.max(FIRST, this.dependencies.position);
@@ -102,13 +102,17 @@ export class Durability {
     if (record !== undefined) this.#dependsOn = this.#append(record);
   }
 
-  /** The handler has returned. @throws TypeError when what it left cannot be stored; the activation has to be undone. */
+  /**
+   * Encodes the changes of a handler that has returned.
+   *
+   * @throws TypeError when a value cannot be stored. The caller must then roll the activation back.
+   */
   prepare(): void {
     this.#record = this.state.encodeChanges(this.#journals.end());
     if (this.state.wrote) this.#wrote = true;
   }
 
-  /** The changes of the activation are final. Takes its messages, and lets them go when they may. */
+  /** Appends the prepared record, and releases the activation's messages once their dependencies are stable. */
   commit(messages: readonly Outgoing[], activation: number): void {
     const record = this.#record;
     let position = Math.max(FIRST, this.dependencies.position);
@@ -123,25 +127,26 @@ export class Durability {
   }
 
   /**
-   * Calls once everything that the last activation depends on is on stable storage: when its messages may leave.
+   * Calls `call` once every record that the latest activation depends on is stable.
    *
-   * @param activation the last one
-   * @param about tells the call from others
+   * @param activation The number of the latest activation.
+   * @param about Distinguishes this call from others in a description.
    */
   whenStable(activation: number, call: () => void, about?: Description): void {
     this.#gate.whenDurable(this.#dependsOn, activation, call, about);
   }
 
-  /** The activations that wait. */
+  /** The activations that wait for a sync. */
   get activations(): readonly number[] {
     return this.#gate.activations;
   }
 
   /**
-   * Between activations; without what the log holds. Records are counted from the last one that is stable, for what
-   * depends on earlier ones need not wait. When the next snapshot is due is left out: it writes down what is there.
+   * Describes the state between activations, excluding the log's content. Positions are relative to the last stable
+   * record, because no output waits for an earlier one. The time of the next snapshot is omitted, because a snapshot
+   * changes no value.
    *
-   * @param fields all fields, durable or not
+   * @param fields All fields, durable or not.
    */
   describe(fields: Iterable<FieldSlot>, rank: Rank): Description {
     const distanceOf = (position: number): number => this.#gate.distanceTo(position);
@@ -169,7 +174,7 @@ export class Durability {
     return this.#advance();
   }
 
-  /** Something was appended; asks for the sync that covers it. */
+  /** Counts an appended record, requests a sync for it, and returns its position. */
   #advance(): number {
     const position = ++this.#position;
     this.#storage.sync(() => {
@@ -184,5 +189,5 @@ function hasJournalEntries(bytes: Uint8Array): boolean {
   return record.kind === "changes" && record.journals.length > 0;
 }
 
-/** The snapshot that each life begins with. */
+/** The position of the snapshot with which each incarnation begins. */
 const FIRST = 1;

@@ -1,8 +1,8 @@
 /**
- * The records of a component's log, as payloads. Values stand for themselves, and every container (Map, Set, array,
- * record, bytes) has a number, so that a record names what it changes however deep that is: containers are numbered
- * from 1 in the order in which they are written, a container before its content, and a reader counts along. 0 is the
- * component itself, whose entries are its fields. A snapshot starts the count again. What nobody can change has no number.
+ * The format of a component's log records, which are encoded as payloads. Primitives are written as they are. Every
+ * mutable container (Map, Set, array, record, bytes) has a number, so that a change can name its target at any depth.
+ * Writer and reader both number containers from 1 in the order of writing, a container before its content. Number 0 is
+ * the component, whose entries are its fields. A snapshot restarts the numbering. Immutable values have no number.
  *
  * State may be nested to any depth, and payloads may not. A deeply nested container is therefore written empty, and a
  * `fill` at the end of the same record supplies its content.
@@ -11,7 +11,7 @@ import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, type WritingPlace } from "../wire/codec/payloadEncoder.ts";
 import type { JournalEntry } from "./journals.ts";
 
-/** What a record says of a container: one that has its number already, a new one with its content, or one that never changes. */
+/** The tag of a written container. `known` refers to one by its number, and `unchanging` is an immutable value. */
 export const CONTAINER = {
   known: 0,
   map: 1,
@@ -23,11 +23,10 @@ export const CONTAINER = {
   /** A record without a prototype. */
   dictionary: 7,
   buffer: 8,
-  /** An array with holes: its length, then indexes and elements in turns. */
+  /** An array with holes: its length, then alternating indexes and elements. */
   sparse: 9,
 } as const;
 
-/** What a change does to a container. */
 export const OPERATION = { set: 0, remove: 1, add: 2, elements: 3, bytes: 4, fill: 5 } as const;
 
 /** The number of the component itself. */
@@ -54,7 +53,7 @@ const SNAPSHOT = 0;
 const CHANGES = 1;
 
 /**
- * @param place what the records of a component are known to look like, and learns from this one
+ * @param place Caches the shapes of the component's records, to encode later ones faster.
  * @throws PayloadError when a value is not plain data.
  */
 export function encodeRecord(record: DurableRecord, place?: WritingPlace): Uint8Array {
@@ -69,7 +68,7 @@ export function encodeRecord(record: DurableRecord, place?: WritingPlace): Uint8
   }
 }
 
-/** @throws Error when the bytes are not a record: they were written by something else. */
+/** @throws Error when the bytes are not a record. */
 export function decodeRecord(bytes: Uint8Array): DurableRecord {
   const [kind, first, second] = decodePayload(bytes) as readonly [number, readonly never[], readonly never[]];
   switch (kind) {

@@ -1,4 +1,4 @@
-/** From records back to state. */
+/** Rebuilds durable state from log records. */
 import {
   CONTAINER,
   decodeRecord,
@@ -10,7 +10,7 @@ import {
 } from "./durableRecord.ts";
 import { define } from "../state/trackedRecord.ts";
 
-/** Returns what the durable fields hold after these records. */
+/** Returns the values of the durable fields after these records. */
 export function replayFields(records: readonly Uint8Array[]): Map<string, unknown> {
   const replay = new DurableReplay();
   for (const record of records) replay.apply(decodeRecord(record));
@@ -18,13 +18,13 @@ export function replayFields(records: readonly Uint8Array[]): Map<string, unknow
 }
 
 export class DurableReplay {
-  /** What the durable fields hold after the records so far. */
+  /** The values of the durable fields after the records applied so far. */
   readonly fields = new Map<unknown, unknown>();
-  /** By number. */
+  /** Indexed by container number. */
   readonly #containers: object[] = [this.fields];
   #begun = false;
 
-  /** @throws Error when the record makes no sense after those before it. */
+  /** @throws Error when the record is inconsistent with the earlier ones. */
   apply(record: DurableRecord): void {
     switch (record.kind) {
       case "snapshot":
@@ -96,7 +96,7 @@ export class DurableReplay {
       case CONTAINER.bytes:
         return this.#number(new Uint8Array(content));
       case CONTAINER.unchanging:
-        return content; // frozen, as all that is decoded
+        return content; // the decoder has frozen it
       default:
         throw makesNoSense(`a container of the kind ${String(kind)}`);
     }

@@ -1,4 +1,4 @@
-/** The durable fields of a component as records: what an activation changed, the whole, and back again. */
+/** Encodes a component's durable fields as change records and snapshots, and restores them from those. */
 import { contentOf, isLattice, reviveLattice } from "../../decorators/lattice.ts";
 import { WritingPlace } from "../wire/codec/payloadEncoder.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
@@ -16,8 +16,8 @@ import { TrackedMap } from "../state/trackedMap.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
 
 /**
- * What a log accepts, in encoded bytes. Recovery reads a segment in one piece, which Node limits to 2 GiB, and decodes no
- * text longer than 512 MiB.
+ * The limits of a log, in encoded bytes. Recovery reads a segment in one piece, which Node limits to 2 GiB, and decodes
+ * no text longer than 512 MiB.
  */
 export interface SizeLimits {
   readonly recordBytes: number;
@@ -25,7 +25,9 @@ export interface SizeLimits {
 }
 
 const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 ** 30 };
-/** The depth at which the content of a container moves to a `fill`. Each level takes two of the codec's. */
+/**
+ * The depth at which the content of a container moves to a `fill`. Each level uses two of the codec's nesting levels.
+ */
 const DEEPEST = 32;
 
 export class DurableState {
@@ -41,8 +43,8 @@ export class DurableState {
   #sizeBound = 0;
 
   /**
-   * @param names the durable fields of the class
-   * @param own what the runtime keeps beside them
+   * @param names The durable fields of the class.
+   * @param own The runtime's entries in the same log.
    */
   constructor(names: readonly string[], own: readonly OwnState[] = [], limits = SIZE_LIMITS) {
     this.#limits = limits;
@@ -56,7 +58,7 @@ export class DurableState {
     return this.names.filter((name) => !this.#slots.has(name));
   }
 
-  /** Takes the slot of a field, if the field is durable. */
+  /** Registers the slot of a field, if the field is durable. */
   adopt(slot: FieldSlot): void {
     if (this.names.includes(slot.name)) this.#slots.set(slot.name, slot);
   }
@@ -65,23 +67,23 @@ export class DurableState {
     this.#activity = activity;
   }
 
-  /** Whether the running activation has changed any state, durable or not. */
+  /** True when the running activation has changed any state, durable or not. */
   get wrote(): boolean {
     const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
     return changes.length > 0 || overlaid.length > 0 || bytes.size > 0;
   }
 
   /**
-   * What the running activation has changed and appended; undefined when that is nothing. To be called when the handler
-   * has returned, before its changes are final: a value that cannot be stored fails the activation.
+   * Encodes the running activation's changes and journal entries, or returns undefined if there are none. It must be
+   * called after the handler returns and before the commit, so that an unstorable value fails the activation.
    *
-   * @throws TypeError when a durable field would hold something that cannot be stored.
+   * @throws TypeError when a durable field would hold a value that cannot be stored.
    */
   encodeChanges(journals: readonly JournalEntry[]): Uint8Array | undefined {
     return this.#encode(this.#activity ?? NOTHING, journals);
   }
 
-  /** What the runtime has to keep although the activation has failed, and has changed nothing; undefined when there is nothing. */
+  /** Encodes the changes to the runtime's own entries, if any. These are logged even when the activation fails. */
   encodeOwn(): Uint8Array | undefined {
     return this.#encode(NOTHING, []);
   }
@@ -119,7 +121,7 @@ export class DurableState {
     return bound <= limits.snapshotBytes ? bound : this.#checked(this.#snapshot(new WeakMap()).record).length;
   }
 
-  /** All durable fields as they are now, between activations. Numbers the containers anew. */
+  /** Encodes all durable fields, and renumbers the containers. It must be called between activations. */
   encodeSnapshot(): Uint8Array {
     this.#numbers = new WeakMap();
     const { record, next } = this.#snapshot(this.#numbers);
@@ -129,7 +131,7 @@ export class DurableState {
     return record;
   }
 
-  /** Throws when a snapshot could not be read back. For state that no activation has checked. */
+  /** Encodes a snapshot of state that no activation has checked, and throws if it is too large to read back. */
   encodeCheckedSnapshot(): Uint8Array {
     return this.#checked(this.encodeSnapshot());
   }
@@ -153,11 +155,10 @@ export class DurableState {
   }
 
   /**
-   * Puts back into the fields what these records say. A {@link encodeSnapshot} has to follow, which numbers the
-   * containers.
+   * Restores the fields from log records. A call to {@link encodeSnapshot} must follow, to number the containers.
    *
-   * @param trim removes, in place, the entries of a field's initial value that belong to other partitions, and says whether
-   *   there were any
+   * @param trim Removes, in place, the entries of a field's initial value that other partitions own, and returns
+   *   whether there were any.
    * @throws Error when the records do not fit the class.
    */
   restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean): void {
@@ -180,18 +181,18 @@ export class DurableState {
 
 const NOTHING: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
 
-/** Writes down changes of containers that have numbers, and gives numbers to what comes to hang in them. */
+/** Encodes changes to numbered containers, and numbers the containers that those changes make reachable. */
 class ChangeWriter implements ChangeListener {
   next: number;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #numbers: WeakMap<object, number>;
   readonly #written: WrittenChange[] = [];
-  /** The containers from this number on are in this record with all of their content: their changes say nothing more. */
+  /** Containers from this number on are written whole in this record, so their changes are redundant. */
   readonly #begun: number;
   readonly #numbered: object[] = [];
-  /** Whether something may have been changed twice. */
+  /** True when the activation may have changed an entry twice. */
   readonly #mayRepeat: boolean;
-  /** What was written down, by container: mostly few entries of one or two. */
+  /** The keys already written, by container. Usually there are few. */
   #seen: Map<object, SmallSet<unknown>> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
   #depth = 0;
@@ -220,7 +221,7 @@ class ChangeWriter implements ChangeListener {
     const number = this.#changed(map);
     if (number === undefined || !this.#isFirst(map, key)) return;
     const view = viewOf(map);
-    if (view instanceof TrackedMap && view.overlay?.removed.has(key) === true) return; // the overlay says so
+    if (view instanceof TrackedMap && view.overlay?.removed.has(key) === true) return; // the overlay records the removal
     this.#written.push([number, OPERATION.set, primitive(key), this.value(map.get(key))]);
   }
 
@@ -229,7 +230,7 @@ class ChangeWriter implements ChangeListener {
     if (number !== undefined) this.#written.push([number, OPERATION.add, primitive(member)]);
   }
 
-  /** In the order of the changes: a property that was deleted and defined again comes last. */
+  /** Preserves the order of changes, so that a property that was deleted and defined again comes last. */
   property(record: Record<string, unknown>, name: string): void {
     const number = this.#changed(record);
     if (number === undefined) return;
@@ -286,7 +287,7 @@ class ChangeWriter implements ChangeListener {
     this.#written.push([number, OPERATION.elements, array.length, elements]);
   }
 
-  /** Takes back the numbers that were given. */
+  /** Revokes the numbers that this writer assigned. */
   forget(): void {
     for (const container of this.#numbered) this.#numbers.delete(container);
   }
@@ -296,7 +297,7 @@ class ChangeWriter implements ChangeListener {
     if (typeof value !== "object" || value === null) return value;
     const raw = rawOf(value) ?? value;
     if (isImmutable(raw)) return [CONTAINER.unchanging, raw];
-    if (isLattice(raw)) return this.value(contentOf(raw)); // of which there is one for each: the class says what is around it
+    if (isLattice(raw)) return this.value(contentOf(raw)); // the field's initial value supplies the class on recovery
     const number = this.#numbers.get(raw);
     if (number !== undefined) return [CONTAINER.known, number];
     this.#numbers.set(raw, this.next++);
@@ -330,7 +331,7 @@ class ChangeWriter implements ChangeListener {
     }
   }
 
-  /** Leaves holes out: one assignment can make billions of them. */
+  /** Omits holes, because one assignment can create billions of them. */
   #array(array: readonly unknown[]): readonly [kind: number, content: unknown] {
     let dense = 0;
     while (dense < array.length && dense in array) dense++;
@@ -339,21 +340,21 @@ class ChangeWriter implements ChangeListener {
     return [CONTAINER.sparse, [array.length, ...indexes.flatMap((index) => [index, this.value(array[index])])]];
   }
 
-  /** Keys and values in turns. */
+  /** Returns alternating keys and values. */
   #entries(map: Map<unknown, unknown>): readonly unknown[] {
     const pairs: unknown[] = [];
     for (const [key, value] of entriesOf(map)) pairs.push(primitive(key), this.value(value));
     return pairs;
   }
 
-  /** Names and values in turns. Most of what is stored passes here, and `Object.entries` is a call into the engine. */
+  /** Returns alternating names and values. This is a hot path, so it avoids `Object.entries`. */
   #properties(record: Readonly<Record<string, unknown>>): readonly unknown[] {
     const pairs: unknown[] = [];
     for (const name of Object.keys(record)) pairs.push(name, this.value(record[name]));
     return pairs;
   }
 
-  /** The number of a container whose change is news. */
+  /** Returns the number of a container whose changes must be logged: it is durable, and older than this record. */
   #changed(container: object): number | undefined {
     const number = this.#numbers.get(container);
     return number === undefined || number >= this.#begun ? undefined : number;
@@ -385,7 +386,7 @@ function tooLarge(what: string, bytes: number, limit: number): RangeError {
   return new RangeError(`${what} would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`);
 }
 
-/** What a map holds, with what the activation removed and inserted. */
+/** Lists the entries of a Map, including the running activation's uncommitted removals and insertions. */
 function entriesOf(raw: Map<unknown, unknown>): readonly (readonly [unknown, unknown])[] {
   const view = viewOf(raw);
   return view instanceof TrackedMap ? view.currentKeys().map((key) => [key, view.peek(key)]) : [...raw];

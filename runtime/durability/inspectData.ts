@@ -21,7 +21,7 @@ import {
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
 
-/** In the order in which problems must be resolved. */
+/** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
 
 /** Returns the problems, the most urgent first. */
@@ -55,7 +55,7 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
-/** Returns the records that recovery would read, or why it could not. */
+/** Returns the records that recovery would read, or the reason why it could not. */
 export function readRecords(directory: string, stored: Layout, path: string): readonly Uint8Array[] | DamagedLogError {
   const manifest = identifyLog(directory, stored, path);
   return manifest instanceof DamagedLogError ? manifest : catchDamage(() => inspectLog(join(directory, path)));
@@ -137,7 +137,7 @@ function inspectType(
   }
   const [before, now] = [typeOf(stored, role, field), typeOf(wanted, role, field)];
   if (now === undefined) return undefined;
-  // Under an equivalent type there is nothing to check, and a type that is no widening is reported already.
+  // An equivalent type needs no check, and `compareTypes` has reported a type that is not a widening.
   if (before !== undefined && (isWidening(now, before) || !isWidening(before, now))) return undefined;
   const mismatch = findMismatch(now.schema, value, now.definitions);
   if (mismatch === undefined) return undefined;
@@ -163,7 +163,7 @@ function inspectPlaces(
   return { kind: "misplaced", text, component: componentName(instance) };
 }
 
-/** Says what is wrong, and which command resolves it. */
+/** Describes the most urgent problem, and names the command that resolves it. */
 export function describeProblems(
   problems: readonly DataProblem[],
   deployment: Deployment,
@@ -215,12 +215,12 @@ function partitionsOption({ table }: Deployment): string {
       Object.values(components).flatMap(({ partitioned, partitions }) => (partitioned ? [partitions] : [])),
     ),
   );
-  // Where they differ, they are those of the routing table, which the commands take by default.
+  // Counts that differ come from the routing table, which the commands use by default.
   const [only, ...others] = counts;
   return only === undefined || others.length > 0 ? "" : ` --partitions ${String(only)}`;
 }
 
-/** Quotes a word for a shell, where it needs that. */
+/** Quotes a word for a shell, if necessary. */
 function quote(word: string): string {
   return /^[\w/.#@:+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

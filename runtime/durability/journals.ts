@@ -1,4 +1,4 @@
-/** The journals of a component: what a handler appends is kept until its activation has succeeded. */
+/** The journals of a component. Appended records are buffered until their activation succeeds. */
 import { BOUND } from "../../decorators/binding.ts";
 import { encodePayload, WritingPlace } from "../wire/codec/payloadEncoder.ts";
 
@@ -12,14 +12,14 @@ export interface JournalEntry {
 const NOTHING: readonly JournalEntry[] = [];
 
 export class Journals {
-  /** By the object that the class holds; named when its construction is over. */
+  /** The field name of each journal object. Names are assigned after the constructor has run. */
   readonly #names = new Map<object, string>();
-  /** What the running activation appended; undefined when it appended nothing. */
+  /** The entries of the running activation; undefined while there are none. */
   #entries: JournalEntry[] | undefined;
   #running = false;
   readonly #place = new WritingPlace();
 
-  /** What `journal()` gives to a class. */
+  /** Creates the object that `journal()` returns. */
   create(): object {
     const journal = { [BOUND]: true };
     Object.defineProperty(journal, "append", {
@@ -31,7 +31,11 @@ export class Journals {
     return Object.freeze(journal);
   }
 
-  /** Names the journals of a class after its fields. @throws Error when one is in no field. */
+  /**
+   * Names each journal after the field that holds it.
+   *
+   * @throws Error when no field holds a journal.
+   */
   nameAfterFields(instance: object): void {
     const unnamed = new Set(this.#names.keys());
     for (const [field, { value }] of Object.entries(Object.getOwnPropertyDescriptors(instance))) {
@@ -53,7 +57,7 @@ export class Journals {
     this.#running = true;
   }
 
-  /** The activation has returned. Gives what it appended. */
+  /** Ends the activation, and returns its entries. */
   end(): readonly JournalEntry[] {
     this.#running = false;
     const entries = this.#entries;

@@ -1,7 +1,7 @@
 import { describeMessage, type Description, type Rank } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
 
-/** Takes the messages of an activation, and its ordinal among the activations of the host. */
+/** Sends the messages of an activation. `activation` is its ordinal within the host. */
 export type Emit = (messages: readonly Outgoing[], activation: number) => void;
 
 interface Held {
@@ -18,30 +18,33 @@ interface Callback {
 }
 
 /**
- * Holds the messages of an activation back until the records that it depends on are on stable storage. Messages to one
- * instance leave in the order of the activations, so who depends on nothing overtakes nobody on the way to the same place.
+ * Holds an activation's messages back until the records that it depends on are on stable storage. Messages to one
+ * instance leave in activation order, so a message without dependencies never overtakes a held one to the same
+ * destination.
  */
 export class OutputGate {
   readonly #emit: Emit;
-  /** Those before {@link #released} have left: records become durable by hundreds, and each time removing a few would move all others. */
+  /**
+   * Entries before {@link #released} have been sent. They are removed in bulk, to avoid shifting the array at every
+   * sync.
+   */
   #held: Held[] = [];
   #released = 0;
-  /** How many messages are held back, by the number of the instance that they go to. */
+  /** The number of held messages, by destination instance. */
   readonly #destinations: (number | undefined)[] = [];
   #durable = 0;
-  /** What waits for records, besides messages. */
   #callbacks: Callback[] = [];
 
   constructor(emit: Emit) {
     this.#emit = emit;
   }
 
-  /** How many activations wait. */
+  /** The number of activations whose messages are held. */
   get depth(): number {
     return this.#held.length - this.#released;
   }
 
-  /** @param position the record that the messages wait for; 0 for none */
+  /** @param position The record that the messages wait for, or 0 for none. */
   pass(position: number, messages: readonly Outgoing[], activation: number): void {
     if (messages.length === 0) return;
     if (position <= this.#durable && !this.#followsHeld(messages)) {
@@ -53,17 +56,19 @@ export class OutputGate {
   }
 
   /**
-   * Calls once the records up to this one are durable; at once when they are.
+   * Calls `call` once the records up to `position` are durable, which may be immediately.
    *
-   * @param activation on whose behalf
-   * @param about tells the call from others
+   * @param activation The activation on whose behalf the call waits.
+   * @param about Distinguishes this call from others in a description.
    */
   whenDurable(position: number, activation: number, call: () => void, about?: Description): void {
     if (position <= this.#durable) call();
     else this.#callbacks.push({ position, activation, call, about });
   }
 
-  /** All records up to this one are durable. */
+  /**
+   * Records that all records up to `position` are durable, and releases the messages and calls that waited for them.
+   */
   advance(position: number): void {
     this.#durable = position;
     for (let next = this.#held[this.#released]; next !== undefined; next = this.#held[this.#released]) {
@@ -79,12 +84,12 @@ export class OutputGate {
     if (this.#callbacks.length > 0) this.#callBack();
   }
 
-  /** How many records after the last durable one this is; 0 when it is durable. */
+  /** Returns how far a record is ahead of the last durable one, or 0 if it is durable. */
   distanceTo(position: number): number {
     return Math.max(0, position - this.#durable);
   }
 
-  /** The activations that wait. */
+  /** The activations that wait for a sync. */
   get activations(): readonly number[] {
     return [...this.#waiting, ...this.#callbacks].map(({ activation }) => activation);
   }

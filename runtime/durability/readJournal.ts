@@ -5,11 +5,15 @@ import { readWholeLog } from "../storage/fileLog.ts";
 import { decodeRecord } from "./durableRecord.ts";
 
 /**
- * The records that an instance has appended to a journal, oldest first, for people and tools: handlers never read them.
+ * Reads the records that an instance has appended to a journal, oldest first. Handlers never read journals.
  *
- * @param data the data directory of the run
- * @param journal the name of the field that holds the journal
- * @throws DamagedLogError when what is stored is damaged.
+ * @param data The data directory of the run.
+ * @param journal The name of the field that holds the journal.
+ * @returns the decoded records; none if the instance has no log.
+ * @throws DamagedLogError when the log is damaged.
+ * @example
+ * const address = { role: "Vault", id: "vault-1", component: "main", partition: 0 };
+ * const deposits = readJournal("data", address, "ledger");
  */
 export function readJournal(data: string, instance: InstanceAddress, journal: string): readonly unknown[] {
   return readWholeLog(instanceDirectory(data, instance)).flatMap((bytes) => {

@@ -1,6 +1,6 @@
 /**
- * Checks values against schemas. A schema is compiled once to closures. The time of a check is linear in the size of the
- * value for a given schema, whatever the value is.
+ * Checks values against schemas. A schema is compiled once to closures. For a given schema, a check takes time linear
+ * in the size of the value, even a hostile one.
  */
 import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
 import { kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
@@ -10,7 +10,7 @@ import { matchesText } from "./matchesText.ts";
 export interface Mismatch {
   /** Property names and indexes from the root; empty for the value itself. */
   readonly path: readonly (string | number)[];
-  /** The union without members when the schema has no place for the property at `path`. */
+  /** The empty union when the schema does not declare the property at `path`. */
   readonly expected: Schema;
   readonly found: unknown;
 }
@@ -19,9 +19,9 @@ export interface Mismatch {
  * How closely a value must follow its schema.
  *
  * - `data`: plain data, which may have undeclared properties, any depth, and cycles.
- * - `message`: plain data without undeclared properties, which a handler could spread into its state or mistake for
+ * - `message`: plain data without undeclared properties, which a handler could copy into its state or confuse with
  *   another member of a union. An opaque type has no such values.
- * - `argument`: whatever TypeScript allows, including class instances and cycles.
+ * - `argument`: any value that TypeScript allows, including class instances and cycles.
  */
 export type Strictness = "data" | "message" | "argument";
 
@@ -64,13 +64,15 @@ export function createValidator(schema: Schema, definitions: Definitions, strict
 
 /** Interrupts a check that has used up its share of the stack. */
 class TooDeep extends Error {
-  /** @param checkRest checks the value at which the check stopped, and remembers the result */
+  /** @param checkRest Checks the value at which the check stopped, and caches the result. */
   constructor(readonly checkRest: () => void) {
     super();
   }
 }
 
-/** Durable state has any depth. The deepest part is checked first, and the interrupted check then finds its result. */
+/**
+ * Checks data of any depth. The deepest value is checked first, and the interrupted check then finds the cached result.
+ */
 function atAnyDepth(check: () => Mismatch | undefined, context: Context): Mismatch | undefined {
   const pending: (() => void)[] = [];
   for (;;) {

@@ -13,7 +13,18 @@ import { createValidator } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";
 
-/** Thrown at the send statement of an external role when the handler does not accept the message. */
+/**
+ * Thrown at the send statement of an external role when the handler does not accept the message. The error's message
+ * names the handler, and the path of the wrong value or the permitted senders.
+ *
+ * @example
+ * try {
+ *   this.store.put(untrusted);
+ * } catch (error) {
+ *   if (!(error instanceof InputError)) throw error;
+ *   console.warn(error.message);
+ * }
+ */
 export class InputError extends Error {
   override readonly name = "InputError";
 }
@@ -78,12 +89,12 @@ const HEADROOM = 16;
 /** The path of a NaN contains property names, whose length the sender chooses. */
 const LONGEST_PROBLEM = 1_000;
 
-/** Prints the sentence that the sender and the log get. */
+/** Formats a rejection for the sender and the log. */
 export function printRejection(sender: string, role: string, handler: string, problem: string): string {
   return `${role}.${handler} rejected a message from ${sender}: ${problem}.`;
 }
 
-/** Returns the first constructor argument that does not have its parameter's type, as a phrase. */
+/** Describes the first constructor argument that does not have its parameter's type, if there is one. */
 export function findArgumentProblem(
   schema: ProtocolSchema | undefined,
   role: string,

@@ -11,8 +11,8 @@ export interface ClosedSchema {
 type Widens = (before: Schema, after: Schema) => boolean;
 
 /**
- * Says whether every value of `before` is a value of `after`, with nothing in it that `after` no longer names. A removed
- * property is therefore no widening: it may be an optional property that was renamed.
+ * Tests whether every value of `before` is a value of `after` and has no property that `after` no longer declares.
+ * Removing a property is therefore not a widening: it may be an optional property that was renamed.
  */
 export function isWidening(before: ClosedSchema, after: ClosedSchema): boolean {
   /** The comparisons in progress. Meeting one again closes a cycle of recursive types. */
@@ -70,7 +70,7 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
   }
 }
 
-/** Says whether the name of an enum member now has another value, or its value another name. */
+/** Tests whether the name of an enum member now has another value, or its value another name. */
 function changesEnumMember({ member, value }: Extract<Schema, { kind: "literal" }>, after: Schema): boolean {
   if (member === undefined) return false;
   const related = (after.kind === "union" ? after.members : [after])

@@ -4,7 +4,7 @@
  */
 import type { Schema } from "../../decorators/schema.ts";
 
-/** Tells whether some value of the type that `schema` describes converts to `text`. */
+/** Tests whether some value of the type that `schema` describes converts to `text`. */
 export function matchesText(schema: Schema, text: string): boolean {
   if (schema.kind === "string") return true;
   const start = new Uint8Array(text.length + 1);

@@ -4,8 +4,8 @@ import { findMismatch } from "./findMismatch.ts";
 
 /**
  * Copies plain data without the properties that its type does not declare. TypeScript lets a driver pass an object of a
- * wider type, and only the declared part belongs in the message. A value that fits several members of a union is left as
- * it is, because the choice would change its meaning.
+ * wider type, but only the declared properties belong in the message. A value that fits several members of a union is
+ * unchanged, because choosing one would change its meaning.
  */
 export function withoutUndeclared(schema: Schema, value: unknown, definitions: Definitions): unknown {
   if (typeof value !== "object" || value === null) return value;

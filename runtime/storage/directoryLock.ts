@@ -1,9 +1,10 @@
 /**
- * The lock of a data directory: a listening Unix socket in its subdirectory `lock`. The kernel stops the listening when
+ * The lock of a data directory: a listening Unix socket in its subdirectory `@lock`. The kernel closes the socket when
  * the holder dies, so the lock depends on no process id and works across PID namespaces.
  *
- * A contender listens in a directory of its own and renames that to `lock`, which succeeds only while `lock` is absent or
- * empty. Every socket has a unique name, so removing a dead one can never remove the socket of a faster contender.
+ * A contender listens in a directory of its own and renames that to `@lock`, which succeeds only while `@lock` is
+ * absent or empty. Every socket has a unique name, so removing a dead one can never remove the socket of a faster
+ * contender.
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -23,7 +24,7 @@ import { join, resolve } from "node:path";
 
 /** Role names are percent-encoded in paths, so no directory of logs begins with `@`. */
 const LOCK = "@lock";
-/** The longest socket address on every platform is 103 bytes. Node truncates longer ones silently. */
+/** A portable socket address has at most 103 bytes. Node truncates longer ones silently. */
 const LONGEST_DIRECTORY_BYTES = 60;
 
 export interface DirectoryLock {
@@ -72,7 +73,7 @@ export function holdLock(server: Server): void {
   server.on("connection", (socket) => socket.destroy()).unref();
 }
 
-/** Removes what a dead holder left. @returns false when the holder is alive. */
+/** Removes the socket of a dead holder, and never any other file. Returns false if the holder is alive. */
 async function removeStaleLock(lock: string, directory: string): Promise<boolean> {
   if (lstatSync(lock, { throwIfNoEntry: false })?.isDirectory() === false) throw notALock(directory);
   const names: string[] = [];
@@ -90,7 +91,7 @@ function notALock(directory: string): Error {
   return new Error(`${join(directory, LOCK)} is reserved for the lock, but is or contains another file. Move it away.`);
 }
 
-/** Treats every doubt as a live holder: a stopped process whose backlog is full answers EAGAIN. */
+/** Treats any unexpected error as a live holder: a stopped process whose backlog is full answers EAGAIN. */
 async function isListening(path: string): Promise<boolean> {
   const socket = connect(path);
   try {

@@ -1,7 +1,7 @@
 /**
- * Puts other logs in the place of those of a data directory. What is to be done is written down in a file, whose
- * appearance under its name is the one moment at which the data becomes the new one: before it nothing has happened,
- * and after it everything is done again until it is done, by whoever comes first. Each step can be repeated.
+ * Replaces logs in a data directory atomically. The new logs are staged first, and an intent file lists the moves.
+ * Renaming that file into place is the commit point. After a crash, the next command or run redoes the moves, each of
+ * which is idempotent.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -14,28 +14,28 @@ import { markOf, type LogMark } from "./logMark.ts";
 import { writeWholeLog } from "./wholeLog.ts";
 
 const EXCHANGE_FILE = "exchange.json";
-/** Where new logs are prepared, as they will lie in the directory. */
+/** The staging directory, which has the same structure as the data directory. */
 const ARRIVALS = "exchange.new";
 
 interface Exchange {
-  /** The name of the directory, in the data directory, that keeps what is replaced. */
+  /** The subdirectory of the data directory that receives the replaced logs. */
   readonly backup: string;
-  /** Directories of logs that are replaced, relative to the data directory. */
+  /** The directories of the replaced logs, relative to the data directory. */
   readonly leaving: readonly string[];
-  /** Directories of logs that are put in place. */
+  /** The directories of the new logs. */
   readonly arriving: readonly string[];
   readonly before: Layout;
   readonly after: Layout;
 }
 
-/** Whether an exchange was begun, and not finished. */
+/** Tests whether an exchange is committed but unfinished. */
 function isExchanging(directory: string): boolean {
   return existsSync(join(directory, EXCHANGE_FILE));
 }
 
-/** The options of a command that rewrites logs while nothing runs. */
+/** The options of a command that rewrites the logs of a stopped system. */
 export interface ExchangeOptions {
-  /** The data directory. Absolute. */
+  /** The absolute path of the data directory. */
   readonly data: string;
   /** Reads and checks everything, and changes nothing. */
   readonly dryRun?: boolean | undefined;
@@ -43,27 +43,27 @@ export interface ExchangeOptions {
 }
 
 export interface ExchangeResult {
-  /** The directory with what was replaced; undefined when nothing was. */
+  /** The directory that holds the replaced logs; undefined when nothing changed. */
   readonly backup: string | undefined;
-  /** The backup of an earlier command that had been interrupted, and was finished first. */
+  /** The backup of an earlier, interrupted command that this one finished first. */
   readonly finished: string | undefined;
 }
 
-/** Collects the changes of one exchange. None takes effect before all do. */
+/** Collects the changes of one exchange, which take effect together. */
 export interface LogExchange {
   readonly stored: Layout;
   readonly isDryRun: boolean;
   /** Moves an instance's log, if it has one, to the backup. */
   remove(instance: InstanceAddress): void;
-  /** Replaces an instance's log. @returns where the new log can be read meanwhile; undefined in a dry run. */
+  /** Replaces an instance's log. Returns the directory of the staged log, or undefined in a dry run. */
   stage(instance: InstanceAddress, records: readonly Uint8Array[]): string | undefined;
 }
 
 /**
  * Locks a data directory, lets `work` stage changes, and applies them atomically.
  *
- * @param work returns the layout after the changes, whose `logs` and `marks` are updated here, or none to change nothing
- * @throws Error when there is no data or a run uses it; whatever `work` throws. Nothing has changed then.
+ * @param work Returns the new layout, whose `logs` and `marks` are updated here, or no layout to change nothing.
+ * @throws Error when there is no data, a run uses it, or `work` throws. The data is then unchanged.
  */
 export async function exchangeLogs<Result>(
   { data: directory, files = diskFiles, dryRun = false }: ExchangeOptions,
@@ -102,7 +102,7 @@ export async function exchangeLogs<Result>(
     if (dryRun || layout === undefined) return { ...result, backup: undefined, finished };
     const logs = [...before.logs.filter((path) => !removed.has(path)), ...arriving.keys()].sort();
     const kept = Object.entries(before.marks).filter(([path]) => !removed.has(path));
-    // The logs that stay go on changing, and the backup's layout must still accept them when the command is undone.
+    // The logs that are not replaced keep changing, and the backup's layout must still accept them after an undo.
     const backupMarks = { ...before.marks, ...Object.fromEntries(kept.map(([path]) => [path, "any"] as const)) };
     const leaving = [...removed].filter((path) => existsSync(join(directory, path)));
     const backup = freeBackupName(directory);
@@ -126,7 +126,6 @@ interface Staged<Result> {
   readonly result: Result;
 }
 
-/** A name for a backup that no other has. */
 function freeBackupName(directory: string): string {
   for (let number = 1; ; number++) {
     const name = `backup-${String(number)}`;
@@ -134,11 +133,7 @@ function freeBackupName(directory: string): string {
   }
 }
 
-/**
- * Finishes an exchange that was begun, if there is one.
- *
- * @returns what was exchanged; undefined when nothing was under way.
- */
+/** Finishes a committed exchange and returns it, or returns undefined if there is none. */
 export function finishExchange(files: FileOperations, directory: string): Exchange | undefined {
   if (!isExchanging(directory)) return undefined;
   const file = join(directory, EXCHANGE_FILE);
@@ -151,7 +146,7 @@ export function finishExchange(files: FileOperations, directory: string): Exchan
     touched.add(dirname(from)).add(dirname(to));
   };
   for (const path of leaving) {
-    // Once it is in the backup, what lies in its place has arrived.
+    // If the old log is already in the backup, the directory at its path is the new log.
     if (!existsSync(join(directory, backup, path))) move(join(directory, path), join(directory, backup, path));
   }
   for (const path of arriving) {

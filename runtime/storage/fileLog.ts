@@ -1,4 +1,4 @@
-/** The log of one instance, in files of a directory of its own. */
+/** The write-ahead log of one instance: segment files and a manifest in a directory of its own. */
 import { randomUUID, type Hash } from "node:crypto";
 import {
   closeSync,
@@ -38,9 +38,9 @@ import {
 import type { SnapshotOptions, Storage } from "./storage.ts";
 
 export interface FileLogOptions {
-  /** After how many bytes another segment is begun; 64 MiB unless said. */
+  /** The size at which a new segment begins. @defaultValue 64 MiB */
   readonly segmentBytes?: number;
-  /** A write or sync failed. Nothing of it will be durable, no `done` is called any more, and the instance must end. */
+  /** Is called when a write or sync fails. No further sync completes, and the instance must stop. */
   readonly onFailure: (error: Error) => void;
 }
 
@@ -52,17 +52,17 @@ export interface LogCounters {
 
 interface Entry {
   readonly payload: Uint8Array;
-  /** There when the entry is a snapshot. */
+  /** Defined when the entry is a snapshot. */
   readonly snapshot?: SnapshotOptions;
 }
 
 interface Waiter {
-  /** The last record that was taken when the sync was asked for. */
+  /** The last record that had been appended when the sync was requested. */
   readonly sequence: number;
   readonly done: () => void;
 }
 
-/** A segment that is being written. `bytes` and `hash` leave out a write whose sync has not ended. */
+/** The segment being written. `bytes` and `hash` exclude a write whose sync has not finished. */
 interface OpenSegment {
   readonly file: number;
   readonly first: number;
@@ -77,9 +77,9 @@ const SEGMENT_NAME = /^(\d{15})\.log$/;
 const sync = promisify(fdatasync);
 
 /**
- * Everything that was taken when a sync begins is written with one write and covered by that sync; what is taken
- * meanwhile shares the next one. A write only starts when the sync before it has ended, and a segment only when all of
- * the one before it is durable: recovery relies on both.
+ * Uses group commit: one write and one sync cover all records appended before the sync began, and later records share
+ * the next one. A write starts only after the previous sync has finished, and a segment only after the previous segment
+ * is durable. Recovery relies on both.
  */
 export class FileLog implements Storage {
   readonly counters: LogCounters = { records: 0, syncs: 0, bytes: 0 };
@@ -93,10 +93,10 @@ export class FileLog implements Storage {
   #segment: OpenSegment | undefined;
   /** The segments before the open one that the log still needs. */
   #closed: ListedSegment[] = [];
-  /** The last record that was taken, and the last that is durable. */
+  /** The sequence numbers of the last appended record and of the last durable one. */
   #taken = 0;
   #durable = 0;
-  /** While entries are being written. */
+  /** Set while entries are being written. */
   #writing: Promise<void> | undefined;
   #failed = false;
 
@@ -112,7 +112,7 @@ export class FileLog implements Storage {
   }
 
   /**
-   * Reads what there is, and cuts off what a crash has torn.
+   * Reads the log, and truncates a tail that a crash has torn.
    *
    * @throws DamagedLogError when durable records are missing or altered.
    */
@@ -146,11 +146,11 @@ export class FileLog implements Storage {
 
   sync(done: () => void): void {
     this.#waiters.push({ sequence: this.#taken, done });
-    // Not at once: what else happens in this turn of the event loop belongs into the same write.
+    // Deferring the write lets the other records of the current task join the batch.
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
-  /** Makes everything durable that was taken, seals the log, and closes the files. */
+  /** Syncs all appended records, seals the log, and closes its files. */
   async close(): Promise<void> {
     this.sync(() => undefined);
     await this.#writing;
@@ -197,10 +197,10 @@ export class FileLog implements Storage {
       try {
         if (batch.length > 0) await this.#writeBatch(batch);
       } catch (error) {
-        // After a failed sync nobody knows what is on the disk, and trying again would not tell: the instance has to end.
+        // After a failed sync the disk's content is unknown, and a retry could falsely succeed. The instance must stop.
         this.#fail(error);
       }
-      if (this.#failed) return; // and nothing is written any more
+      if (this.#failed) return; // `#writing` stays set, which blocks further writes
       const waiting = this.#waiters.findIndex(({ sequence }) => sequence > this.#durable);
       const served = this.#waiters.splice(0, waiting < 0 ? this.#waiters.length : waiting);
       for (const { done } of served) done();
@@ -234,7 +234,7 @@ export class FileLog implements Storage {
     const begins = isFull || snapshot !== undefined;
     // A crash may have torn the first record of the open segment, which then has the name that a new one would get.
     const segment = open !== undefined && (!begins || open.first === durable + 1) ? open : this.#begin(durable + 1);
-    writeAll(segment.file, bytes); // to the page cache, which is quick; the sync is what takes time
+    writeAll(segment.file, bytes); // reaches only the page cache, so it blocks briefly
     await sync(segment.file);
     segment.bytes += bytes.length;
     segment.hash.update(bytes);
@@ -252,7 +252,7 @@ export class FileLog implements Storage {
     if (snapshot?.keepEarlier === false) this.#removeSegments((first) => first < segment.first);
   }
 
-  /** Begins the segment of which `first` is the first record. */
+  /** Opens a new segment whose first record is `first`. */
   #begin(first: number): OpenSegment {
     this.#cancelManifestTimer();
     const previous = this.#segment;
@@ -267,7 +267,7 @@ export class FileLog implements Storage {
     return this.#segment;
   }
 
-  /** Goes on with a segment, without what follows `end`. */
+  /** Truncates a segment at `end`, and opens it for appending. */
   #reopen({ name: path, first, bytes }: Segment, end: number): void {
     const file = openSync(path, "r+");
     ftruncateSync(file, end);
@@ -289,8 +289,8 @@ function listOpenSegment({ first, bytes, hash }: OpenSegment): ListedSegment {
 }
 
 /**
- * Everything that is kept of a log, also what snapshots have made unnecessary. The log may be in use: what is being
- * written is left out.
+ * Reads all retained records, including those that snapshots have superseded. The log may be in use; an incomplete
+ * write is ignored.
  *
  * @throws DamagedLogError when durable records are missing or altered.
  */
@@ -311,7 +311,8 @@ export function inspectLog(directory: string): readonly Uint8Array[] {
 /**
  * Reads segments, and checks them against the manifest.
  *
- * @param mode `needed`: from the last snapshot on. `checkAll`: the same, but checks the earlier ones too, one at a time.
+ * @param mode `needed` reads from the last snapshot on. `checkAll` also checks the earlier segments, one at a time.
+ *   `all` returns every segment.
  */
 function readSegments(
   directory: string,

@@ -1,17 +1,17 @@
-/** What changes files, so that each change is on stable storage when the call returns. Tests let single ones fail. */
+/** The file system operations of atomic updates. Tests inject failures through this interface. */
 import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 export interface FileOperations {
-  /** Makes a directory, with those above it. */
+  /** Creates a directory and its missing ancestors, and syncs their parents. */
   makeDirectory(path: string): void;
-  /** Writes a file that is not there yet. */
+  /** Creates and syncs a file, which must not exist. */
   write(path: string, bytes: Uint8Array): void;
-  /** Gives a file or a directory another name; a file of that name is replaced. */
+  /** Renames a file or a directory, replacing an existing file. */
   rename(from: string, to: string): void;
-  /** Removes a file, or a directory with all that is in it; does nothing when there is none. */
+  /** Removes a file or a directory tree, if it exists. */
   remove(path: string): void;
-  /** Makes what was created, renamed and removed in a directory stay so. */
+  /** Makes the creations, renames and removals in a directory durable. */
   syncDirectory(path: string): void;
 }
 
@@ -47,7 +47,7 @@ export const diskFiles: FileOperations = {
   },
 };
 
-/** Puts a file in place so that, whenever one looks, it is all there, or as it was before. */
+/** Writes a file atomically and durably. */
 export function replaceFile(files: FileOperations, directory: string, name: string, text: string): void {
   const draft = join(directory, `${name}.draft`);
   files.remove(draft);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { InstanceAddress } from "../wire/address.ts";
 import { MANIFEST_FILE } from "./logManifest.ts";
 
-/** The directory of an instance's log. */
+/** Returns the directory of an instance's log. */
 export function instanceDirectory(data: string, address: InstanceAddress): string {
   return join(data, logPath(address));
 }
@@ -20,7 +20,10 @@ export function addressOfLog(path: string): InstanceAddress {
   return { role, id, component: instance.slice(0, dot), partition: Number(instance.slice(dot + 1)) };
 }
 
-/** Lists the logs that a data directory holds, as {@link logPath} names them. Backups lie one level deeper. */
+/**
+ * Lists the logs in a data directory, as {@link logPath} names them. Logs in backups are one level deeper, and are
+ * skipped.
+ */
 export function findLogs(data: string): readonly string[] {
   const below = (path: string): readonly string[] => namesIn(join(data, path)).map((name) => `${path}/${name}`);
   return namesIn(data)
@@ -29,7 +32,7 @@ export function findLogs(data: string): readonly string[] {
     .filter((path) => namesIn(join(data, path)).some((name) => name === MANIFEST_FILE || name.endsWith(".log")));
 }
 
-/** Returns nothing for a file, and for a directory that is not Riven's to read, such as `lost+found`. */
+/** Returns no names for a file, or for an unreadable directory such as `lost+found`. */
 function namesIn(directory: string): readonly string[] {
   try {
     return readdirSync(directory);
@@ -38,7 +41,7 @@ function namesIn(directory: string): readonly string[] {
   }
 }
 
-/** Ids are any text, and a name such as `..` must not lead elsewhere. */
+/** Encodes arbitrary text as one path segment, so that an id such as `..` cannot escape the directory. */
 function fileName(text: string): string {
   return encodeURIComponent(text).replaceAll(/^\.+$/g, (dots) => "%2E".repeat(dots.length));
 }

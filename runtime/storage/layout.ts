@@ -1,7 +1,6 @@
 /**
- * Under which layout durable state was written: state that lies in so many partitions, by such keys, is found again only
- * by the same number of them and the same keys. The data directory says so in a file, which is there before the first
- * record is.
+ * The layout under which durable state was written. Stored entries can be found again only with the same partition
+ * counts and keys, so the data directory records them in a file that is written before the first log record.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,17 +16,17 @@ export const LAYOUT_FILE = "layout.json";
 const FORMAT = 3;
 
 export interface Layout {
-  /** The format of the directory. */
+  /** The version of the directory's format. */
   readonly riven: number;
   /** Absent for a generated system, whose name is only that of its folder. */
   readonly system?: string | undefined;
-  /** By `Role/id#component`, for components that keep anything. */
+  /** The components that store state, by `Role/id#component`. */
   readonly components: Readonly<Record<string, ComponentLayout>>;
   /** The logs that must exist, as paths relative to the directory. */
   readonly logs: readonly string[];
-  /** By path: which log must be there. `any` occurs in a backup, for the logs that the backup does not hold. */
+  /** The mark of the expected log, by path. A backup uses `any` for the logs that it does not hold. */
   readonly marks: Readonly<Record<string, LogMark | "any">>;
-  /** Whether processes may have created or opened logs since the marks were recorded. */
+  /** True when processes may have created or opened logs since the marks were recorded. */
   readonly starting: boolean;
   /** By role: the types that its durable fields were last written under. Absent while no run has had a schema. */
   readonly types: Readonly<
@@ -39,11 +38,11 @@ export interface Layout {
 
 export interface ComponentLayout {
   readonly partitions: number;
-  /** What its messages are keyed by, as people read it. */
+  /** The source text of the component's routing keys. */
   readonly keys: readonly string[];
-  /** The fields of which every partition has a copy. */
+  /** The fields of which every partition has a replica. */
   readonly replicates: readonly string[];
-  /** The component that puts in order what all partitions do, and remembers what it has decided; left out when there is none. */
+  /** The component that orders replicated inputs and logs its decisions, if there is one. */
   readonly coordinator?: string | undefined;
 }
 
@@ -53,9 +52,10 @@ export function componentName({ role, id, component }: Omit<InstanceAddress, "pa
 }
 
 /**
- * What a deployment expects.
+ * Computes the layout that a deployment expects.
  *
- * @param stored supplies what the deployment cannot know: the logs, the migrations, and the types if it has no schema
+ * @param stored Supplies the logs, the migrations, and the types if the deployment has no schema.
+ * @throws Error when two instances would share a directory.
  */
 export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
   checkLogPaths(deployment.instances.filter(({ role }) => deployment.roles.get(role)?.external === false));
@@ -85,7 +85,10 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
   };
 }
 
-/** Durable fields; or only that it has started before, in a node that has some. A coordinator keeps a part of what its component keeps. */
+/**
+ * Tests whether a component has durable fields, or must remember that it has started because its node has some. The
+ * state of a durable component's coordinator counts as that component's.
+ */
 function keeps({ components, timers }: DeployedRole, { name, durable, coordinates }: DeployedComponent): boolean {
   if (durable.length > 0) return true;
   if (coordinates !== undefined && components[coordinates]?.durable.length !== 0) return false;
@@ -114,9 +117,9 @@ function componentLayout(
 }
 
 /**
- * What a data directory was written under; undefined when there is nothing in it.
+ * Reads the layout of a data directory, or returns undefined if the directory has no data.
  *
- * @throws Error when the file is missing beside logs, damaged, or of a format that this version does not know.
+ * @throws Error when the file is missing beside logs, is damaged, or has an unknown format.
  */
 export function readLayout(directory: string): Layout | undefined {
   const file = join(directory, LAYOUT_FILE);
@@ -144,12 +147,12 @@ export function readLayout(directory: string): Layout | undefined {
   return { ...layout, logs: [...new Set([...layout.logs, ...found])].sort() };
 }
 
-/** Puts the layout in place, at once and for good. */
+/** Replaces the layout file atomically and durably. */
 export function writeLayout(files: FileOperations, directory: string, layout: Layout): void {
   replaceFile(files, directory, LAYOUT_FILE, `${JSON.stringify({ ...layout, digest: digest(layout) }, null, 2)}\n`);
 }
 
-/** Finds the differences in which components have durable state. */
+/** Finds the components that have durable state in only one of two layouts. */
 export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deployment): readonly DataProblem[] {
   if (stored.system !== undefined && wanted.system !== undefined && stored.system !== wanted.system) {
     return [{ kind: "foreign", text: `it belongs to the system ${stored.system}, and this is ${wanted.system}` }];
@@ -170,16 +173,16 @@ export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deploy
   ];
 }
 
-/** How the state of one component is spread otherwise than it should be; undefined when it is not. */
+/** Describes how the partitioning of a component has changed, if it has. */
 export function compareComponents(name: string, before: ComponentLayout, now: ComponentLayout): string | undefined {
   if (before.partitions !== now.partitions) {
     return `${name} left its state in ${count(before.partitions)}, and now has ${count(now.partitions)}`;
   }
-  // Also when none was there: a new one would take the node for one that starts for the first time.
+  // Adding a coordinator also counts, because a new one would run the start handlers again.
   if (before.coordinator !== now.coordinator) {
     return `${name} had ${coordinated(before)}, and now has ${coordinated(now)}`;
   }
-  if (now.partitions === 1) return undefined; // by whatever key, it is all in one place
+  if (now.partitions === 1) return undefined; // one partition holds every key
   if (before.keys.join() !== now.keys.join()) {
     return `${name} spread its state by ${list(before.keys)}, and now does by ${list(now.keys)}`;
   }
@@ -202,9 +205,9 @@ export function count(partitions: number): string {
 }
 
 export type DataProblem =
-  /** The data belongs to another system, or to a node that is gone. No command resolves this. */
+  /** The data belongs to another system, or to a node that no longer exists. No command resolves this. */
   | { readonly kind: "foreign"; readonly text: string }
-  /** A log is missing, damaged or not the recorded one. `riven cluster replace` gives it up. */
+  /** A log is missing, damaged or not the recorded one. `riven cluster replace` discards it. */
   | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
   /** A partition has yet to apply a decision that this deployment cannot deliver. A run of the old version resolves this. */
   | { readonly kind: "pending"; readonly text: string }

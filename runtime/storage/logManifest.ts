@@ -1,8 +1,8 @@
 /**
  * The manifest of a log lists its segments, and how many bytes of each are on stable storage. Records alone cannot show
- * that the end of a log is missing; the manifest can. A log updates it before it acknowledges the first record of a
- * segment, a second after any other write, and on a clean stop, which seals the log:
- * every byte is then accounted for.
+ * that the end of a log is missing; the manifest can. A log updates it before acknowledging the first record of a
+ * segment, a second after any other write, and on a clean stop. That last update seals the log: it accounts for every
+ * byte.
  */
 import { createHash, type Hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -18,12 +18,12 @@ export interface ListedSegment {
   readonly first: number;
   /** A lower bound, unless the log is sealed. */
   readonly bytes: number;
-  /** The hash of those bytes, which tells the segment from its namesake in another log. */
+  /** The hash of those bytes, which distinguishes the segment from one of the same name in another log. */
   readonly hash: string;
 }
 
 export interface Manifest {
-  /** New whenever the log is opened or rewritten, so that two copies of a log differ once either is used. */
+  /** Changes whenever the log is opened or rewritten, so that two copies of a log differ once either is used. */
   readonly id: string;
   /** The id before the log was last opened. */
   readonly previous?: string | undefined;
@@ -51,7 +51,7 @@ export function hasManifest(directory: string): boolean {
   return existsSync(join(directory, MANIFEST_FILE));
 }
 
-/** Replaces the manifest atomically. All that it lists must be on stable storage already. */
+/** Replaces the manifest atomically. The bytes that it lists must already be on stable storage. */
 export function writeManifest(files: FileOperations, directory: string, manifest: Manifest): void {
   replaceFile(files, directory, MANIFEST_FILE, `${JSON.stringify({ ...manifest, digest: digest(manifest) })}\n`);
 }

@@ -24,7 +24,7 @@ export function markOf({ id, segments }: Manifest): LogMark {
   return { id, first, bytes };
 }
 
-/** Returns the manifest of a log, or why that log is not the one that the layout expects at this path. */
+/** Returns the manifest of a log, or the reason why it is not the log that the layout expects at this path. */
 export function identifyLog(directory: string, layout: Layout, path: string): Manifest | DamagedLogError {
   const manifest = catchDamage(() => readManifest(join(directory, path)));
   if (manifest instanceof DamagedLogError) return manifest;
@@ -46,7 +46,9 @@ function compareWithMark({ marks, starting }: Layout, path: string, manifest: Ma
   return "is not the log that layout.json records: one of the two comes from another time or another data directory";
 }
 
-/** Records the logs as they are now. A log that does not match its mark keeps that mark, and is therefore refused later. */
+/**
+ * Records the current mark of each log. A log that does not match its old mark keeps that mark, and is refused later.
+ */
 export function markLogs(directory: string, layout: Layout): Layout {
   const logs = [...new Set([...layout.logs, ...findLogs(directory)])].sort();
   const current = logs.flatMap((path) => {

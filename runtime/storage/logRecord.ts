@@ -1,18 +1,19 @@
 /**
- * Records as they lie in a segment of a log, all numbers big-endian:
+ * The format of a record in a log segment. Sizes are in bytes, and numbers are big-endian:
  *
  *     checksum 4 · length 4 · kind 1 · sequence 6 · behind 4 · payload
  *
- * The checksum is the CRC-32 of everything after it. Records are numbered from 1. `behind` is how many of the last
- * records, this one included, were not known to be on stable storage when this one was written: so a record that can
- * be read bears witness that all before those were, and a log can tell what a crash tore off from what decayed.
+ * The checksum is the CRC-32 of the rest of the record. Records are numbered from 1. `behind` counts the latest
+ * records, this one included, that were not known to be on stable storage when it was written. A readable record
+ * therefore proves that all earlier ones were stable, which lets recovery distinguish a torn write from later
+ * corruption.
  */
 import { crc32 } from "node:zlib";
 
 export const HEADER_BYTES = 19;
 
 export interface LogRecord {
-  /** Whether the records before it are not needed. */
+  /** A snapshot supersedes all earlier records. */
   readonly isSnapshot: boolean;
   readonly sequence: number;
   /** All records up to this one were durable when this record was written. */
@@ -20,7 +21,6 @@ export interface LogRecord {
   readonly payload: Uint8Array;
 }
 
-/** Lays records out one after another. */
 export function encodeLogRecords(records: readonly LogRecord[]): Buffer {
   const total = records.reduce((sum, { payload }) => sum + HEADER_BYTES + payload.length, 0);
   const bytes = Buffer.allocUnsafe(total);
@@ -38,7 +38,7 @@ export function encodeLogRecords(records: readonly LogRecord[]): Buffer {
   return bytes;
 }
 
-/** The record that begins at `start`; undefined when what is there is none, or not a whole one. */
+/** Reads the record at `start`, or returns undefined if it is incomplete or fails its checksum. */
 export function readLogRecord(bytes: Buffer, start: number): LogRecord | undefined {
   if (bytes.length - start < HEADER_BYTES) return undefined;
   const end = start + HEADER_BYTES + bytes.readUInt32BE(start + 4);

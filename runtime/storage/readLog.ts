@@ -1,16 +1,16 @@
 /**
- * What the segments of a log say after a crash. A crash may leave any part of what was not synced: records, parts of
- * them, zeros, later ones without earlier ones. All of that is dropped from the first record that cannot be read. But
- * if anything behind that place bears witness that the record there was durable, then it was not the crash that
- * destroyed it, and the log is refused: what came after an acknowledged record must not be forgotten in silence.
+ * Reads the segments of a log after a crash. Unsynced writes may survive in any form: whole or partial records, zeros,
+ * or later records without earlier ones. Recovery drops everything from the first unreadable record on. However, if a
+ * later record proves that the unreadable one was durable, the crash did not cause the damage. The log is then refused,
+ * because truncating it would silently lose acknowledged writes.
  */
 import { HEADER_BYTES, readLogRecord, type LogRecord } from "./logRecord.ts";
 
-/** What every segment begins with: the format's name and version. */
+/** The magic bytes at the start of every segment: the format's name and version. */
 export const SEGMENT_HEAD = Buffer.from("RIVNLOG1", "latin1");
 
 export interface Segment {
-  /** For people. */
+  /** The name used in error messages. */
   readonly name: string;
   /** The sequence number of its first record. */
   readonly first: number;
@@ -19,16 +19,16 @@ export interface Segment {
 
 export interface LogReading {
   readonly records: readonly LogRecord[];
-  /** Where the log ends: what is behind this place was torn off by a crash. Undefined when there are no segments. */
+  /** The end of the valid records; any later bytes are a torn write. Undefined when there are no segments. */
   readonly end: { readonly segment: Segment; readonly offset: number } | undefined;
 }
 
-/** Stored bytes that are not what was stored. */
+/** Thrown when a log's files are missing, altered, or belong to another log. */
 export class DamagedLogError extends Error {
   override readonly name = "DamagedLogError";
 }
 
-/** Returns what `read` returns, or the damage that it reports. */
+/** Returns the result of `read`, or the {@link DamagedLogError} that it throws. */
 export function catchDamage<T>(read: () => T): T | DamagedLogError {
   try {
     return read();
@@ -38,16 +38,16 @@ export function catchDamage<T>(read: () => T): T | DamagedLogError {
   }
 }
 
-/** Whether a segment begins with a snapshot: then no earlier one is needed. */
+/** Tests whether a segment begins with a snapshot, which supersedes all earlier segments. */
 export function beginsWithSnapshot({ bytes, first }: Segment): boolean {
   const record = hasHead(bytes) ? readLogRecord(bytes, SEGMENT_HEAD.length) : undefined;
   return record?.isSnapshot === true && record.sequence === first;
 }
 
 /**
- * Reads a log.
+ * Reads the valid records of a log.
  *
- * @param segments in order; the first is the oldest of all, or begins with a snapshot
+ * @param segments In order. The first must be the log's oldest segment, or begin with a snapshot.
  * @throws DamagedLogError when durable records are missing or altered.
  */
 export function readLog(segments: readonly Segment[]): LogReading {
@@ -82,9 +82,9 @@ export function readLog(segments: readonly Segment[]): LogReading {
 }
 
 /**
- * Checks the part of a segment that is known to have reached stable storage, which no crash can have torn.
+ * Checks the prefix of a segment that is known to be on stable storage, which no crash can have torn.
  *
- * @throws DamagedLogError when that part is altered or truncated.
+ * @throws DamagedLogError when that prefix is altered or truncated.
  */
 export function checkDurableBytes(segment: Segment, durableBytes: number): void {
   const records: LogRecord[] = [];
@@ -98,7 +98,7 @@ function damagedAt({ name }: Segment, offset: number, record: number): DamagedLo
   );
 }
 
-/** Adds the records of a segment. @returns where they end; 0 when not even its head is there. */
+/** Appends a segment's records to `records`. Returns the offset of their end, or 0 if the segment has no header. */
 function readSegment({ first, bytes }: Segment, records: LogRecord[]): number {
   if (!hasHead(bytes)) return 0;
   let offset = SEGMENT_HEAD.length;
@@ -114,7 +114,7 @@ function hasHead(bytes: Buffer): boolean {
   return bytes.subarray(0, SEGMENT_HEAD.length).equals(SEGMENT_HEAD);
 }
 
-/** Whether some record in these bytes, at whatever place, was written after `sequence` was durable. */
+/** Tests whether a record at any offset in `bytes` was written after record `sequence` became durable. */
 function bearsWitnessOf(bytes: Buffer, sequence: number): boolean {
   for (let start = 0; start + HEADER_BYTES <= bytes.length; start++) {
     const plausible = bytes.readUIntBE(start + 9, 6);

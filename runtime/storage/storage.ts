@@ -1,34 +1,32 @@
 /**
- * Where one component instance keeps its durable records. An interface, because the simulator has its own: in memory,
- * with syncs that end when the simulator says so and crashes that lose what was not synced.
+ * The write-ahead log of one instance. The simulator implements it in memory, so that it can schedule syncs and lose
+ * unsynced records in a crash.
  */
 export interface Storage {
   /**
-   * What earlier lives of this instance left, oldest first: from the last snapshot on. Every record that a sync
-   * covered is there; of the others a prefix, in the order in which they were appended. Called once, before anything
-   * is appended.
+   * Returns the records of earlier incarnations from the last snapshot on, oldest first: every synced record, and a
+   * prefix of the others. It is called once, before the first append.
    *
-   * @throws Error when what is stored is damaged.
+   * @throws Error when the log is damaged.
    */
   recover(): readonly Uint8Array[];
-  /** Returns the records that snapshots have kept before those of `recover`, if the storage keeps any. */
+  /** Returns the retained records that precede those of {@link recover}. */
   earlier?(): readonly Uint8Array[];
 
-  /** Takes a record. The bytes are not changed afterwards. */
+  /** Appends a record. The caller must not change the bytes afterwards. */
   append(record: Uint8Array): void;
 
-  /** Takes a record that makes all earlier ones unnecessary for {@link recover}. */
+  /** Appends a record that supersedes all earlier ones for {@link recover}. */
   snapshot(record: Uint8Array, options: SnapshotOptions): void;
 
   /**
-   * Calls `done` when everything that was taken so far is on stable storage: later, never before it returns, and in the
-   * order of the calls. It is never called when that fails; the owner of the storage hears of it, and the instance must
-   * not go on.
+   * Calls `done` once all records appended so far are on stable storage. Callbacks run asynchronously, in call order.
+   * If the sync fails, `done` is never called; the storage notifies its owner, and the instance must stop.
    */
   sync(done: () => void): void;
 }
 
 export interface SnapshotOptions {
-  /** Whether earlier records stay readable for people and tools, though not needed for recovery: there are journals. */
+  /** Retains the superseded records, because they may contain journal entries. */
   readonly keepEarlier: boolean;
 }

@@ -4,17 +4,17 @@ import { join } from "node:path";
 
 export interface TemporaryDirectory {
   readonly path: string;
-  /** Removes it. */
+  /** Removes the directory. */
   release(): void;
 }
 
-/** A new directory, which is removed at the latest when this process ends. */
+/** Creates a directory that is removed on release, or when this process exits. */
 export function temporaryDirectory(prefix: string): TemporaryDirectory {
   const path = mkdtempSync(join(tmpdir(), prefix));
   const remove = (): void => {
     rmSync(path, { recursive: true, force: true });
   };
-  process.once("exit", remove); // also when the program ends without releasing it
+  process.once("exit", remove);
   return {
     path,
     release: () => {

@@ -11,8 +11,8 @@ const RECORD_BYTES_PER_SEGMENT = 64 * 1024 * 1024;
 /**
  * Writes a sealed log into a new directory.
  *
- * @param payloads a snapshot and the records after it; none for the log of an instance that has never started
- * @param origin identifies the place and the time of the log, and determines its id together with its content
+ * @param payloads A snapshot and the records after it, or none for an instance that has never started.
+ * @param origin Identifies the log's path and generation. Together with the content, it determines the log's id.
  */
 export function writeWholeLog(
   files: FileOperations,

@@ -1,4 +1,4 @@
-/** The object that the class of a component constructs: how it is made, and what is called on it. */
+/** Constructs the object of a component, and finds its handler methods. */
 import type { Trigger } from "../../decorators/markers.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import type { DeployedComponent } from "./deployment.ts";
@@ -7,7 +7,7 @@ import type { NodeReference } from "./references.ts";
 
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
-/** By the names of the timers of a role: their handlers, undefined for those of other components. */
+/** Maps each one-shot timer of a role to its handler, or to undefined if another component handles it. */
 export function handlersOfTimers(
   triggers: readonly { readonly handler: string; readonly component: string; readonly trigger: Trigger }[],
   component: string,
@@ -19,7 +19,7 @@ export function handlersOfTimers(
   );
 }
 
-/** The methods of these names. @throws Error when one is missing. */
+/** @throws Error when the object lacks one of the methods. */
 export function findMethods(
   object: object,
   instance: DeployedInstance,
@@ -44,8 +44,9 @@ export function constructComponent({ componentClass, configuration }: DeployedCo
 }
 
 /**
- * Gives each instance its own copy of the arguments' plain data, as separate processes have. A constructor may keep an argument
- * as state. Objects with behaviour are the caller's collaborators, and are passed as they are.
+ * Gives each instance its own copy of the arguments' plain data, as a separate process would have, because a
+ * constructor may store an argument as state. Objects with behaviour are the caller's collaborators, and are passed by
+ * reference.
  */
 function copyPlainData(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== "object" || value === null) return value;
@@ -76,7 +77,7 @@ function copyPlainData(value: unknown, copies: Map<object, object>): unknown {
   return Object.isExtensible(value) ? copy : Object.preventExtensions(copy);
 }
 
-/** Whether a method was asynchronous, which no handler may be. */
+/** Tests whether a value is thenable, which reveals an asynchronous handler. */
 export function isPromise(value: unknown): boolean {
   return (
     typeof value === "object" && value !== null && typeof (value as { readonly then?: unknown }).then === "function"

@@ -1,28 +1,28 @@
-/** What coordination adds to the layout of a role: the handlers by which coordinators and partitions talk. */
+/** Adds coordination to a role's deployment: the handlers through which coordinators and partitions communicate. */
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import type { DeployedComponent, DeployedHandler } from "./deployment.ts";
 import type { HandlerRoute, ReplicatedRoute, RoleRoutes, RoutingTable, SealedColumn } from "../routing/routingTable.ts";
 import { coordinationHandler, type CoordinationKind } from "../wire/reservedHandlers.ts";
 
-/** The columns in which parts of a message are put together, by `Role.handler` of the replicated handler that sends them. */
+/** The columns in which a message's fragments are merged, by the `Role.handler` that sends them. */
 export type SealedColumns = ReadonlyMap<string, readonly SealedColumn[]>;
 
-/** How a handler that every partition runs is reached, and what becomes of what it sends. */
+/** The deployment of a handler that every partition runs. */
 export interface DeployedReplication {
-  /** The component whose partitions run it, an index into the components of the role. */
+  /** The index, within the role, of the component whose partitions run the handler. */
   readonly component: number;
-  /** By `Role.handler`; what is not here the first partition sends. */
+  /** How each message is sent, by `Role.handler`. The first partition sends those that are not listed. */
   readonly sends: NonNullable<ReplicatedRoute["sends"]>;
 }
 
-/** The class of every coordinator: what it does is part of the runtime, and it has no state that a handler could see. */
+/** The placeholder class of every coordinator. The runtime implements its handlers, and it has no fields. */
 export class CoordinatorOfPartitions {
   get [Symbol.toStringTag](): string {
     return "Coordinator";
   }
 }
 
-/** What in the coordination of a role does not fit; undefined when all of it does. */
+/** Describes the first inconsistency in the coordination of a role, if there is one. */
 export function findCoordinationProblem({ components, handlers, timers }: RoleRoutes): string | undefined {
   for (const [name, { coordinates, coordinator, partitions, partitioned }] of Object.entries(components)) {
     if (coordinates !== undefined) {
@@ -44,7 +44,7 @@ export function findCoordinationProblem({ components, handlers, timers }: RoleRo
   return undefined;
 }
 
-/** Where a replicated handler is reached, and what runs it; undefined when it is not replicated. */
+/** Finds the component and the coordinator of a replicated handler. Returns undefined for other handlers. */
 export function replicationOf(
   routes: RoleRoutes,
   { component, replicated }: { readonly component: string; readonly replicated?: ReplicatedRoute },
@@ -55,7 +55,7 @@ export function replicationOf(
   return { component: names.indexOf(component), coordinator, sends: replicated.sends ?? {} };
 }
 
-/** The handlers that nobody wrote: replicated timers, which travel as messages, and those of the runtime. */
+/** Lists the implicit handlers: prepare, vote, release, and replicated timers, which are delivered as messages. */
 export function coordinationHandlers(
   routes: RoleRoutes,
   components: readonly DeployedComponent[],
@@ -73,7 +73,7 @@ export function coordinationHandlers(
   return [...timers, ...own];
 }
 
-/** Which replicated handlers of any role send parts of a message, and how these are put together. */
+/** Finds the replicated handlers, in any role, that send fragments to a handler, and the columns to merge for each. */
 export function sealedColumns(table: RoutingTable, role: string, handler: string): SealedColumns | undefined {
   const found = Object.entries(table.roles).flatMap(([sender, { handlers, timers }]) =>
     Object.entries({ ...timers, ...handlers }).flatMap(([by, { replicated }]) => {

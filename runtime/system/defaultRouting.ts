@@ -4,10 +4,12 @@ import { externalClientsOf, type SystemDefinition } from "./system.ts";
 import { roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { RoleRoutes, RoutingTable } from "../routing/routingTable.ts";
 
-/** The component of a role that was not rewritten, and what stays at the role's address of one that was. */
+/** The only component of an unrewritten role, and the component that keeps the address of a rewritten one. */
 export const MAIN = "main";
 
-/** The table of the system as written: every role, the clients' too, is one component in one partition. */
+/**
+ * Builds the routing table of the system as written: every role, external or not, is one component with one partition.
+ */
 export function defaultRouting(system: SystemDefinition): RoutingTable {
   const drivers = externalClientsOf(system).map(({ driver }) => driver);
   const classes: readonly RoleClass[] = [...system.roles.map(({ role }) => role), ...drivers];

@@ -1,10 +1,9 @@
 /**
- * A system laid out for a run: which nodes there are, which instances they consist of, what class each instance
- * constructs, and how messages find it. Every process of a run computes the same layout, so numbers can travel
- * instead of names.
+ * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
+ * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { Trigger } from "../../decorators/markers.ts";
+import { describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
@@ -32,73 +31,74 @@ import {
 } from "./system.ts";
 
 export interface DeploymentOptions {
-  /** Absent: the system runs as written. */
+  /** Without it, the system runs as written. */
   readonly rewritten?: RewrittenSystem | undefined;
   /** The schema that input is validated with. @defaultValue that of the system, or else that of its rewrite */
   readonly schema?: ProtocolSchema | undefined;
   /** The number of nodes of each external role whose entry has no `nodes`. @defaultValue 1 */
   readonly clients?: number | undefined;
-  /** The number of partitions of every partitioned component, instead of what the routing table says. */
+  /** Overrides the routing table's partition count for every partitioned component. */
   readonly partitions?: number | undefined;
 }
 
 /** A message handler, as senders see it. */
 export interface DeployedHandler {
   readonly name: string;
-  /** Where it goes, an index into {@link DeployedRole.components}. What is replicated goes to the coordinator. */
+  /**
+   * The destination, as an index into {@link DeployedRole.components}. For a replicated handler it is the coordinator.
+   */
   readonly component: number;
   readonly key: KeyFunction | undefined;
   readonly internal: boolean;
-  /** How forwards to it travel, what suppresses them, what it waits for and what it wakes; see {@link HandlerRoute}. */
+  /** This and the next three properties are those of the {@link HandlerRoute}. */
   readonly channel: HandlerRoute["channel"];
   readonly above: HandlerRoute["above"];
   readonly parks: HandlerRoute["parks"];
   readonly wakes: HandlerRoute["wakes"];
-  /** There when every partition of a component runs it. */
+  /** Defined when every partition of a component runs the handler. */
   readonly replicated: DeployedReplication | undefined;
-  /** There when it may arrive in parts. */
+  /** Defined when the handler's messages may arrive as fragments. */
   readonly sealedBy: SealedColumns | undefined;
-  /** Which messages the handler accepts. Undefined on an internal handler, and without a schema. */
+  /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
   readonly input: InputRules | undefined;
-  /** Learned in this process, to encode and decode faster. */
+  /** Caches the shapes of payloads in this process, to encode and decode faster. */
   readonly shapes: MessageShapes;
 }
 
 export interface DeployedComponent {
   readonly name: string;
   readonly componentClass: NodeClass;
-  /** What its constructor takes: that of the role. */
+  /** The constructor arguments, which are those of the role. */
   readonly configuration: readonly unknown[];
   readonly partitions: number;
   /** The fields whose values survive a crash. */
   readonly durable: readonly string[];
-  /** Whether it stores that it has started, although nothing else of it survives a crash. */
+  /** True when the component logs that it has started, although it has no durable fields. */
   readonly remembersStart: boolean;
   /** The component that coordinates the partitions of this one, an index into {@link DeployedRole.components}. */
   readonly coordinator: number | undefined;
-  /** On a coordinator: the component that it coordinates. */
+  /** For a coordinator, the index of the coordinated component. */
   readonly coordinates: number | undefined;
 }
 
 export interface DeployedRole {
   readonly name: string;
-  /** The unrewritten class; for an external role the class that extends it. */
+  /** The unrewritten class, or the driver of an external role. */
   readonly roleClass: RoleClass;
   readonly external: boolean;
-  /** Whether the role is external and its driver has `request`. */
+  /** True when the role is external and its driver issues operations. */
   readonly issuesOperations: boolean;
   /** Set when a relay sends for this external role. No compiler has checked those messages. */
   readonly isRelayed?: true;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
-   * Timers, start and recovery handlers: what starts them, and the component where that happens. Those that are replicated
-   * start at the coordinator.
+   * The trigger and the component of each timer, start and recovery handler. Replicated ones fire at the coordinator.
    */
   readonly timers: ReadonlyMap<string, { readonly component: string; readonly trigger: Trigger }>;
   /** The configured membership, in the same order everywhere. */
   readonly nodes: readonly DeployedNode[];
-  /** By node id: its instances, by component index, then partition. */
+  /** The instances of each node, by node id, then component index, then partition. */
   readonly instances: ReadonlyMap<string, readonly (readonly DeployedInstance[])[]>;
 }
 
@@ -107,24 +107,25 @@ export interface Deployment {
   readonly rewritten: boolean;
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
-  /** The number of clients that the deployment was asked for; see {@link DeploymentOptions.clients}. */
+  /** See {@link DeploymentOptions.clients}. */
   readonly clients: number;
   readonly table: RoutingTable;
-  /** What two ends of a connection must agree on: the version of the routing table, and the membership. */
+  /** A digest of the routing table and the membership, on which both ends of a connection must agree. */
   readonly version: string;
   readonly roles: ReadonlyMap<string, DeployedRole>;
-  /** By their number. */
+  /** Indexed by node number. */
   readonly nodes: readonly DeployedNode[];
-  /** By their number. */
+  /** Indexed by instance number. */
   readonly instances: readonly DeployedInstance[];
-  /** Every handler name of every role, by the number under which it travels. */
+  /** The handler names of all roles, indexed by their number on the wire. */
   readonly handlers: readonly string[];
 }
 
 /**
- * Lays a system out.
+ * Computes the deployment of a system.
  *
- * @throws Error when the rewritten system does not fit: a role, component class or timer is missing or unknown.
+ * @throws Error when the rewrite does not fit the system: a role, component class or timer is missing or unknown, or
+ *   the types have changed since the build.
  */
 export function deploy(system: SystemDefinition, options: DeploymentOptions = {}): Deployment {
   const table = completeTable(system, options);
@@ -172,7 +173,7 @@ interface Numbering {
   readonly instances: DeployedInstance[];
 }
 
-/** The table to run with: what was rewritten over what was not, with the partitions that were asked for. */
+/** Overlays the rewrite's routes on the default ones, and applies the requested partition count. */
 function completeTable(system: SystemDefinition, options: DeploymentOptions): RoutingTable {
   const unrewritten = defaultRouting(system);
   for (const name of Object.keys(options.rewritten?.routing.roles ?? {})) {
@@ -263,6 +264,7 @@ function deployRole(
     coordinator: indexOf(route.coordinator),
     coordinates: indexOf(route.coordinates),
   }));
+  for (const component of components) checkDurableFields(name, component);
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
     name,
@@ -275,6 +277,19 @@ function deployRole(
     nodes,
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
   };
+}
+
+/**
+ * Checks a generated class against the routing table, which decides what is stored. A role's own class is exempt,
+ * because several components may share it.
+ *
+ * @throws Error when the table omits a `@Durable()` field, whose data would otherwise be lost silently.
+ */
+function checkDurableFields(role: string, { name, componentClass, durable }: DeployedComponent): void {
+  if (describeRole(componentClass) !== undefined) return;
+  const missing = describeDurable(componentClass).find((field) => !durable.includes(field));
+  if (missing === undefined) return;
+  fail(`The routing table does not store the @Durable() field ${missing} of ${role}.${name}. Run riven build again.`);
 }
 
 function deployHandlers(
@@ -301,7 +316,7 @@ function deployHandlers(
   return new Map(handlers.map((handler) => [handler.name, handler]));
 }
 
-/** What no channel can do. A forward that waited for an entry would hold up those behind it. */
+/** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */
 function findChannelProblem(
   { internal, channel, above, parks, wakes }: HandlerRoute,
   sealedBy: SealedColumns | undefined,

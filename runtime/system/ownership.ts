@@ -18,14 +18,14 @@ export interface OwnedEntry {
   readonly partitions: readonly number[];
 }
 
-/** The owner function has read a key that is not known yet: the entries are deeper. */
+/** Thrown when the owner function reads a key beyond the current depth, which shows that the entries are deeper. */
 class FurtherIn extends Error {}
 
 /** Lists the entries of a field's stored value, with their owners among `partitions`. */
 export function listEntries(owner: Owner, held: unknown, partitions: number): readonly OwnedEntry[] {
   const ownerOf = owner as (keys: readonly unknown[]) => KeyValue;
   const entries: OwnedEntry[] = [];
-  /** How many keys lead to an entry; unknown until the first one is found. */
+  /** The number of keys that lead to an entry; undefined until the first entry is found. */
   let depth: number | undefined;
 
   /** Returns undefined when more keys are needed. */
@@ -72,9 +72,9 @@ export function listStrayEntries(
 }
 
 /**
- * Returns a function that removes from a field's initial value what other partitions own, and says whether it removed
- * anything. Every partition runs the same initialiser; without this, a stored stray entry would not prove that a key
- * function has changed.
+ * Returns a function that removes the entries of other partitions from a field's initial value, and reports whether
+ * there were any. Every partition runs the same initialiser, so without trimming a stray entry would not prove that a
+ * key function has changed.
  */
 export function initialTrimmer(
   table: RoutingTable,
@@ -100,7 +100,7 @@ export function entriesOf(container: object): Iterable<readonly [key: unknown, v
   return container instanceof Map || container instanceof Set ? container.entries() : Object.entries(container);
 }
 
-/** The keys as a list without an end, of which what is not known yet must not be read. */
+/** Wraps the keys in an unbounded list that throws {@link DeeperKeyNeeded} when an unknown key is read. */
 function watched(keys: readonly unknown[]): readonly unknown[] {
   return new Proxy(keys, {
     get: (target, name, receiver): unknown => {

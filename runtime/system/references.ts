@@ -5,21 +5,21 @@ import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/add
 import { roleOf } from "../routing/roleHandlers.ts";
 import { howToAddClients } from "./system.ts";
 
-/** Where references leave their messages: the activation that is running. */
+/** Collects the messages of the running activation. */
 export interface Outbox {
   send(target: Target, handler: DeployedHandler, payload: unknown): void;
 }
 
-/** The node that a reference names. `node` is undefined when nobody answers to that id. */
+/** The node that a reference names. `node` is undefined when the deployment has no node with that id. */
 export interface Target {
   readonly role: string;
   readonly id: string;
   readonly node: DeployedNode | undefined;
-  /** By component index, then partition; empty when nobody answers. */
+  /** Indexed by component, then partition. Empty when the node does not exist. */
   readonly instances: readonly (readonly DeployedInstance[])[];
 }
 
-/** A node of some role. Each role has a subclass, with a method for each message that the role takes. */
+/** A reference to a node. Each role has a subclass with one method for each of its handlers. */
 export class NodeReference {
   readonly id: string;
   readonly #target: Target;
@@ -32,7 +32,7 @@ export class NodeReference {
     Object.freeze(this);
   }
 
-  /** Kept from the author's code, which sees the id and the messages. */
+  /** Is static so that protocol code sees only the id and the message methods. */
   static targetOf(reference: NodeReference): Target {
     return reference.#target;
   }
@@ -46,13 +46,13 @@ export class NodeReference {
   }
 }
 
-/** All references of one host, made once: a `Ref` costs nothing when a message arrives. */
+/** The references of one host. Each is created once, so delivering a message allocates no `Ref`. */
 export class References {
   readonly #deployment: Deployment;
   readonly #self: DeployedNode;
   readonly #outbox: Outbox;
   readonly #roles = new Map<string, RoleReferences>();
-  /** By the number of the node: those that somebody has asked for. */
+  /** Caches the results of {@link find}, by node number. */
   readonly #found: (NodeReference | undefined)[] = [];
 
   constructor(deployment: Deployment, self: DeployedNode, outbox: Outbox) {
@@ -61,7 +61,7 @@ export class References {
     this.#outbox = outbox;
   }
 
-  /** The reference to a node of this deployment; undefined when there is no such node. */
+  /** Returns the reference to a node, or undefined if the deployment has no such node. */
   find(address: LogicalAddress | DeployedNode): NodeReference | undefined {
     const number =
       "number" in address && this.#deployment.nodes[address.number] === address ? address.number : undefined;
@@ -77,7 +77,7 @@ export class References {
   }
 
   /**
-   * The configured membership of a role.
+   * Returns the configured membership of a role.
    *
    * @throws Error when the system has no nodes of that role.
    */
@@ -92,7 +92,7 @@ export class References {
   }
 
   /**
-   * The sender to another component of the same node: a method for each of its internal handlers.
+   * Creates the sender to another component of the same node, with one method for each of its internal handlers.
    *
    * @throws Error when the node has no such component.
    */
@@ -146,7 +146,7 @@ class RoleReferences {
   }
 }
 
-/** What `peers()` gives to a role; see `Peers` in decorators/references.ts. */
+/** The object that `peers()` returns; see `Peers` in decorators/references.ts. */
 class Membership implements Iterable<NodeReference> {
   readonly size: number;
   readonly ids: readonly string[];
@@ -178,7 +178,9 @@ class Membership implements Iterable<NodeReference> {
 
 type ReferenceClass = new (target: Target, outbox: Outbox) => NodeReference;
 
-/** Those that exist: a simulation makes thousands of hosts, and code that has met one class of references is fast with it. */
+/**
+ * Caches one class per role. A simulation creates thousands of hosts, and a shared class keeps call sites monomorphic.
+ */
 const referenceClasses = new WeakMap<DeployedRole, ReferenceClass>();
 
 function referenceClass(role: DeployedRole): ReferenceClass {

@@ -1,4 +1,4 @@
-/** Invariants over all nodes: which ones a system has. */
+/** Collects the invariants of a system. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeInvariants } from "../../decorators/invariant.ts";
 import type { Snapshot } from "../../decorators/snapshot.ts";
@@ -6,26 +6,31 @@ import type { Invariant, SystemDefinition } from "./system.ts";
 
 export type { NodeSnapshot, Snapshot } from "../../decorators/snapshot.ts";
 
-/** What must hold at every moment of every run of the protocol as written. */
+/** A condition over all nodes that must hold at every moment of every run of the protocol as written. */
 export interface SnapshotInvariant {
   readonly name: string;
-  /** Whether it holds; an error says that it does not, and why. */
+  /** Tests the condition. Throwing counts as a violation, with the error as its reason. */
   readonly always: (snapshot: Snapshot) => boolean;
 }
 
-/** The methods of a class that are marked with `@Invariant()`, as what a system takes: `invariants: [...invariantsOf(Safety)]`. */
+/**
+ * Lists the `@Invariant()` methods of a class, in the form that a system's `invariants` takes.
+ *
+ * @example
+ * system({ name: "paxos", roles, clients, invariants: [...invariantsOf(Safety)] });
+ */
 export function invariantsOf(owner: RoleClass): readonly SnapshotInvariant[] {
   return describeInvariants(owner).map(({ name, holds }) => ({ name, always: holds }));
 }
 
-/** All invariants of a system: those that it names, and those that its roles declare. */
+/** Lists the invariants that a system names, and those that its roles declare. */
 export function allInvariants(system: SystemDefinition): readonly (Invariant | SnapshotInvariant)[] {
   return [...historyInvariants(system), ...snapshotInvariants(system)];
 }
 
-/** All that must hold at every moment: what the roles of a system declare, and what the system names itself. */
+/** Lists the invariants that must hold at every moment, whether a role declares them or the system names them. */
 export function snapshotInvariants({ roles, invariants = [] }: SystemDefinition): readonly SnapshotInvariant[] {
-  // A system may name what a role declares all the same.
+  // A system may also name an invariant that a role declares.
   const declared = new Map(roles.flatMap(({ role }) => invariantsOf(role)).map((one) => [one.name, one]));
   return [
     ...declared.values(),
@@ -33,7 +38,7 @@ export function snapshotInvariants({ roles, invariants = [] }: SystemDefinition)
   ];
 }
 
-/** All that must hold of what external nodes have seen. */
+/** Lists the invariants over the history that external nodes observe. */
 export function historyInvariants({ invariants = [] }: SystemDefinition): readonly Invariant[] {
   return invariants.flatMap((one) => ("holds" in one ? [one] : []));
 }

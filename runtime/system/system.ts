@@ -1,4 +1,4 @@
-/** A system: roles, how many nodes of each, and the clients that use it. What `run.ts` of a protocol describes. */
+/** The definition of a system, as a protocol's `run.ts` gives it: roles, their nodes, and the clients. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeRole } from "../../decorators/markers.ts";
 import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
@@ -7,14 +7,14 @@ import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts
 import type { RoutingTable } from "../routing/routingTable.ts";
 import type { SnapshotInvariant } from "./snapshot.ts";
 
-/** A class that can be constructed: a role that is not external, or a component of one. */
+/** A constructible class: a role that is not external, or one of its components. */
 export type NodeClass = new (...args: never[]) => object;
 
 /** The nodes of one role. */
 export interface RoleInstances {
   readonly role: NodeClass;
   readonly ids: readonly string[];
-  /** What the constructor of the class takes: configuration, the same for every node and component of the role. */
+  /** The constructor arguments, which are the same for every node and component of the role. */
   readonly configuration?: readonly unknown[];
 }
 
@@ -62,29 +62,26 @@ export interface SystemDefinition {
   /** One entry for each external role. */
   readonly clients: ExternalClients | readonly ExternalClients[];
   /**
-   * What must hold in every simulated run: of what the clients have seen (`holds`), or of all nodes at every moment
-   * (`always`). What roles mark with `@Invariant()` is checked without being named here; what other classes mark is added by
-   * `...invariantsOf(Safety)`.
+   * Conditions that every simulated run must satisfy, over the clients' history (`holds`) or over all nodes at every
+   * moment (`always`). The `@Invariant()` methods of roles are checked without being listed. Add those of another class
+   * with `...invariantsOf(Safety)`.
    */
   readonly invariants?: readonly (Invariant | SnapshotInvariant)[];
   /** The size of simulated runs. Defaults: 2 clients, 4 operations each. */
   readonly simulation?: {
     readonly clients?: number;
     readonly operations?: number;
-    /** Whether messages are lost, and nodes crash and come back. */
+    /** Enables message loss, crashes and restarts. */
     readonly faults?: boolean;
   };
-  /**
-   * What `runInMemory` runs in place of the classes as written, unless its options say. Bundlers and test runners add it, with
-   * `riven/unplugin` or `riven/jest`.
-   */
+  /** The rewrite that `runInMemory` runs unless its options override it. `riven/unplugin` and `riven/jest` set it. */
   readonly rewritten?: RewrittenSystem;
   /**
    * The types at the protocol's boundaries, with which input is validated. The command line, bundlers and `riven/jest` derive
    * them from the source. Other programs get them from `rewritten/index.ts`.
    */
   readonly schema?: ProtocolSchema | undefined;
-  /** Set by `generateSystem`: what the clients were generated from. */
+  /** The inputs from which `generateSystem` created the clients. Only that function sets it. */
   readonly generated?: {
     readonly spec: WorkloadSpec;
     readonly style: ClientStyle;
@@ -94,13 +91,13 @@ export interface SystemDefinition {
 
 export type { ExternalEvent } from "../../decorators/snapshot.ts";
 
-/** What must hold of what external nodes have seen, at the end of every run. */
+/** A condition on the history that external nodes observed, checked at the end of every run. */
 export interface Invariant {
   readonly name: string;
   readonly holds: (history: readonly ExternalEvent[]) => boolean;
 }
 
-/** What `rewritten/index.ts` exports: the classes of each component, and the table that routes to them. */
+/** The default export of `rewritten/index.ts`: the class of each component, and the table that routes to them. */
 export interface RewrittenSystem {
   readonly components: { readonly [role: string]: { readonly [component: string]: NodeClass } };
   readonly routing: RoutingTable;
@@ -109,10 +106,17 @@ export interface RewrittenSystem {
 }
 
 /**
- * Declares a system, and checks what the type cannot.
+ * Declares a system, and checks the conditions that its type cannot express.
  *
- * @throws Error when a role is not marked or named twice, has no nodes or two of one id, when the clients do not extend
- *   an external role, or when a handler has a name that the runtime keeps for itself.
+ * @returns the same definition.
+ * @throws Error when a class is not a role or is listed twice, a role has no nodes or duplicate ids, a driver does not
+ *   extend an external role, or a handler has a reserved name.
+ * @example
+ * export default system({
+ *   name: "voting",
+ *   roles: [instances(Leader, 1), instances(Participant, 3)],
+ *   clients: { driver: Voter },
+ * });
  */
 export function system(definition: SystemDefinition): SystemDefinition {
   const problem = findProblem(definition);
@@ -121,10 +125,14 @@ export function system(definition: SystemDefinition): SystemDefinition {
 }
 
 /**
- * The nodes of one role: by id, or so many of them, which are then called `participant-1`, `participant-2` and so on.
+ * Declares the nodes of one role.
  *
- * @param configuration What the role's constructor takes.
- * @throws RangeError when the number is not a positive integer.
+ * @param nodes The ids, or a count. Counted nodes are named after the role: `participant-1`, `participant-2` and so on.
+ * @param configuration The arguments of the role's constructor.
+ * @throws RangeError when the count is not a positive integer.
+ * @example
+ * instances(Participant, 3);
+ * instances(Leader, ["east", "west"], { quorum: 2 });
  */
 export function instances<Configuration extends readonly unknown[]>(
   role: NodeClass & (new (...configuration: Configuration) => object),
@@ -144,7 +152,7 @@ export function externalIds({ driver, nodes }: ExternalClients, clients: number)
   return typeof nodes === "object" ? nodes : defaultIds(roleOf(driver).name, nodes ?? clients);
 }
 
-/** `participant-1`, `participant-2`, … for the role `Participant`. */
+/** Returns `participant-1`, `participant-2`, … for the role `Participant`. */
 export function defaultIds(role: string, nodes: number): readonly string[] {
   if (!Number.isSafeInteger(nodes) || nodes < 1) {
     throw new RangeError(`The number of nodes of ${role} is a positive integer, not ${String(nodes)}.`);
@@ -209,7 +217,7 @@ function findProblemInRole(role: RoleClass, seen: Set<string>): string | undefin
   return undefined;
 }
 
-/** What a `Ref` has besides messages, and what would make it look like a promise. */
+/** Every `Ref` has an `id`, and a `then` method would make it thenable. */
 const RESERVED_HANDLERS: ReadonlySet<string> = new Set(["id", "then"]);
 
 function findProblemInIds(role: string, ids: readonly string[]): string | undefined {

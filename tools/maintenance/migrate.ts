@@ -1,6 +1,6 @@
 /**
- * Converts durable state to the current durable fields, while nothing runs. The author's function sees each logical node
- * as the protocol was written: all of its fields in one object, whatever components and partitions held them.
+ * Converts the durable state of a stopped system to the current durable fields. The author's function sees each logical
+ * node as the protocol declares it: all fields in one object, whichever components and partitions held them.
  */
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import {
@@ -39,7 +39,7 @@ export interface Migration {
 
 export interface MigrateOptions extends ExchangeOptions {
   readonly deployment: Deployment;
-  /** Without one, stored values are kept as they are, and must have the current types. */
+  /** Without a migration, stored values are unchanged, and must have the current types. */
   readonly migration?: Migration | undefined;
 }
 
@@ -59,8 +59,10 @@ export interface MigrateResult extends ExchangeResult {
 type Fields = ReadonlyMap<string, unknown>;
 
 /**
- * @throws Error when there is no data, a run uses it, or it belongs to another system; RepartitionRefusal when the state
- *   cannot be converted. Nothing has changed then.
+ * Migrates a data directory atomically. The data is unchanged if this function throws.
+ *
+ * @throws Error when there is no data, or a run uses it.
+ * @throws MaintenanceRefusal when the state belongs to another system, or cannot be converted.
  */
 export function migrate(options: MigrateOptions): Promise<MigrateResult> {
   const { deployment, data, migration } = options;
@@ -111,7 +113,7 @@ function layoutAfter({ deployment, migration }: MigrateOptions, stored: Layout, 
   };
 }
 
-/** Returns nothing for a node that has never run. */
+/** Returns an empty list for a node that has never run. */
 async function migrateNode(
   { deployment, data, migration }: MigrateOptions,
   exchange: LogExchange,
@@ -134,7 +136,7 @@ async function migrateNode(
   const orphans = [...components].filter(([component]) => !routes.some(([other]) => other === component));
   for (const [index, [component, route]] of routes.entries()) {
     const address = { role: node.role, id: node.id, component };
-    // The journals of a component that is gone stay readable in the log of the first one.
+    // The journals of a removed component move to the log of the first one, where they remain readable.
     const inherited = index === 0 ? orphans.flatMap(([, { journals }]) => journals) : [];
     const journals = [...(components.get(component)?.journals ?? []), ...inherited];
     if (wanted[componentName(address)] === undefined && !components.has(component) && journals.length === 0) continue;
@@ -147,7 +149,7 @@ async function migrateNode(
   return [{ node: name, fields: [...after.keys()], removed: [...before.keys()].filter((field) => !after.has(field)) }];
 }
 
-/** Takes all logs of a node, and returns the state of each component that has run. */
+/** Removes all logs of a node from the exchange, and returns the state of each component that has run. */
 function takeComponents(
   exchange: LogExchange,
   data: string,

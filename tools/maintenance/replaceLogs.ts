@@ -1,4 +1,4 @@
-/** Gives up logs that are missing, damaged or not the recorded ones, so that their processes can start again. */
+/** Discards logs that are missing, damaged or not the recorded ones, so that their processes can start again. */
 import {
   addressOfLog,
   type ComponentLayout,
@@ -19,7 +19,7 @@ import { ROUND, roundOf } from "../repartition/endCoordination.ts";
 import { encodePartitionState, readPartitionState } from "../repartition/partitionState.ts";
 
 export interface ReplaceOptions extends ExchangeOptions {
-  /** As `Role/id#component.partition`. */
+  /** Names of the form `Role/id#component.partition`. */
   readonly processes: readonly string[];
   readonly acceptDataLoss: boolean;
 }
@@ -31,7 +31,7 @@ export interface ReplaceResult extends ExchangeResult {
 /**
  * Gives each process an empty log, and moves the remains of the old one to a backup.
  *
- * @throws Error when a process is unknown, its log is intact, or the loss was not accepted. Nothing has changed then.
+ * @throws Error when a process is unknown, its log is intact, or the loss was not accepted. The data is then unchanged.
  */
 export function replaceLogs(options: ReplaceOptions): Promise<ReplaceResult> {
   const { data, processes, acceptDataLoss } = options;
@@ -73,8 +73,8 @@ function requireLost(data: string, stored: Layout, name: string): InstanceAddres
 }
 
 /**
- * Keeps a coordinator and its partitions in step. They must agree on the round and on the replicated fields, so a replaced
- * member takes both from the most advanced surviving partition.
+ * Keeps a coordinator and its partitions consistent. They must agree on the round and on the replicated fields, so a
+ * replaced member takes both from the most advanced surviving partition.
  */
 function replacementsInGroup(
   data: string,

@@ -1,14 +1,14 @@
-/** The state of a component, on however many partitions it lies. */
+/** Merges the state of a component's partitions, and splits it again. */
 import { type ComponentRoute, type InstanceAddress, listEntries, type LogExchange } from "../../runtime/index.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
 import { RepartitionRefusal } from "./refusal.ts";
 import { isSameValue, splitField, uniteField } from "./partitionField.ts";
 
 /**
- * Puts together what lies on the partitions. Journals follow one another: between partitions there is no order.
+ * Merges the state of all partitions. Journals are concatenated, because entries of different partitions are unordered.
  *
- * @param replicates the fields of which every partition had a copy
- * @throws RepartitionRefusal when partitions disagree.
+ * @param replicates The fields of which every partition had a replica.
+ * @throws MaintenanceRefusal when partitions disagree.
  */
 export function uniteComponent(replicates: readonly string[], parts: readonly PartitionState[]): PartitionState {
   const names = new Set(parts.flatMap(({ fields }) => [...fields.keys()]));
@@ -20,7 +20,7 @@ export function uniteComponent(replicates: readonly string[], parts: readonly Pa
   return { fields: new Map(united), journals: parts.flatMap(({ journals }) => journals) };
 }
 
-/** @throws RepartitionRefusal when two partitions have the same entry, which uniting them would hide. */
+/** @throws MaintenanceRefusal when two partitions have the same entry, which merging them would hide. */
 export function refuseDuplicates({ owners }: ComponentRoute, parts: readonly PartitionState[]): void {
   for (const [name, owner] of Object.entries(owners ?? {})) {
     const seen = new Set<string>();
@@ -35,11 +35,11 @@ export function refuseDuplicates({ owners }: ComponentRoute, parts: readonly Par
 }
 
 /**
- * Stages the logs of a component's partitions, and reads them back. The log of its coordinator says that it has started
- * before, and nothing else.
+ * Stages the logs of a component's partitions, and reads them back as a check. The coordinator gets a log that records
+ * only that it has started.
  *
- * @returns how many entries of partitioned fields each partition has.
- * @throws RepartitionRefusal when the state cannot be split.
+ * @returns the number of entries of partitioned fields on each partition.
+ * @throws MaintenanceRefusal when the state cannot be split.
  */
 export function stageComponent(
   exchange: LogExchange,

@@ -1,19 +1,19 @@
 /**
- * What the runtime keeps in the logs of a coordinated component: how many rounds there have been. When the coordinator
- * and all partitions agree, nothing is under way, and the rounds can be counted anew.
+ * A coordinated component logs its round number. When the coordinator and all partitions agree on it, the component is
+ * quiescent, and rounds can be numbered from the start again.
  */
 import type { PartitionState } from "./partitionState.ts";
 import { RepartitionRefusal } from "./refusal.ts";
 
-/** As coordinators and partitions call it; see runtime/coordination. */
+/** The name under which runtime/coordination logs the round. */
 export const ROUND = "#round";
-/** What the runtime keeps beside the fields of a class begins with this; see OwnState. */
+/** The prefix of the runtime's own entries in a log. */
 const OWN = "#";
 
 /**
- * The partitions without what coordination has left.
+ * Returns the state of the partitions without the runtime's coordination entries.
  *
- * @throws RepartitionRefusal when something was decided that some partition has not done.
+ * @throws MaintenanceRefusal when a partition has not applied every decision.
  */
 export function endCoordination(
   parts: readonly PartitionState[],

@@ -1,12 +1,12 @@
-/** One field of a component whose entries lie on several partitions: put together, and taken apart again. */
+/** Splits one partitioned field among partitions, and merges it again. */
 import { entriesOf, isContainer, kindOf, listEntries, type OwnedEntry, type Owner } from "../../runtime/index.ts";
 import { RepartitionRefusal } from "./refusal.ts";
 
 /**
- * Splits a field among partitions. Each gets its own entries, and everything that surrounds entries, because handlers
- * may rely on an outer container being there.
+ * Splits a field among partitions. Each gets its own entries and every enclosing container, because handlers may rely
+ * on an outer container being present.
  *
- * @throws RepartitionRefusal when the owner of an entry cannot be determined.
+ * @throws MaintenanceRefusal when the owner of an entry cannot be determined.
  */
 export function splitField(
   name: string,
@@ -46,9 +46,10 @@ function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEnt
 }
 
 /**
- * Merges what a field holds on each partition. It needs no key function, for the one that placed the entries may be gone.
+ * Merges the values of a field on all partitions. It uses no key function, because the one that placed the entries may
+ * no longer exist.
  *
- * @throws RepartitionRefusal when two partitions hold different values in one place.
+ * @throws MaintenanceRefusal when two partitions hold different values under one key.
  */
 export function uniteField(name: string, values: readonly unknown[], keys: readonly unknown[] = []): unknown {
   const [first] = values;
@@ -68,7 +69,7 @@ export function uniteField(name: string, values: readonly unknown[], keys: reado
   return whole;
 }
 
-/** Compares stored values, ignoring the order of entries. Unlike `isDeepStrictEqual`, it takes any depth. */
+/** Compares stored values, ignoring the order of entries. Unlike `isDeepStrictEqual`, it handles any depth. */
 export function isSameValue(left: unknown, right: unknown): boolean {
   const compared = new Map<object, Set<object>>();
   const pending = [[left, right]];

@@ -1,4 +1,4 @@
-/** What the log of one partition says, apart from how it came about. */
+/** The state that replaying one partition's log produces. */
 import {
   decodeRecord,
   DurableReplay,
@@ -16,10 +16,11 @@ export interface PartitionState {
 }
 
 /**
- * Reads the log in a directory.
+ * Replays the log in a directory.
  *
- * @returns undefined when there is none: the partition has never run.
- * @throws DamagedLogError when what is stored is damaged; Error when it makes no sense.
+ * @returns undefined when the partition has never run.
+ * @throws DamagedLogError when the log is damaged.
+ * @throws Error when its records are inconsistent.
  */
 export function readPartitionState(directory: string): PartitionState | undefined {
   const records = readWholeLog(directory).map(decodeRecord);
@@ -33,16 +34,16 @@ export function readPartitionState(directory: string): PartitionState | undefine
 }
 
 /**
- * The records of a log that says this: a snapshot, then the journals.
+ * Encodes a state as log records: a snapshot, then the journal entries.
  *
- * @throws TypeError or RangeError when a field holds what cannot be stored.
+ * @throws TypeError or RangeError when a field holds a value that cannot be stored.
  */
 export function encodePartitionState({ fields, journals }: PartitionState): readonly Uint8Array[] {
   const state = new DurableState([...fields.keys()]);
   for (const [name, value] of fields) state.adopt(new FieldSlot(name, value));
   return [
     state.encodeCheckedSnapshot(),
-    // Each in a record of its own: how they were grouped is not told by what is left of them.
+    // The original grouping of entries is not retained, so each gets its own record.
     ...journals.map((entry) => encodeRecord({ kind: "changes", changes: [], journals: [entry] })),
   ];
 }

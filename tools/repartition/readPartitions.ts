@@ -12,7 +12,7 @@ import { readPartitionState, type PartitionState } from "./partitionState.ts";
  * Reads the partitions of a component, and has the exchange remove their logs and that of their coordinator.
  *
  * @returns the partitions that have state. One that was replaced, or has never started, has none.
- * @throws RepartitionRefusal when the partitions are not quiescent.
+ * @throws MaintenanceRefusal when the partitions are not quiescent.
  */
 export function takePartitions(
   exchange: LogExchange,

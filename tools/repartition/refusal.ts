@@ -1,9 +1,9 @@
-/** What is stored cannot be moved as it is. The message says why, and what helps. */
+/** Thrown when stored state cannot be moved or converted. The message gives the reason and the next step. */
 export class RepartitionRefusal extends Error {
   override readonly name = "RepartitionRefusal";
 }
 
-/** Names the subject in any refusal that `work` throws. */
+/** Prefixes `subject` to the message of any refusal that `work` throws. */
 export function naming<T>(subject: string, work: () => T): T {
   try {
     return work();

@@ -1,7 +1,7 @@
 /**
- * Moves durable state to other partitions, while nothing runs: reads the logs of all partitions, gives each entry to the
- * partition that owns it under the new number, writes new logs, reads them back, and puts them in place of the old ones,
- * which are kept. Up to one moment nothing has changed, and after it everything has; see exchange.ts.
+ * Moves the durable state of a stopped system to other partitions. It reads the logs of all partitions, assigns each
+ * entry to its new owner, and writes and checks new logs. `exchangeLogs` then installs them atomically, and backs up
+ * the old ones.
  */
 import {
   componentName,
@@ -19,9 +19,9 @@ import { naming, RepartitionRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
 
 export interface RepartitionOptions extends ExchangeOptions {
-  /** With the partitions that there are to be. */
+  /** The deployment with the new partition counts. */
   readonly deployment: Deployment;
-  /** Only the components of this name. */
+  /** Restricts the command to the components of this name. */
   readonly component?: string | undefined;
   readonly progress?: ((text: string) => void) | undefined;
 }
@@ -35,14 +35,16 @@ export interface ComponentMove {
   readonly component: string;
   readonly from: number;
   readonly to: number;
-  /** How many entries of spread fields each new partition has. */
+  /** The number of entries of partitioned fields on each new partition. */
   readonly entries: readonly number[];
   readonly journalRecords: number;
 }
 
 /**
- * @throws Error when there is no data, something uses it, or it belongs to something else; RepartitionRefusal when it cannot
- *   be moved as it is. Nothing has changed then.
+ * Repartitions a data directory. The data is unchanged if this function throws.
+ *
+ * @throws Error when there is no data, a run uses it, or it belongs to another system or to other types.
+ * @throws MaintenanceRefusal when the state cannot be moved.
  */
 export function repartition(options: RepartitionOptions): Promise<RepartitionResult> {
   return exchangeLogs(options, (exchange) => {
@@ -62,7 +64,7 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
       naming(name, () => {
         const parts = takePartitions(exchange, data, address);
         if (parts.length === 0) return;
-        // Under other keys or copies, what is an entry now may have been the container of several.
+        // If the keys or replicated fields have changed, one new entry may contain several old ones.
         if (before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join()) {
           refuseDuplicates(route, parts);
         }

@@ -65,7 +65,8 @@ export class Coordinator<Input> {
     if (round <= this.decided) return undefined;
     const [first] = this.#open;
     const ballot = this.#open[round - (first?.round ?? round)];
-    if (ballot === undefined) throw new Error(`There is a vote for round ${String(round)}, and no such round.`);
+    if (ballot === undefined)
+      throw new Error(`Received a vote for round ${String(round)}, but there is no such round.`);
     ballot.missing.delete(partition);
     if (ballot.missing.size > 0) return undefined;
     if (ballot !== first)

@@ -45,7 +45,7 @@ export class CoordinatorParticipant implements Participant {
   constructor(context: CoordinationContext, component: number) {
     const { role, instance } = context;
     this.#context = context;
-    const { name, durable } = role.components[component] ?? fail(instance, "there is nothing to coordinate");
+    const { name, durable } = role.components[component] ?? fail(instance, "the coordinated component does not exist");
     this.#component = name;
     this.#partitions = role.instances.get(instance.id)?.[component] ?? [];
     this.#coordinator = new Coordinator(this.#partitions.length);
@@ -95,7 +95,8 @@ export class CoordinatorParticipant implements Participant {
   }
 
   repeat(round: number): void {
-    const input = this.#decisions.inputOf(round) ?? fail(this.#context.instance, `round ${String(round)} is over`);
+    const input =
+      this.#decisions.inputOf(round) ?? fail(this.#context.instance, `round ${String(round)} is no longer stored`);
     this.#context.run(input.handler, () => {
       this.#commit({ round, input });
     });

@@ -53,11 +53,11 @@ export class FragmentIntake {
     counters.fragments++;
     const columns = role.handlers.get(message.handler)?.sealedBy?.get(`${message.from.role}.${fragment.by}`);
     if (columns === undefined) {
-      this.#drop([message], "nobody says how to put it together");
+      this.#drop([message], "the routing table does not say how to merge them");
       return undefined;
     }
     const { whole, dropped } = this.#fragments.add(keep?.(message) ?? message, fragment);
-    if (dropped !== undefined) this.#drop(dropped, "too many messages wait for their other parts");
+    if (dropped !== undefined) this.#drop(dropped, "too many messages are incomplete");
     return whole === undefined ? undefined : this.#putTogether(message, whole, columns);
   }
 
@@ -71,7 +71,7 @@ export class FragmentIntake {
         parts.map((part) => part.payload),
         columns,
       );
-      if (payload.length > MAX_PAYLOAD_BYTES) throw new Error(`together they have ${String(payload.length)} bytes`);
+      if (payload.length > MAX_PAYLOAD_BYTES) throw new Error(`the merged payload has ${String(payload.length)} bytes`);
       return { ...message, payload, fragment: undefined, fragmentsOf: parts };
     } catch (error) {
       this.#drop(parts, error instanceof Error ? error.message : String(error));
@@ -85,7 +85,7 @@ export class FragmentIntake {
     const [first] = parts;
     if (first === undefined) return;
     onDrop(
-      `${printInstance(instance)}: ${String(parts.length)} parts of a message ${first.handler} from ${printLogical(first.from)} are dropped: ${reason}`,
+      `${printInstance(instance)}: ${String(parts.length)} fragments of the message ${first.handler} from ${printLogical(first.from)} were dropped: ${reason}`,
     );
   }
 }

@@ -25,7 +25,7 @@ export class Fragments<M extends Part> {
   /** Fragments by message, oldest first, and then by partition. */
   readonly #incomplete = new Map<string, Map<number, M>>();
   /** The most recently completed or evicted messages. A further fragment of one is a duplicate or is late. */
-  readonly #done = new Map<string, "complete" | "given up">();
+  readonly #done = new Map<string, "complete" | "evicted">();
 
   constructor(limit = INCOMPLETE_LIMIT) {
     this.#limit = limit;
@@ -65,13 +65,13 @@ export class Fragments<M extends Part> {
 
   #dropOldest(): Collected<M> {
     for (const [name, parts] of this.#incomplete) {
-      this.#finish(name, "given up");
+      this.#finish(name, "evicted");
       return { dropped: [...parts.values()] };
     }
     return {};
   }
 
-  #finish(name: string, end: "complete" | "given up"): void {
+  #finish(name: string, end: "complete" | "evicted"): void {
     this.#incomplete.delete(name);
     this.#done.set(name, end);
     if (this.#done.size <= this.#limit) return;

@@ -19,7 +19,7 @@ export function mergePayloads(parts: readonly Uint8Array[], columns: readonly Se
   }, payloads[0]);
   const bones = payloads.map((payload) => skeletonOf(payload, columns));
   if (bones.some((other) => !isSame(other, bones[0]))) {
-    throw new Error("The parts of a message differ in more than what they list.");
+    throw new Error("The fragments of a message differ outside their sealed columns.");
   }
   return encodePayload(merged);
 }
@@ -36,7 +36,7 @@ function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unkno
   if (isRecord(first) && pieces.every(isRecord)) {
     return Object.fromEntries(sorted(pieces.flatMap((piece) => Object.entries(piece))));
   }
-  throw new Error(`The parts of a message do not hold lists of one kind in ${path.join(".")}.`);
+  throw new Error(`The fragments of a message do not hold collections of one kind in ${path.join(".")}.`);
 }
 
 /** Encodes a payload with null in place of its sealed columns. */
@@ -57,7 +57,7 @@ function valueAt(payload: unknown, path: readonly string[]): unknown {
 
 function withValueAt(payload: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
   if (name === undefined) return value;
-  if (!isRecord(payload)) throw new Error(`A part of a message has no column ${name}.`);
+  if (!isRecord(payload)) throw new Error(`A fragment of a message has no column ${name}.`);
   const inner = Object.hasOwn(payload, name) ? payload[name] : undefined;
   const changed = withValueAt(inner, rest, value);
   const entries = Object.entries(payload).map(([key, old]): [string, unknown] => [key, key === name ? changed : old]);

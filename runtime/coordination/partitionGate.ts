@@ -60,7 +60,7 @@ export class PartitionGate<M> {
    */
   admit(
     message: M,
-    keep: (message: M) => M = (kept) => kept,
+    keep: (message: M) => M = (same) => same,
   ): { readonly now: boolean; readonly dropped?: M | undefined } {
     const kind = this.#kindOf(message);
     if (kind === "order") return { now: true };

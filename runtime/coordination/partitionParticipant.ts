@@ -80,7 +80,7 @@ export class PartitionParticipant implements Participant {
   refusalOf(message: Incoming): string | undefined {
     const { instance } = this.#context;
     const isDirect = message.round === undefined && this.#replicatedHandler(message) !== undefined;
-    return isDirect ? `it has to come to ${printInstance(instance)} from its coordinator` : undefined;
+    return isDirect ? `${printInstance(instance)} accepts it only from its coordinator` : undefined;
   }
 
   /**
@@ -145,7 +145,7 @@ export class PartitionParticipant implements Participant {
   #release({ round }: { readonly round: number }): void {
     if (this.#last > round) {
       throw new Error(
-        `This partition has applied round ${String(this.#last)}, and its coordinator knows of ${String(round)}: their logs do not belong together.`,
+        `This partition has applied round ${String(this.#last)}, but its coordinator has decided only ${String(round)}: their logs do not belong together.`,
       );
     }
     this.gate.release();

@@ -79,6 +79,6 @@ export function decodeRecord(bytes: Uint8Array): DurableRecord {
       return { kind: "changes", changes: first, journals: journals.map(([journal, record]) => ({ journal, record })) };
     }
     default:
-      throw new Error(`The log has a record of the unknown kind ${String(kind)}.`);
+      throw new Error(`The log has a record of unknown kind ${String(kind)}.`);
   }
 }

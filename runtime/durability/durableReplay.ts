@@ -64,7 +64,7 @@ export class DurableReplay {
         this.#fill(container, first as number, second as readonly unknown[]);
         return;
       default:
-        throw makesNoSense(`the operation ${String(operation)}`);
+        throw makesNoSense(`the unknown operation ${String(operation)}`);
     }
   }
 
@@ -98,7 +98,7 @@ export class DurableReplay {
       case CONTAINER.unchanging:
         return content; // the decoder has frozen it
       default:
-        throw makesNoSense(`a container of the kind ${String(kind)}`);
+        throw makesNoSense(`a container of unknown kind ${String(kind)}`);
     }
   }
 
@@ -122,13 +122,13 @@ export class DurableReplay {
 
   #known(number: number): object {
     const container = this.#containers[number];
-    if (container === undefined) throw makesNoSense(`container ${String(number)}, which there is not`);
+    if (container === undefined) throw makesNoSense(`a reference to the undefined container ${String(number)}`);
     return container;
   }
 }
 
-function makesNoSense(what: string): Error {
+function makesNoSense(content: string): Error {
   return new Error(
-    `The stored state makes no sense: ${what}. It was written by another version, or by something else.`,
+    `The log cannot be replayed: it contains ${content}. Another version of Riven, or another program, wrote it.`,
   );
 }

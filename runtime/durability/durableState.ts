@@ -116,7 +116,8 @@ export class DurableState {
    */
   #checkSize(recordBytes: number): number {
     const limits = this.#limits;
-    if (recordBytes > limits.recordBytes) throw tooLarge("What one activation stores", recordBytes, limits.recordBytes);
+    if (recordBytes > limits.recordBytes)
+      throw tooLarge("The record of one activation", recordBytes, limits.recordBytes);
     const bound = this.#sizeBound + recordBytes;
     return bound <= limits.snapshotBytes ? bound : this.#checked(this.#snapshot(new WeakMap()).record).length;
   }
@@ -382,8 +383,8 @@ function recordKindOf(record: object): number {
   return Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
 }
 
-function tooLarge(what: string, bytes: number, limit: number): RangeError {
-  return new RangeError(`${what} would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`);
+function tooLarge(subject: string, bytes: number, limit: number): RangeError {
+  return new RangeError(`${subject} would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`);
 }
 
 /** Lists the entries of a Map, including the running activation's uncommitted removals and insertions. */
@@ -402,8 +403,8 @@ function primitive(key: unknown): unknown {
   return key;
 }
 
-function notPlain(what: string): TypeError {
-  return new TypeError(`A durable field would hold ${what}. Durable state is plain data, with primitive keys.`);
+function notPlain(description: string): TypeError {
+  return new TypeError(`A durable field would hold ${description}. Durable state is plain data, with primitive keys.`);
 }
 
 /** Reports a refusal by the encoder as a fault of the durable state. */
@@ -411,6 +412,6 @@ function encode(work: () => Uint8Array): Uint8Array {
   try {
     return work();
   } catch (error) {
-    throw new TypeError(`A durable field, or a journal, would hold what cannot be stored. ${String(error)}`);
+    throw new TypeError(`A durable field or a journal would hold a value that cannot be stored. ${String(error)}`);
   }
 }

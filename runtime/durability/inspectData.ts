@@ -173,9 +173,9 @@ export function describeProblems(
   if (first === undefined) return undefined;
   // One migration must cover every changed field, so all are named.
   const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
-  const what = [...new Set(texts.map(({ text }) => text))].join("; ");
-  const refusal = `The data in ${directory} does not fit this run: ${what}. Nothing was changed.`;
-  const misfit = `${refusal} Run with what it was written by, or`;
+  const reasons = [...new Set(texts.map(({ text }) => text))].join("; ");
+  const refusal = `The data in ${directory} does not fit this run: ${reasons}. Nothing was changed.`;
+  const misfit = `${refusal} Run the version that wrote it, or`;
   const options = `<folder of the protocol> --data ${quote(directory)}${partitionsOption(deployment)}`;
   switch (first.kind) {
     case "foreign":
@@ -204,7 +204,7 @@ export function describeLostLogs(
   const names = lost.map(({ instance }) => quote(printInstance(instance))).join(" ");
   return [
     ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
-    "Nothing was changed. Put the right files back, restore the whole directory from a backup, or give up these logs: " +
+    "Nothing was changed. Restore these files, restore the whole directory from a backup, or discard these logs: " +
       `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`,
   ].join("\n");
 }

@@ -44,7 +44,7 @@ export class Journals {
     }
     if (unnamed.size > 0) {
       throw new Error(
-        `${instance.constructor.name} has a journal in no field. Write: private readonly log = journal<T>();`,
+        `${instance.constructor.name} creates a journal that no field holds. Write: private readonly log = journal<T>();`,
       );
     }
   }

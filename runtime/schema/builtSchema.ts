@@ -21,6 +21,6 @@ export function readBuiltSchema(modulePath: string): ProtocolSchema | undefined 
       text.slice(text.indexOf(DECLARATION) + DECLARATION.length, text.lastIndexOf(";")),
     ) as ProtocolSchema;
   } catch {
-    throw new Error(`${file} is not as Riven wrote it. Delete it, and run riven build.`);
+    throw new Error(`${file} was changed after Riven wrote it. Delete it, and run riven build.`);
   }
 }

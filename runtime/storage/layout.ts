@@ -138,7 +138,8 @@ export function readLayout(directory: string): Layout | undefined {
   if (typeof stored?.riven !== "number") throw unusable("damaged");
   if (stored.riven !== FORMAT) {
     throw new Error(
-      `The data in ${directory} has the format ${String(stored.riven)}, and this version of Riven reads ${String(FORMAT)}.`,
+      `The data in ${directory} has format ${String(stored.riven)}, but this version of Riven reads only format ${String(FORMAT)}. ` +
+        "Use the version that wrote it, or start without the state in an empty directory.",
     );
   }
   const { digest: recorded, ...layout } = stored;
@@ -176,7 +177,7 @@ export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deploy
 /** Describes how the partitioning of a component has changed, if it has. */
 export function compareComponents(name: string, before: ComponentLayout, now: ComponentLayout): string | undefined {
   if (before.partitions !== now.partitions) {
-    return `${name} left its state in ${count(before.partitions)}, and now has ${count(now.partitions)}`;
+    return `${name} stored its state in ${count(before.partitions)}, and now has ${count(now.partitions)}`;
   }
   // Adding a coordinator also counts, because a new one would run the start handlers again.
   if (before.coordinator !== now.coordinator) {
@@ -184,10 +185,10 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   }
   if (now.partitions === 1) return undefined; // one partition holds every key
   if (before.keys.join() !== now.keys.join()) {
-    return `${name} spread its state by ${list(before.keys)}, and now does by ${list(now.keys)}`;
+    return `${name} was partitioned by ${list(before.keys)}, and is now partitioned by ${list(now.keys)}`;
   }
   if (before.replicates.join() !== now.replicates.join()) {
-    return `every partition of ${name} had a copy of ${list(before.replicates)}, and now has one of ${list(now.replicates)}`;
+    return `${name} replicated ${list(before.replicates)}, and now replicates ${list(now.replicates)}`;
   }
   return undefined;
 }

@@ -26,11 +26,11 @@ export class CoordinatorOfPartitions {
 export function findCoordinationProblem({ components, handlers, timers }: RoleRoutes): string | undefined {
   for (const [name, { coordinates, coordinator, partitions, partitioned }] of Object.entries(components)) {
     if (coordinates !== undefined) {
-      if (components[coordinates]?.coordinator !== name) return `has a coordinator ${name} of no component`;
+      if (components[coordinates]?.coordinator !== name) return `has a coordinator ${name} that no component uses`;
       if (partitions !== 1 || partitioned) return `has a coordinator ${name} in several partitions`;
     }
     if (coordinator !== undefined && components[coordinator]?.coordinates !== name)
-      return `has a component ${name} whose coordinator ${coordinator} is none`;
+      return `has a component ${name} that ${coordinator} does not coordinate`;
   }
   const routes: readonly (readonly [string, HandlerRoute])[] = Object.entries({ ...timers, ...handlers });
   for (const [name, { component, replicated, parks, internal }] of routes) {

@@ -302,7 +302,8 @@ function deployHandlers(
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
   const written = Object.entries(routes.handlers).map(([name, route]): DeployedHandler => {
     const { component, key, channel, above, parks, wakes, internal = false } = route;
-    const index = indexes.get(component) ?? fail(`${role}.${name} is routed to ${component}, which is no component.`);
+    const index =
+      indexes.get(component) ?? fail(`${role}.${name} is routed to ${component}, which is not a component.`);
     const replicated = replicationOf(routes, route);
     const sealedBy = sealedColumns(table, role, name);
     const problem = findChannelProblem(route, sealedBy);
@@ -325,7 +326,7 @@ function findChannelProblem(
   if (internal !== true && wakes !== undefined) return "wakes messages, and is not internal";
   if (channel !== "acknowledged" && above !== undefined) return "has a bound, and its channel is not acknowledged";
   if (channel !== undefined && parks !== undefined) return "waits for an entry, and has a channel";
-  if (channel !== undefined && sealedBy !== undefined) return "arrives in parts, and has a channel";
+  if (channel !== undefined && sealedBy !== undefined) return "arrives as fragments, and has a channel";
   return undefined;
 }
 

@@ -155,7 +155,7 @@ export function externalIds({ driver, nodes }: ExternalClients, clients: number)
 /** Returns `participant-1`, `participant-2`, … for the role `Participant`. */
 export function defaultIds(role: string, nodes: number): readonly string[] {
   if (!Number.isSafeInteger(nodes) || nodes < 1) {
-    throw new RangeError(`The number of nodes of ${role} is a positive integer, not ${String(nodes)}.`);
+    throw new RangeError(`The number of nodes of ${role} must be a positive integer, not ${String(nodes)}.`);
   }
   const stem = role.replace(/(?<=[a-z0-9])(?=[A-Z])/g, "-").toLowerCase();
   return Array.from({ length: nodes }, (_, i) => `${stem}-${String(i + 1)}`);
@@ -190,7 +190,7 @@ function findProblemInClients(external: ExternalClients, seen: Set<string>): str
   const description = describeRole(driver);
   if (description?.external === false) {
     return (
-      `the clients' driver ${driver.name} has to extend an external role: @Role({ external: true }). ` +
+      `the clients' driver ${driver.name} must extend an external role: @Role({ external: true }). ` +
       `If ${description.name} is part of the system, move it to roles: instances(${description.name}, 1).`
     );
   }
@@ -209,11 +209,10 @@ function findProblemInRole(role: RoleClass, seen: Set<string>): string | undefin
   const description = describeRole(role);
   if (description === undefined) return `${role.name} is not a role: put @Role() on the class.`;
   if (seen.has(description.name))
-    return `the role ${description.name} is there twice; give all its nodes in one place.`;
+    return `the role ${description.name} is listed twice; give all its nodes in one entry.`;
   seen.add(description.name);
   const reserved = [...triggersOf(role).keys()].find((handler) => RESERVED_HANDLERS.has(handler));
-  if (reserved !== undefined)
-    return `${role.name} has a handler called ${reserved}, which a reference keeps for itself.`;
+  if (reserved !== undefined) return `${role.name} has a handler called ${reserved}, which is a reserved name.`;
   return undefined;
 }
 

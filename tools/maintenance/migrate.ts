@@ -93,7 +93,9 @@ function requireSchema({ schema, roles }: Deployment, migration: Migration | und
   const known = [...roles.values()].filter(({ external }) => !external).map(({ name }) => name);
   const unknown = [...(migration?.roles.keys() ?? [])].find((name) => !known.includes(name));
   if (unknown === undefined) return schema;
-  throw new Error(`The migration has a function for ${unknown}, which is no role. The roles are: ${known.join(", ")}.`);
+  throw new Error(
+    `The migration has a function for ${unknown}, which is not a role. The roles are: ${known.join(", ")}.`,
+  );
 }
 
 /** Returns the current layout for the migrated roles, and the stored one for the others. */
@@ -201,9 +203,7 @@ function checkFields({ roles, definitions }: ProtocolSchema, role: DeployedRole,
   const durable = new Set(role.components.flatMap((component) => component.durable));
   for (const [field, value] of after) {
     if (!durable.has(field)) {
-      throw new RepartitionRefusal(
-        `${role.name} has no durable field ${field}. A migration must rename it or leave it out.`,
-      );
+      throw new RepartitionRefusal(`${role.name} has no durable field ${field}. A migration must rename or omit it.`);
     }
     const type = roles[role.name]?.durable[field];
     const mismatch = type && findMismatch(type, value, definitions);
@@ -212,7 +212,7 @@ function checkFields({ roles, definitions }: ProtocolSchema, role: DeployedRole,
   const omitted = [...before.keys()].find((field) => durable.has(field) && !after.has(field));
   if (omitted !== undefined) {
     throw new RepartitionRefusal(
-      `The migration leaves out ${omitted}, which is still durable. Return every field: { ...stored, changed }.`,
+      `The migration omits ${omitted}, which is still durable. Return every field: { ...stored, changed }.`,
     );
   }
 }

@@ -66,7 +66,9 @@ function requireLost(data: string, stored: Layout, name: string): InstanceAddres
   const known = stored.logs.map(addressOfLog);
   const instance = known.find((one) => printInstance(one) === name);
   if (instance === undefined) {
-    throw new Error(`No process ${name} has a log in ${data}. These do: ${known.map(printInstance).join(", ")}.`);
+    throw new Error(
+      `No process ${name} has a log in ${data}. These processes do: ${known.map(printInstance).join(", ")}.`,
+    );
   }
   if (readRecords(data, stored, logPath(instance)) instanceof DamagedLogError) return instance;
   throw new Error(`The log of ${name} is intact, so there is nothing to replace. Nothing was changed.`);

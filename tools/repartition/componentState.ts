@@ -66,7 +66,9 @@ export function stageComponent(
   }
   const read = written.flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])));
   if (!exchange.isDryRun && !isSameValue(state, uniteComponent(route.replicates ?? [], read))) {
-    throw new Error("What was written is not what was read. Nothing was changed; please report this.");
+    throw new Error(
+      "The new logs do not reproduce the stored state. Nothing was changed. Please report this as a bug in Riven.",
+    );
   }
   return entries;
 }
@@ -83,7 +85,7 @@ function theSame(name: string, values: readonly unknown[]): unknown {
   const different = values.findIndex((value) => !isSameValue(value, values[0]));
   if (different < 0) return values[0];
   throw new RepartitionRefusal(
-    `Every partition has a copy of ${name}, and the one of partition ${String(different)} differs from that of the first. ` +
-      "Start the system once with the number of partitions that it had, so that they become the same.",
+    `The replica of ${name} on partition ${String(different)} differs from that on partition 0. ` +
+      "Start the system once with its previous number of partitions, so that the replicas converge.",
   );
 }

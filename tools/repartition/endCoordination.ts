@@ -23,8 +23,8 @@ export function endCoordination(
   const behind = parts.findIndex((part) => roundOf(part) !== decided);
   if (behind >= 0) {
     throw new RepartitionRefusal(
-      `Its coordinator has decided ${String(decided)} rounds, and partition ${String(behind)} has done ` +
-        `${String(roundOf(parts[behind]))} of them. Start the system once as it was, and let it stop by itself, so that it does what is missing.`,
+      `Its coordinator has decided ${String(decided)} rounds, and partition ${String(behind)} has applied ` +
+        `${String(roundOf(parts[behind]))} of them. Start the previous version once and stop it cleanly, so that it applies the rest.`,
     );
   }
   return parts.map((part) => ({

@@ -41,7 +41,7 @@ function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEnt
     first === undefined
       ? `The key function of ${name} throws for the stored entry ${entry}.`
       : `${name} is a record or an array, which does not say whether the key ${entry} is a string or a number. ` +
-          "Keep it in a Map, and convert the stored state with riven migrate.",
+          "Store it in a Map, and convert the stored state with riven migrate.",
   );
 }
 

@@ -1,4 +1,4 @@
-/** All parts of the register as hosts, with a client that the test plays and a network that may do anything. */
+/** Hosts every instance of the register. The test plays the client, and controls the network and the disks. */
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Acknowledgement } from "../../../runtime/wire/stamp.ts";
@@ -22,7 +22,7 @@ interface Part {
   readonly instance: DeployedInstance;
   readonly storage: SimulatedStorage<undefined>;
   host: ComponentHost;
-  /** What the class constructed; undefined for what is not a partition. */
+  /** The constructed object; undefined unless the instance is a partition. */
   object: Register | undefined;
   started: boolean;
 }
@@ -31,12 +31,12 @@ export class Cluster {
   readonly deployment: Deployment;
   readonly answers: Answer[] = [];
   readonly log: string[] = [];
-  /** By request: the highest epoch that the client had heard of when it asked. */
+  /** The highest epoch that the client had seen when it sent each request. */
   readonly heard = new Map<string, number>();
-  /** How many messages of the protocol left, by handler; parts of messages not counted. */
+  /** The number of protocol messages sent, by handler, excluding fragments. */
   readonly left = new Map<string, number>();
   network: Carried[] = [];
-  /** The partition to which what its coordinator says takes long, for as long as there is anything else; undefined for none. */
+  /** A partition whose forwards are delayed while any other message is in flight. */
   slow: number | undefined;
   readonly #partitions: number;
   readonly #parts: readonly Part[];
@@ -71,7 +71,7 @@ export class Cluster {
     return part.host;
   }
 
-  /** The epochs of the copies, and all entries. */
+  /** The epoch of each replica, and the entries of all partitions. */
   get state(): { readonly epochs: readonly number[]; readonly entries: ReadonlyMap<string, number> } {
     const epochs = this.partitions.map(({ instance }) => this.#fieldsOf(instance).epoch);
     const entries = new Map(this.partitions.flatMap(({ instance }) => [...this.#fieldsOf(instance).entries]));
@@ -86,7 +86,7 @@ export class Cluster {
     this.#send("open", { id, epoch }, "coordinator", 0);
   }
 
-  /** Something that is under way arrives; what channels carry may come once more. */
+  /** Delivers one message in flight. With `again`, channel traffic also stays in flight as a duplicate. */
   deliver(index: number, again: boolean): void {
     const fast = this.network.filter((carried) => !this.#isSlow(carried));
     const candidates = fast.length > 0 ? fast : this.network;
@@ -116,7 +116,7 @@ export class Cluster {
     this.#acknowledge(part);
   }
 
-  /** Everything arrives, in order, and nothing becomes stable but what these instances write. */
+  /** Delivers all messages in order, and syncs only the instances in `stable`. */
   deliverAll(stable: readonly number[]): void {
     while (this.network.length > 0) {
       this.deliver(0, false);
@@ -124,7 +124,7 @@ export class Cluster {
     }
   }
 
-  /** A sync of an instance ends. */
+  /** Completes the sync of an instance. */
   sync(index: number): void {
     const part = this.#parts[index % this.#parts.length];
     if (part === undefined) return;
@@ -132,7 +132,7 @@ export class Cluster {
     this.#acknowledge(part);
   }
 
-  /** All processes of the node die, and come back with what is stable, and some more. */
+  /** Kills all processes of the node, and restarts them with their stable records and up to two more. */
   crash(luck: number): void {
     this.#incarnation++;
     const node = this.#parts.filter(({ instance }) => instance.role === "Register");
@@ -148,10 +148,10 @@ export class Cluster {
     this.#start(node);
   }
 
-  /** From now on everything works. */
+  /** Delivers and syncs without faults until the cluster is quiescent. */
   settle(): void {
     for (let turn = 0; ; turn++) {
-      if (turn > 10_000) throw new Error("The cluster does not come to rest.");
+      if (turn > 10_000) throw new Error("The cluster does not become quiescent.");
       this.#parts.forEach((_, index) => {
         this.sync(index);
       });
@@ -229,14 +229,14 @@ export class Cluster {
     return { host, object: this.#constructed };
   }
 
-  /** What the handlers of a partition would see. */
+  /** Reads the fields of a partition as its handlers would. */
   #fieldsOf(instance: DeployedInstance): { readonly epoch: number; readonly entries: ReadonlyMap<string, number> } {
     const { object } = this.#partOf(instance.number);
     if (object === undefined) throw new Error("A partition was not constructed.");
     return { epoch: object.epoch, entries: new Map(object.entries) };
   }
 
-  /** The class of the partitions, whose objects the test wants to look at. */
+  /** Creates a subclass that lets the test inspect each partition's object. */
   #watchedClass(): new () => Register {
     const note = (object: Register): void => {
       this.#constructed = object;
@@ -257,7 +257,7 @@ export class Cluster {
 
   #partOf(number: number): Part {
     const part = this.#parts.find(({ instance }) => instance.number === number);
-    if (part === undefined) throw new Error(`Nobody is number ${String(number)}.`);
+    if (part === undefined) throw new Error(`There is no instance ${String(number)}.`);
     return part;
   }
 }

@@ -3,7 +3,7 @@ import { Coordinator } from "../../../runtime/coordination/coordinator.ts";
 import { Decisions } from "../../../runtime/coordination/decisions.ts";
 
 describe("a coordinator", () => {
-  it("decides every input once, in order, when all have voted for it", () => {
+  it("decides every input once, in order, after all partitions have voted", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
@@ -25,7 +25,7 @@ describe("a coordinator", () => {
                 : undefined,
             );
             if (made !== undefined) decided.push(made.round);
-            expect(coordinator.vote(last + 1, partition)).toBeUndefined(); // again
+            expect(coordinator.vote(last + 1, partition)).toBeUndefined(); // a duplicate vote
             expect(coordinator.decided).toBe(Math.min(...votes));
             expect(coordinator.underway).toBe(asked - Math.min(...votes));
           };
@@ -40,13 +40,13 @@ describe("a coordinator", () => {
     );
   });
 
-  it("takes no vote for what it has not asked for", () => {
+  it("throws on a vote for an unknown round", () => {
     expect(() => new Coordinator<string>(2).vote(1, 0)).toThrow(/no such round/);
   });
 });
 
 describe("decisions", () => {
-  it("are kept until every partition has them", () => {
+  it("are retained until every partition has acknowledged them", () => {
     const decisions = new Decisions<string>(
       2,
       new Map([

@@ -27,8 +27,8 @@ function intakeOf(lines: string[]): { readonly cluster: Cluster; readonly intake
   };
 }
 
-describe("parts of messages", () => {
-  it("make each message once, in whatever order they come, and however often", () => {
+describe("fragments", () => {
+  it("complete each message once, despite reordering and duplication", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 4 }),
@@ -59,29 +59,29 @@ describe("parts of messages", () => {
   });
 
   it.each<[string, Partial<Fragment>]>([
-    ["another life", { epoch: 1 }],
+    ["another incarnation", { epoch: 1 }],
     ["another message of the activation", { ordinal: 2 }],
     ["another round", { round: 2 }],
     ["another component of the node, which has its own rounds", { by: "close" }],
-  ])("of %s are of another message", (_, other) => {
+  ])("from %s belong to another message", (_, other) => {
     const fragments = new Fragments<Part>();
     const [first, second] = [part(1, 0, 2), part(1, 1, 2, other)];
     expect([first, second].map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}]);
     expect(fragments.waiting).toEqual([first, second]);
   });
 
-  it("are given up, oldest message first, when too many are incomplete", () => {
+  it("are dropped, oldest message first, when too many messages are incomplete", () => {
     const fragments = new Fragments<Part>(2);
     const parts = [1, 2, 3].map((round) => part(round, 0, 2));
     expect(parts.map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}, { dropped: [parts[0]] }]);
     const late = part(1, 1, 2);
-    expect(fragments.add(late, late.fragment)).toEqual({ dropped: [late] }); // to be counted
+    expect(fragments.add(late, late.fragment)).toEqual({ dropped: [late] }); // reported so that it is counted
     expect(fragments.waiting).toEqual([parts[1], parts[2]]);
   });
 });
 
-describe("parts that are put together", () => {
-  it("are dropped when they make a message that is too large to be passed on, by a coordinator for instance", () => {
+describe("merged fragments", () => {
+  it("are dropped when the message is too large to forward", () => {
     const lines: string[] = [];
     const { cluster, intake } = intakeOf(lines);
     const entries = "x".repeat(9_000_000);
@@ -90,12 +90,14 @@ describe("parts that are put together", () => {
       return { ...part(1, number, 2), payload };
     });
     expect(parts.map((one) => intake.accept(one))).toEqual([undefined, undefined]);
-    expect(lines).toEqual([expect.stringMatching(/^Editor.* 2 parts of a message opened .* they have 18\d+ bytes$/)]);
+    expect(lines).toEqual([
+      expect.stringMatching(/^Editor.* 2 fragments of the message opened .* merged payload has 18\d+ bytes$/),
+    ]);
     expect(cluster.client.counters.fragmentsDropped).toBe(2);
   });
 });
 
-describe("payloads in parts", () => {
+describe("the payloads of fragments", () => {
   const order = ((a: number, b: number) => a - b) as (a: never, b: never) => number;
   const merge = (columns: readonly SealedColumn[], ...parts: readonly unknown[]): unknown =>
     decodePayload(
@@ -105,7 +107,7 @@ describe("payloads in parts", () => {
       ),
     );
 
-  it("are put together column by column", () => {
+  it("are merged column by column", () => {
     const columns: readonly SealedColumn[] = [
       { path: ["sorted"], order },
       { path: ["list"] },
@@ -141,11 +143,11 @@ describe("payloads in parts", () => {
     ]);
   });
 
-  it("may lack what need not be there, however deep", () => {
+  it("may omit an optional column at any depth", () => {
     const columns: readonly SealedColumn[] = [{ path: ["list"] }, { path: ["deep", "map"] }];
     expect(merge(columns, { id: 1 }, { id: 1 })).toStrictEqual({ id: 1 });
     expect(merge(columns, { id: 1, deep: {} }, { id: 1, deep: {} })).toStrictEqual({ id: 1, deep: {} });
-    expect(() => merge(columns, { id: 1 }, { id: 1, deep: {} })).toThrow(/parts of a message/);
+    expect(() => merge(columns, { id: 1 }, { id: 1, deep: {} })).toThrow(/fragments of a message/);
   });
 
   it("may be lists themselves", () => {
@@ -153,11 +155,11 @@ describe("payloads in parts", () => {
   });
 
   it.each<[string, unknown, unknown]>([
-    ["differ in something else", { id: 1, list: [] }, { id: 2, list: [] }],
+    ["differ outside the sealed column", { id: 1, list: [] }, { id: 2, list: [] }],
     ["hold lists of different kinds", { id: 1, list: [] }, { id: 1, list: new Set() }],
     ["hold no lists", { id: 1, list: 1 }, { id: 1, list: 2 }],
-    ["hold a list here and nothing there", { id: 1, list: [1] }, { id: 1 }],
+    ["hold a list on one partition only", { id: 1, list: [1] }, { id: 1 }],
   ])("are refused when they %s", (_, first, second) => {
-    expect(() => merge([{ path: ["list"] }], first, second)).toThrow(/parts of a message/);
+    expect(() => merge([{ path: ["list"] }], first, second)).toThrow(/fragments of a message/);
   });
 });

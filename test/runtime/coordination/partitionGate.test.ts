@@ -15,7 +15,7 @@ function gate(stopped = false, limit?: number): PartitionGate<Message> {
 }
 
 describe("a partition", () => {
-  it("stands still from the request to vote to the end of what it has voted for", () => {
+  it("is frozen from the prepare until the commit is applied", () => {
     const one = gate();
     expect(one.admit(message(1))).toEqual({ now: true });
     expect(one.admit(prepare(1))).toEqual({ now: true });
@@ -28,7 +28,7 @@ describe("a partition", () => {
     expect(one.isStopped).toBe(false);
   });
 
-  it("votes again at once while nobody waits, and in turn when somebody does", () => {
+  it("votes again immediately while its queue is empty, and in arrival order otherwise", () => {
     const one = gate();
     expect(
       [prepare(1), prepare(2), message(1), prepare(3), message(2)].map((arrived) => one.admit(arrived).now),
@@ -43,7 +43,7 @@ describe("a partition", () => {
     expect(one.takeReady()).toEqual([message(2)]);
   });
 
-  it("stands still after a start until it is released, whatever it is told", () => {
+  it("stays frozen after a start until it is released", () => {
     const one = gate(true);
     expect([message(1), prepare(1), order(1)].map((arrived) => one.admit(arrived).now)).toEqual([false, false, true]);
     one.applied();

@@ -25,7 +25,7 @@ const options: LaunchOptions = {
 };
 const parts = ["main.0", "main.1", "main.2", "coordinator.0"].map((part) => `Register/register#${part}`);
 
-/** What an instance has stored. */
+/** Replays the log of an instance. */
 function stored(component: string, partition: number): ReadonlyMap<unknown, unknown> {
   const replay = new DurableReplay();
   const address = { role: "Register", id: "register", component, partition };
@@ -57,7 +57,7 @@ describe("partitions and their coordinator, as processes", () => {
   }
 
   it.each(["Register/register#coordinator.0", "Register/register#main.1"])(
-    "the end of %s in the middle of rounds takes the node along, and all goes on",
+    "restart as one node and make progress after %s is killed during rounds",
     async (name) => {
       expect(running.processes).toEqual(parts);
       await expectProgress();
@@ -69,7 +69,7 @@ describe("partitions and their coordinator, as processes", () => {
     },
   );
 
-  it("have done all that was decided, when they have been stopped, however busy they were", async () => {
+  it("have applied every decision after a clean stop under load", async () => {
     await running.stop();
     const rounds = stored("coordinator", 0).get("#round");
     expect(rounds).toBeGreaterThan(0);
@@ -80,7 +80,7 @@ describe("partitions and their coordinator, as processes", () => {
 });
 
 describe("a run", () => {
-  it.each([1, 4])("in memory, of %i partitions, counts rounds and parts of messages", async (partitions) => {
+  it.each([1, 4])("in memory with %i partitions counts rounds and fragments", async (partitions) => {
     const rewritten = rewrittenRegister({ durable: true, timer: true });
     const result = await runInMemory(register, { rewritten, partitions, clients: 2, warmUpSeconds: 0, seconds: 0.3 });
     expect(result.commands).toBeGreaterThan(0);

@@ -3,14 +3,14 @@ import { Cluster } from "./cluster.ts";
 
 const PARTITIONS = 3;
 const COORDINATOR = 3;
-/** A key of each partition. */
+/** One key for each partition. */
 const keys = Array.from({ length: PARTITIONS }, (_, partition) => {
   const found = ["a", "b", "c", "d", "e", "f", "g", "h"].find((key) => partitionOf(key, PARTITIONS) === partition);
-  if (found === undefined) throw new Error("Take more keys.");
+  if (found === undefined) throw new Error("No candidate key maps to this partition.");
   return found;
 });
 
-/** One partition has the message of the first round on stable storage, the others have lost it. */
+/** Crashes a cluster after only the first partition has stored the commit of round 1. */
 function afterHalfACommit(): Cluster {
   const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
   cluster.settle();
@@ -20,15 +20,15 @@ function afterHalfACommit(): Cluster {
   return cluster;
 }
 
-describe("a node that comes back", () => {
-  it("tells those that have lost a commit, and no one twice", () => {
+describe("a restarted node", () => {
+  it("retransmits a lost commit, and no partition applies it twice", () => {
     const cluster = afterHalfACommit();
     expect(cluster.state.epochs).toEqual([1, 0, 0]);
     expect(cluster.coordinator.coordination).toMatchObject({ repeats: [1], decided: 1 });
     cluster.settle();
     expect(cluster.state.epochs).toEqual([1, 1, 1]);
     expect(cluster.log).toEqual([]);
-    // The first partition's part left in an earlier life, so the message stays incomplete: it is lost.
+    // The first partition sent its fragment in an earlier incarnation, so the message never completes.
     expect(cluster.answers).toEqual([]);
     expect(cluster.client.channels?.fragments.map(({ fragment }) => [fragment?.epoch, fragment?.part])).toEqual([
       [0, 0],
@@ -37,7 +37,7 @@ describe("a node that comes back", () => {
     ]);
   });
 
-  it("handles nothing before all have heard of that", () => {
+  it("handles no message before the commit is retransmitted", () => {
     const cluster = afterHalfACommit();
     const under = [...cluster.network];
     cluster.network = [];
@@ -50,21 +50,21 @@ describe("a node that comes back", () => {
     expect(cluster.answers.map(({ kind, epoch }) => [kind, epoch])).toEqual(keys.map(() => ["rejected", 1]));
   });
 
-  it("forgets a decision when it is stable everywhere", () => {
+  it("drops a decision that every partition has stored", () => {
     const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
     for (const epoch of [1, 2, 3]) {
       cluster.open(`o${String(epoch)}`, epoch);
       cluster.settle();
     }
     cluster.crash(0);
-    // What is dropped is written with what comes next.
+    // The removal of round 3 would have been logged with the next decision.
     expect(cluster.coordinator.coordination).toMatchObject({ repeats: [3], decided: 3 });
     cluster.settle();
     expect(cluster.answers.map(({ kind }) => kind)).toEqual(["opened", "opened", "opened"]);
     expect(cluster.state.epochs).toEqual([3, 3, 3]);
   });
 
-  it("has behind it what failed on every partition, as everything else", () => {
+  it("does not rerun a round that failed on every partition", () => {
     const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
     cluster.settle();
     cluster.open("o", -1);
@@ -77,7 +77,7 @@ describe("a node that comes back", () => {
     expect(cluster.log).toEqual(failures);
   });
 
-  it("takes what was decided and never left for decided", () => {
+  it("applies a decision that was logged but never sent", () => {
     const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
     cluster.settle();
     cluster.open("o", 1);
@@ -104,7 +104,7 @@ describe("a node that comes back", () => {
     expect(cluster.answers).toEqual([{ kind: "opened", id: "p", epoch: 5, entries: [] }]);
   });
 
-  it("begins anew when it stores nothing, and what was under way is not taken for what comes", () => {
+  it("without durable state does not mix fragments of two incarnations", () => {
     const cluster = new Cluster({ partitions: PARTITIONS });
     cluster.open("o", 1);
     for (let i = 0; i < 40 && cluster.network.some(({ kind }) => kind === "message"); i++) {
@@ -120,8 +120,8 @@ describe("a node that comes back", () => {
   });
 });
 
-describe("a coordinator that is to end", () => {
-  it("says so when what it has decided is stable everywhere, and decides nothing else", () => {
+describe("a stopping coordinator", () => {
+  it("accepts no further input, and settles once every partition has stored its decisions", () => {
     const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
     cluster.settle();
     cluster.open("o", 1);
@@ -139,7 +139,7 @@ describe("a coordinator that is to end", () => {
     expect(cluster.answers).toMatchObject([{ id: "o" }]);
   });
 
-  it.each([true, false])("says so at once when nothing is under way, or stored (durable: %s)", (durable) => {
+  it.each([true, false])("settles immediately when it is idle or stores nothing (durable: %s)", (durable) => {
     const cluster = new Cluster({ durable });
     cluster.settle();
     if (!durable) cluster.open("o", 1);
@@ -150,7 +150,7 @@ describe("a coordinator that is to end", () => {
   });
 });
 
-describe("a timer that all partitions run", () => {
+describe("a replicated timer", () => {
   it("fires at the coordinator", () => {
     const cluster = new Cluster({ partitions: 2, timer: true });
     expect(cluster.coordinator.timers).toEqual([{ handler: "advance", milliseconds: 200 }]);
@@ -163,14 +163,14 @@ describe("a timer that all partitions run", () => {
 });
 
 describe("a partition", () => {
-  it("takes replicated messages from its coordinator only", () => {
+  it("accepts replicated messages only from its coordinator", () => {
     const cluster = new Cluster();
     const [first] = cluster.partitions;
     cluster.open("o", 1);
     const [carried] = cluster.network.splice(0);
     if (carried?.kind !== "message" || first === undefined) throw new Error("Nothing was sent.");
     cluster.receive(first.instance.number, carried.message);
-    expect(cluster.log).toEqual(["it has to come to Register/register#main.0 from its coordinator"]);
+    expect(cluster.log).toEqual(["Register/register#main.0 accepts it only from its coordinator"]);
     expect(cluster.state.epochs).toEqual([0, 0, 0]);
   });
 });

@@ -1,4 +1,4 @@
-/** A node in partitions with a copy of some state each, as generated code would have it. */
+/** A partitioned node with one replicated field, and the routing table that the compiler would generate for it. */
 import { Durable, Every, On, peer, Role, self, type Ref } from "../../../decorators/index.ts";
 import type { SealedColumn } from "../../../runtime/routing/routingTable.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
@@ -15,7 +15,7 @@ export abstract class Editor {
   abstract opened(m: { id: string; epoch: number; entries: readonly Entry[] }): void;
 }
 
-/** Writes belong to an epoch; a new one is opened for all keys at once, and hears what was written. */
+/** Each write belongs to an epoch. Opening a new epoch affects all keys, and returns the earlier writes. */
 @Role()
 export class Register {
   @Durable() epoch = 0;
@@ -48,7 +48,7 @@ export class Register {
 
 export const byKey = (a: Entry, b: Entry): number => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0);
 
-/** Opens an epoch every so often, and writes in between, in the last epoch that it has heard of. */
+/** Opens a new epoch with every eighth operation, and otherwise writes in the latest epoch that it has seen. */
 export class Typist extends Editor {
   private readonly register = peer(() => Register);
   private readonly self = self();
@@ -90,7 +90,7 @@ const key = (m: { key: string }): string => m.key;
 export interface RegisterOptions {
   readonly partitions?: number;
   readonly durable?: boolean;
-  /** Whether the epoch advances by itself. */
+  /** Advances the epoch on a timer. */
   readonly timer?: boolean;
 }
 

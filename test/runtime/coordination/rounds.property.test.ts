@@ -5,7 +5,7 @@ type Step =
   | { readonly kind: "write"; readonly key: number; readonly epoch: number }
   | { readonly kind: "open"; readonly epoch: number }
   | { readonly kind: "deliver"; readonly index: number; readonly again: boolean; readonly times: number }
-  /** From now on what the coordinator says to one partition takes long. Only then others can get far ahead of it. */
+  /** Delays the coordinator's messages to one partition, which lets the others get far ahead of it. */
   | { readonly kind: "slow"; readonly partition: number }
   | { readonly kind: "sync"; readonly index: number }
   | { readonly kind: "crash"; readonly luck: number };
@@ -61,8 +61,8 @@ function perform(cluster: Cluster, steps: readonly Step[]): void {
 }
 
 /**
- * One node that handles everything in one order has no other answers: those who opened an epoch hear of what was written
- * in earlier ones, all of it and nothing else.
+ * Checks that a sequential node could give these answers: opening an epoch returns exactly the writes of earlier
+ * epochs.
  */
 function expectOneOrder(answers: readonly Answer[], keyOf: (id: string) => string, isComplete: boolean): void {
   const opened = answers.filter((answer) => answer.kind === "opened");
@@ -83,13 +83,13 @@ function expectOneOrder(answers: readonly Answer[], keyOf: (id: string) => strin
   }
 }
 
-/** Who has heard of an epoch is not answered from an earlier one, by whatever partition. */
+/** Checks that no partition answers from an epoch older than one that the client had seen. */
 function expectNoStepBack({ answers, heard }: Cluster): void {
   for (const { id, epoch } of answers) expect(epoch).toBeGreaterThanOrEqual(heard.get(id) ?? 0);
 }
 
 describe("a component whose partitions are coordinated", () => {
-  it("does what one node does that handles everything in one order, however messages travel", () => {
+  it("behaves like one sequential node under any delivery order", () => {
     fc.assert(
       fc.property(stepsOf(), fc.integer({ min: 1, max: 4 }), (steps, partitions) => {
         const cluster = new Cluster({ partitions });
@@ -113,7 +113,7 @@ describe("a component whose partitions are coordinated", () => {
     );
   });
 
-  it("agrees again after every crash, and has forgotten nothing that anybody was told", () => {
+  it("converges after every crash, and loses no acknowledged write", () => {
     fc.assert(
       fc.property(
         stepsOf({ arbitrary: sync, weight: 6 }, { arbitrary: crash, weight: 1 }),
@@ -134,7 +134,7 @@ describe("a component whose partitions are coordinated", () => {
             if (answer.kind === "written") expect(entries.get(keyOf(answer.id))).toBeGreaterThanOrEqual(answer.epoch);
           }
           expect(new Set(cluster.answers.map(({ id }) => id)).size).toBe(cluster.answers.length);
-          // All goes on.
+          // The node still makes progress.
           const next = (epochs[0] ?? 0) + 1;
           cluster.open("last", next);
           cluster.settle();

@@ -2,7 +2,7 @@ import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import { Cluster } from "./cluster.ts";
 
 describe("a partition that has voted", () => {
-  it("handles nothing before what it has voted for, for others may have done that", () => {
+  it("handles no message before the commit, which other partitions may already have applied", () => {
     const cluster = new Cluster({ partitions: 2 });
     cluster.open("o", 1);
     for (;;) {

@@ -28,14 +28,14 @@ afterAll(() => {
 const deployment = deploy(saving);
 
 describe("a data directory", () => {
-  it("is temporary without a path, and gone when it is released", async () => {
+  it("is temporary without a path, and is removed on release", async () => {
     const data = await takeDataDirectory(deployment, undefined);
     expect(existsSync(data.path)).toBe(true);
     data.release();
     expect(existsSync(data.path)).toBe(false);
   });
 
-  it("is for one run at a time", async () => {
+  it("admits one run at a time", async () => {
     const path = join(folder, "one");
     const data = await takeDataDirectory(deployment, path);
     await expect(start(deployment, path)).rejects.toThrow(/Another run uses the data in/);
@@ -44,19 +44,19 @@ describe("a data directory", () => {
     expect(readdirSync(path)).toEqual(["layout.json"]);
   });
 
-  it("keeps to its layout, and is free again after a refusal", async () => {
+  it("refuses another layout, and is unlocked after the refusal", async () => {
     const path = join(folder, "layout");
     await start(deployment, path);
     const partitioned = deploy(saving, { rewritten: partitionedSaving });
     for (let i = 0; i < 2; i++) {
       await expect(start(partitioned, path)).rejects.toThrow(
-        /Vault\/vault#main left its state in one partition, and now has 2 partitions\. Nothing was changed\..*riven repartition <folder of the protocol> --data \S+ --partitions 2$/,
+        /Vault\/vault#main stored its state in one partition, and now has 2 partitions\. Nothing was changed\..*riven repartition <folder of the protocol> --data \S+ --partitions 2$/,
       );
     }
     await start(deployment, path);
   });
 
-  it("is refused when the state is spread by something else", async () => {
+  it("is refused when the state was partitioned by another key", async () => {
     const path = join(folder, "other keys");
     await start(deploy(saving, { rewritten: partitionedSaving }), path);
     const layout = readLayout(path);
@@ -64,7 +64,7 @@ describe("a data directory", () => {
     if (layout === undefined || name === undefined || component === undefined) throw new Error("There is no layout.");
     writeLayout(diskFiles, path, { ...layout, components: { [name]: { ...component, keys: ["m.shoe"] } } });
     await expect(start(deploy(saving, { rewritten: partitionedSaving }), path)).rejects.toThrow(
-      /spread its state by m\.shoe, and now does by /,
+      /was partitioned by m\.shoe, and is now partitioned by /,
     );
   });
 
@@ -97,7 +97,7 @@ describe("a data directory", () => {
     await expect(takeDataDirectory(colliding, undefined)).rejects.toThrow(reason);
   });
 
-  it("has a place of its own for every instance, whatever its id", () => {
+  it("has a separate directory for every instance, whatever its id", () => {
     const place = (id: string): string =>
       instanceDirectory("/data", { role: "Vault", id, component: "main", partition: 2 });
     expect(["a/b", "..", ".", "é", "a b"].map(place)).toEqual([
@@ -155,7 +155,7 @@ describe("a data directory after two clean runs", () => {
     ["the last record is damaged", ({ segments }) => flipLastBit(segments.at(-1)), /\.log is damaged at byte \d+/],
     ["an old journal record is damaged", ({ segments }) => flipLastBit(segments[0]), /01\.log is damaged at byte \d+/],
     ["the last segment is empty", ({ segments }) => truncateSync(segments.at(-1) ?? "", 0), /damaged at byte 0/],
-  ])("is refused, and left as it is, when %s", async (_, harm, reason) => {
+  ])("is refused and unchanged when %s", async (_, harm, reason) => {
     const files = copy();
     harm(files);
     const before = contentsOf(files.data);
@@ -176,11 +176,19 @@ describe("a data directory after two clean runs", () => {
     await expect(start(deployment, data)).rejects.toThrow(/layout\.json is missing/);
   });
 
+  it("is refused when its layout has an unknown format", async () => {
+    const { data } = copy();
+    writeFileSync(join(data, "layout.json"), '{"riven":1}');
+    await expect(start(deployment, data)).rejects.toThrow(/has format 1, but this version of Riven reads only format/);
+  });
+
   it("starts again once the loss of a log is accepted, and only then", async () => {
     const { data, segments } = copy();
     const options = { data, processes: ["Vault/vault#main.0"], acceptDataLoss: true };
     await expect(replaceLogs(options)).rejects.toThrow(/is intact/);
-    await expect(replaceLogs({ ...options, processes: ["vault"] })).rejects.toThrow(/These do: Vault\/vault#main\.0/);
+    await expect(replaceLogs({ ...options, processes: ["vault"] })).rejects.toThrow(
+      /These processes do: Vault\/vault#main\.0/,
+    );
     remove(...segments.slice(-1));
     await expect(replaceLogs({ ...options, acceptDataLoss: false })).rejects.toThrow(/add --accept-data-loss/);
     const { backup = "" } = await replaceLogs(options);

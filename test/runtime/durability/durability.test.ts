@@ -8,7 +8,7 @@ import { instances, system } from "../../../runtime/system/system.ts";
 import type { SnapshotOptions, Storage } from "../../../runtime/storage/storage.ts";
 import { Depositor, saving } from "./vault.ts";
 
-/** Storage whose syncs end when the test says so, and whose crashes lose what was not synced. */
+/** Storage whose syncs complete on demand, and whose crashes lose all unsynced records. */
 class HeldStorage implements Storage {
   readonly snapshots: SnapshotOptions[] = [];
   #records: Uint8Array[];
@@ -41,7 +41,7 @@ class HeldStorage implements Storage {
     this.#waiting.push({ records: this.#records, done });
   }
 
-  /** Ends the next so many syncs; all that were asked for unless said. */
+  /** Completes the next `count` syncs, by default all pending ones. */
   release(count = this.#waiting.length): void {
     for (const { records, done } of this.#waiting.splice(0, count)) {
       this.#durable = records;
@@ -56,15 +56,15 @@ interface Stage {
   readonly host: ComponentHost;
   readonly storage: HeldStorage;
   readonly failures: ActivationFailure[];
-  /** What has left: activation, receiver, message. */
+  /** The sent messages, each as activation, receiver, handler and payload. */
   readonly left: string[];
-  /** What was done to the clock. */
+  /** The calls made to the clock. */
   readonly timers: string[];
 }
 
 function stage(durable: readonly Uint8Array[] = []): Stage {
   const [instance] = deployment.instances;
-  if (instance === undefined) throw new Error("There is a vault.");
+  if (instance === undefined) throw new Error("The deployment has no vault.");
   const storage = new HeldStorage(durable);
   const failures: ActivationFailure[] = [];
   const left: string[] = [];
@@ -87,7 +87,7 @@ function stage(durable: readonly Uint8Array[] = []): Stage {
   return { host, storage, failures, left, timers };
 }
 
-/** A vault that has started, and whose first record is durable. */
+/** Creates a vault whose first record is durable. */
 function started(): Stage {
   const created = stage();
   created.storage.release();
@@ -99,7 +99,7 @@ function deliver({ host }: Stage, handler: string, payload: unknown, saver = "sa
 }
 
 describe("messages of a component with durable state", () => {
-  it("wait for the sync that covers what their activation wrote", () => {
+  it("wait for the sync that covers their activation's writes", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
     expect([vault.left, vault.host.held]).toEqual([[], 1]);
@@ -107,7 +107,7 @@ describe("messages of a component with durable state", () => {
     expect([vault.left, vault.host.held]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
   });
 
-  it("wait for what their activation read", () => {
+  it("wait for the records that their activation read", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
     deliver(vault, "ask", {}, "saver-2");
@@ -118,7 +118,7 @@ describe("messages of a component with durable state", () => {
     expect(vault.left.at(-1)).toBe('3 saver-1 told {"what":"1"}');
   });
 
-  it("wait for what their activation knows through volatile state", () => {
+  it("wait for records that their activation depends on through volatile state", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
     deliver(vault, "look", {});
@@ -128,7 +128,7 @@ describe("messages of a component with durable state", () => {
     expect(vault.left.at(-1)).toBe('3 saver-2 told {"what":"1"}');
   });
 
-  it("do not wait when it touched nothing that is under way", () => {
+  it("do not wait when their activation touched no unsynced state", () => {
     const vault = started();
     deliver(vault, "remember", { saver: "saver-2" });
     deliver(vault, "save", { id: "a", amount: 1 });
@@ -137,7 +137,7 @@ describe("messages of a component with durable state", () => {
     expect(vault.left.map((line) => line.slice(0, 11))).toEqual(["1 saver-2 t", "3 saver-2 t", "4 saver-2 t"]);
   });
 
-  it("to one receiver leave in the order of the activations all the same", () => {
+  it("leave in activation order for each receiver", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
     deliver(vault, "greet", { saver: "saver-1" });
@@ -146,7 +146,7 @@ describe("messages of a component with durable state", () => {
     expect(vault.left.map((line) => line.split(" ")[2])).toEqual(["saved", "told"]);
   });
 
-  it("are let go by each sync as far as it reaches; activations go on meanwhile", () => {
+  it("are released as far as each sync reaches, while activations continue", () => {
     const vault = started();
     for (const id of ["a", "b", "c"]) deliver(vault, "save", { id, amount: 1 });
     vault.storage.release(2);
@@ -155,7 +155,7 @@ describe("messages of a component with durable state", () => {
     expect(vault.left).toHaveLength(3);
   });
 
-  it("wait for the journal, too", () => {
+  it("wait for journal entries", () => {
     const vault = started();
     deliver(vault, "note", { id: "n", amount: 0 });
     expect(vault.left).toEqual([]);
@@ -164,20 +164,20 @@ describe("messages of a component with durable state", () => {
   });
 });
 
-describe("what an activation stores", () => {
-  it("is one record, with the changes and what it appended", () => {
+describe("an activation", () => {
+  it("logs its changes and journal entries in one record", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 3 });
     vault.storage.release();
     const record = decodeRecord(vault.storage.durable.at(-1) ?? new Uint8Array());
-    if (record.kind !== "changes") throw new Error("It changed something.");
+    if (record.kind !== "changes") throw new Error("Expected a record of changes.");
     expect(record.changes).toHaveLength(2);
     expect(record.journals.map(({ journal, record: entry }) => [journal, decodePayload(entry)])).toEqual([
       ["ledger", { id: "a", amount: 3 }],
     ]);
   });
 
-  it("is nothing when the handler throws, which sets no timers either", () => {
+  it("logs nothing and sets no timers when its handler throws", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: -1 });
     vault.storage.release();
@@ -186,7 +186,7 @@ describe("what an activation stores", () => {
     expect(vault.left).toEqual(['2 saver-1 told {"what":"0"}']);
   });
 
-  it("fails the activation when it cannot be stored", () => {
+  it("fails when a value cannot be stored", () => {
     const vault = started();
     deliver(vault, "spoil", {});
     expect(vault.failures.map(({ error }) => String(error))).toEqual([expect.stringMatching(/would hold a function/)]);
@@ -194,21 +194,21 @@ describe("what an activation stores", () => {
     expect(vault.left).toEqual(['2 saver-1 told {"what":"0"}']);
   });
 
-  it("is kept beyond snapshots when there is a journal", () => {
+  it("has its records retained beyond snapshots when there is a journal", () => {
     expect(started().storage.snapshots).toEqual([{ keepEarlier: true }]);
   });
 });
 
-describe("a host that comes back", () => {
+describe("a restarted host", () => {
   function crash(before: Stage): Stage {
     return stage(before.storage.durable);
   }
 
-  it("has started once, however often it crashes; what it recovers has to be stored before anybody hears of it", () => {
+  it("runs its start handler once, and holds its messages until the recovered state is stable", () => {
     let vault = stage();
     vault.host.start();
     expect([vault.host.recovered, vault.left]).toEqual([false, []]);
-    vault = crash(vault); // before the first record was durable: as if it had never been
+    vault = crash(vault); // the first record was not durable, so the next start is a first start
     expect([vault.host.recovered, vault.host.startHandlers]).toEqual([false, ["open"]]);
     vault.host.start();
     vault.storage.release();
@@ -223,7 +223,7 @@ describe("a host that comes back", () => {
     }
   });
 
-  it("has what was durable and nothing else, and sets its timers again", () => {
+  it("has only its durable state, and sets its timers again", () => {
     const before = started();
     deliver(before, "save", { id: "a", amount: 2 });
     deliver(before, "look", {});
@@ -243,7 +243,7 @@ describe("a host that comes back", () => {
 });
 
 describe("one-shot timers", () => {
-  it("fire for nobody to hear before what they were set in view of is stored", () => {
+  it("hold their messages until the state read by the activation that set them is stable", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
     deliver(vault, "plan", { id: "x" });
@@ -274,15 +274,15 @@ describe("one-shot timers", () => {
 });
 
 describe("a host", () => {
-  it("knows whether a crash would lose anything", () => {
+  it("reports whether it has volatile state", () => {
     expect(started().host.hasVolatileState).toBe(true);
   });
 
-  it("needs storage exactly when there is something to store", () => {
+  it("needs storage only when it has state to store", () => {
     @Role()
     class Idle {
       @On() poke(): void {
-        // Nothing to keep.
+        // This role has no state.
       }
     }
     const open = (role: "Vault" | "Idle"): ComponentHost => {
@@ -294,7 +294,7 @@ describe("a host", () => {
         }),
       );
       const instance = two.instances.find((candidate) => candidate.role === role);
-      if (instance === undefined) throw new Error(`There is a ${role}.`);
+      if (instance === undefined) throw new Error(`The deployment has no ${role}.`);
       return new ComponentHost({
         deployment: two,
         instance,

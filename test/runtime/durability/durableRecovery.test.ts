@@ -1,4 +1,4 @@
-/** Whatever an activation has stored can be snapshotted and recovered. */
+/** Every value that an activation stores can be snapshotted and recovered. */
 import { DurableState, type SizeLimits } from "../../../runtime/durability/durableState.ts";
 import { FieldDependencies } from "../../../runtime/state/fieldDependencies.ts";
 import { createMembrane } from "../../../runtime/host/createMembrane.ts";
@@ -35,7 +35,7 @@ function begin<T>(initial: T, limits?: SizeLimits, earlier: readonly Uint8Array[
   };
 }
 
-/** The first restart replays changes, and the second reads a snapshot. */
+/** Restarts twice: the first restart replays changes, and the second reads a snapshot. */
 function recovered<T>(incarnation: Incarnation<T>): T {
   return incarnation.restart().restart().object.value;
 }
@@ -82,7 +82,7 @@ it("recovers a cycle", () => {
   expect(ring.self).toBe(ring);
 });
 
-it("recovers an array with holes, however many", () => {
+it("recovers an array with billions of holes", () => {
   const incarnation = begin<string[]>(["a", "b"]);
   incarnation.activate(({ value }) => {
     value[4_000_000_000] = "far";
@@ -94,7 +94,7 @@ it("recovers an array with holes, however many", () => {
   ]);
 });
 
-it("recovers a record without a prototype, and a Buffer that was changed in place, as what they were", () => {
+it("preserves a null prototype, and a Buffer that was changed in place", () => {
   const incarnation = begin({ names: Object.create(null) as object, bytes: Buffer.from([1, 2]) });
   incarnation.activate(({ value }) => {
     value.bytes[0] = 255;
@@ -103,11 +103,11 @@ it("recovers a record without a prototype, and a Buffer that was changed in plac
   expect(["constructor" in names, bytes.toString("hex")]).toEqual([false, "ff02"]);
 });
 
-it("fails the activation that would store more than can be read back, and goes on", () => {
+it("fails only the activation that would store more than can be read back", () => {
   const incarnation = begin(new Map<number, string>(), { recordBytes: 500, snapshotBytes: 1_000 });
   const put = (key: number, length: number) => (): void =>
     incarnation.activate(({ value }) => value.set(key, String(length).padEnd(length)));
-  expect(put(0, 600)).toThrow(/What one activation stores would take \d+ bytes, and the limit is 500/);
+  expect(put(0, 600)).toThrow(/The record of one activation would take \d+ bytes, and the limit is 500/);
   for (const length of [400, 401, 402, 403]) put(0, length)();
   put(1, 400)();
   expect(put(2, 400)).toThrow(/The durable state of one instance would take \d+ bytes, and the limit is 1000/);

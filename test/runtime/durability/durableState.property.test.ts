@@ -14,7 +14,7 @@ interface Life {
   readonly membrane: Membrane;
 }
 
-/** A sample whose fields hold what the records say, and the snapshot that its log begins with. */
+/** Restores a sample from a log, and starts a new log with a snapshot. */
 function begin(durable: readonly Field[], log: readonly Uint8Array[]): Life & { readonly log: Uint8Array[] } {
   const sample = new Sample();
   const state = new DurableState(durable);
@@ -23,7 +23,7 @@ function begin(durable: readonly Field[], log: readonly Uint8Array[]): Life & { 
   return { sample, state, membrane, log: [state.encodeSnapshot()] };
 }
 
-/** What is stored tells holes of an array from elements that are undefined no more than the language does. */
+/** Prints fields for comparison, treating an array's holes as undefined elements. */
 function shown(fields: readonly Field[], view: object): unknown {
   return fields.map((field) => [field, JSON.stringify(withoutHoles(dump(Reflect.get(view, field))))]);
 }
@@ -40,12 +40,12 @@ function withoutHoles(dumped: unknown): unknown {
 describe.each<readonly [string, readonly Field[]]>([
   ["all fields are durable", FIELDS],
   ["some fields are durable", ["map", "list", "count"]],
-])("what is stored, when %s", (_name, durable) => {
-  it("gives the same state back, after any activations, failures, snapshots and crashes", () => {
+])("the log, when %s,", (_name, durable) => {
+  it("restores the same state after any activations, failures, snapshots and crashes", () => {
     fc.assert(
       fc.property(
         activations,
-        fc.array(fc.constantFrom("go on", "snapshot", "crash"), { maxLength: 6 }),
+        fc.array(fc.constantFrom("continue", "snapshot", "crash"), { maxLength: 6 }),
         (all, events) => {
           let life = begin(durable, []);
           let plain = new Sample();
@@ -101,7 +101,7 @@ describe("durable state", () => {
     return { state, object: membrane.view as Ledger, membrane };
   }
 
-  it("has nothing to say of an activation that changed nothing, or only what is volatile", () => {
+  it("logs no record for an activation that changed only volatile state", () => {
     const { state, object } = ledger();
     state.encodeSnapshot();
     (object.balances as Map<string, number>).get("a");
@@ -109,7 +109,7 @@ describe("durable state", () => {
     expect(state.encodeChanges([])).toBeUndefined();
   });
 
-  it("keeps the order of properties, of which one was removed and defined again", () => {
+  it("preserves the order of properties when one is deleted and defined again", () => {
     const { state, object, membrane } = ledger();
     object.balances = { first: 1, second: 2 };
     membrane.commit();
@@ -141,7 +141,7 @@ describe("durable state", () => {
     ["a function", () => 0, /would hold a function/],
     ["an instance", new Date(0), /would hold an instance of Date/],
     ["an object as a key", new Map([[{}, 1]]), /an object as a key/],
-  ])("refuses %s, and is as it was", (_name, value, reason) => {
+  ])("refuses %s, and remains usable", (_name, value, reason) => {
     const { state, object, membrane } = ledger();
     state.encodeSnapshot();
     object.balances = value;
@@ -152,17 +152,17 @@ describe("durable state", () => {
     expect(state.encodeChanges([])).toBeDefined();
   });
 
-  it("refuses what another class has stored", () => {
+  it("refuses the log of another class", () => {
     const state = new DurableState(["gone"]);
     createMembrane({ gone: 1 }, { durable: { state, dependencies: new FieldDependencies() } });
     const log = [state.encodeSnapshot()];
     expect(() => ledger(log)).toThrow(/has a durable field gone, and the class has none of that name/);
   });
 
-  it("keeps the initial value of a field that is new", () => {
+  it("keeps the initial value of a new field", () => {
     const state = new DurableState(["note"]);
-    createMembrane({ note: "kept" }, { durable: { state, dependencies: new FieldDependencies() } });
+    createMembrane({ note: "stored" }, { durable: { state, dependencies: new FieldDependencies() } });
     const { object } = ledger([state.encodeSnapshot()]);
-    expect([object.note, dump(object.balances)]).toEqual(["kept", ["map", ["a", 1]]]);
+    expect([object.note, dump(object.balances)]).toEqual(["stored", ["map", ["a", 1]]]);
   });
 });

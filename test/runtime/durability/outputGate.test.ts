@@ -1,6 +1,6 @@
 import { OutputGate } from "../../../runtime/durability/outputGate.ts";
 
-/** What waits for one record, on behalf of activations that were begun in this order. */
+/** Describes a gate in which these activations wait for one record. */
 function waiting(...about: readonly string[]): unknown {
   const gate = new OutputGate(() => undefined);
   const order = ["first", "second"];
@@ -8,7 +8,7 @@ function waiting(...about: readonly string[]): unknown {
   return gate.describe((activation) => gate.activations.filter((other) => other < activation).length);
 }
 
-it("tells states apart in which the same waits for other activations", () => {
+it("distinguishes states in which the same calls wait on behalf of different activations", () => {
   expect(waiting("first", "second")).toEqual(waiting("first", "second"));
   expect(waiting("second", "first")).not.toEqual(waiting("first", "second"));
 });

@@ -69,7 +69,7 @@ export class Vault {
     this.savers.at(m.saver).told({ what: this.lastSeen });
   }
 
-  /** Sets a timer in view of durable state. */
+  /** Sets a timer depending on durable state. */
   @On() plan(m: { id: string }): void {
     if (this.total > 0) this.timers.reminder.set(50, m.id);
   }
@@ -78,7 +78,7 @@ export class Vault {
     this.timers.reminder.clear(m.id);
   }
 
-  /** Appends to the journal, and to nothing else. */
+  /** Writes only to the journal. */
   @On() note(m: { id: string; amount: number }, from: Ref<Saver>): void {
     this.ledger.append(m);
     from.told({ what: "noted" });
@@ -108,7 +108,7 @@ export class Depositor extends Saver {
     return id;
   }
 
-  /** What was acknowledged is never forgotten: every balance is higher than the ones before. */
+  /** Checks that no acknowledged deposit was lost: each balance exceeds the previous one. */
   saved(m: { id: string; balance: number }): string {
     if (m.balance <= this.highest) throw new Error(`${String(this.highest)} were saved, and now ${String(m.balance)}`);
     this.highest = m.balance;
@@ -126,7 +126,7 @@ export const saving = system({
   clients: { driver: Depositor },
 });
 
-/** As generated code would have it: by saver, and partitioned. */
+/** The component that the compiler would generate for a vault partitioned by saver. */
 class VaultMain {
   private readonly balances = new Map<string, number>();
 

@@ -108,7 +108,7 @@ test("constructor arguments are validated at start", () => {
   expect(() => deploy(withArguments())).toThrow("Names cannot be constructed: settings is missing");
 });
 
-test("a run in memory says whether it validated input, and what it rejected", async () => {
+test("a run in memory reports its rejections, and whether it validated input", async () => {
   const lines: string[] = [];
   const options = { clients: 1, inflight: 2, warmUpSeconds: 0, seconds: 0.01, log: (line: string) => lines.push(line) };
   expect(printRunResult(await runInMemory(names, options))).toMatch(/^rejected +\d+ messages/m);
@@ -123,7 +123,7 @@ test("run.ts as a program fails when messages are rejected", () => {
   expect([status, stderr]).toEqual([1, expect.stringContaining(NUMBER_AS_NAME)]);
 });
 
-test("a server validates what a client process sends over TCP, and tells it the reason", async () => {
+test("a server validates messages from a client process over TCP, and sends back the reason for a rejection", async () => {
   const deployment = deploy(names, { rewritten });
   const servers = deployment.instances.filter(({ role }) => role !== "Client");
   const clients = deployment.instances.filter(({ role }) => role === "Client");

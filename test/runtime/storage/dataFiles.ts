@@ -1,4 +1,4 @@
-/** Helpers for tests of what happens to a data directory. */
+/** Helpers for tests of data directories. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Deployment } from "../../../runtime/system/deployment.ts";
@@ -11,7 +11,7 @@ export async function start(deployment: Deployment, data: string): Promise<void>
   (await takeDataDirectory(deployment, data)).release();
 }
 
-/** Fails at one change of a file, and at all that follow: as if the process had been killed. */
+/** Fails the file operation after `step` and all later ones, as if the process had been killed. */
 export function killedAt(step: number): FileOperations & { readonly steps: () => number } {
   let steps = 0;
   const count = (): void => {
@@ -44,7 +44,7 @@ export function killedAt(step: number): FileOperations & { readonly steps: () =>
   };
 }
 
-/** Every file under a directory, by its name. */
+/** Reads every file under a directory, keyed by relative path. */
 export function contentsOf(directory: string, prefix = ""): Readonly<Record<string, string>> {
   if (!existsSync(directory)) return {};
   return Object.fromEntries(

@@ -34,7 +34,7 @@ async function kill(child: ChildProcess): Promise<void> {
   await once(child, "close");
 }
 
-it("counts while its holder lives, and goes to exactly one of many contenders after a kill", async () => {
+it("is held while its holder lives, and goes to exactly one contender after a kill", async () => {
   const path = directory("a path that is longer than a socket address ".repeat(4));
   await kill(await holder(path));
   const second = await holder(path);

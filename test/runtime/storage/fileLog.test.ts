@@ -28,7 +28,7 @@ function segmentsIn(directory: string): string[] {
   return readdirSync(directory).filter((name) => name.endsWith(".log"));
 }
 
-/** Returns a function that puts the manifest back as it is now, as if the log had crashed before it wrote the next one. */
+/** Returns a function that restores the current manifest, as if the log had crashed before writing the next one. */
 function manifestNow(directory: string): () => void {
   const file = join(directory, "manifest.json");
   const manifest = readFileSync(file);
@@ -51,7 +51,7 @@ function texts(records: readonly Uint8Array[]): readonly string[] {
   return records.map((record) => new TextDecoder().decode(record));
 }
 
-/** What a log in this directory gives now. */
+/** Opens the log in a directory, and returns its recovered records. */
 async function recovered(directory: string): Promise<readonly string[]> {
   const log = open(directory);
   const records = texts(log.recover());
@@ -71,14 +71,14 @@ describe("a log", () => {
     expect(await recovered(folder())).toEqual([]);
   });
 
-  it("gives back what was appended in all lives, in order", async () => {
+  it("recovers the records of all incarnations in order", async () => {
     const directory = folder();
     await write(directory, "a", "", "b");
     await write(directory, "c");
     expect(await recovered(directory)).toEqual(["a", "", "b", "c"]);
   });
 
-  it("goes on in another file when one is full", async () => {
+  it("starts a new segment when one is full", async () => {
     const directory = folder();
     const log = open(directory, { segmentBytes: 100 });
     log.recover();
@@ -91,7 +91,7 @@ describe("a log", () => {
     expect(await recovered(directory)).toEqual(Array.from({ length: 20 }, (_, i) => `record ${String(i)}`));
   });
 
-  it("begins with the last snapshot, and forgets what was before", async () => {
+  it("recovers from the last snapshot, and removes earlier segments", async () => {
     const directory = folder();
     const log = open(directory);
     log.recover();
@@ -106,7 +106,7 @@ describe("a log", () => {
     expect(await recovered(directory)).toEqual(["B", "c"]);
   });
 
-  it("keeps what was before a snapshot when told to", async () => {
+  it("retains earlier segments with keepEarlier", async () => {
     const directory = folder();
     const log = open(directory);
     log.recover();
@@ -117,7 +117,7 @@ describe("a log", () => {
     expect(await recovered(directory)).toEqual(["A"]);
   });
 
-  it("lets everything that was taken meanwhile share the next sync, and answers in order", async () => {
+  it("covers pending records with one sync, and calls back in order", async () => {
     const log = open(folder());
     log.recover();
     const order: number[] = [];
@@ -138,7 +138,7 @@ describe("a log", () => {
     await log.close();
   });
 
-  it("answers a sync with nothing to write", async () => {
+  it("completes a sync that has nothing to write", async () => {
     const log = open(folder());
     log.recover();
     await synced(log);
@@ -146,7 +146,7 @@ describe("a log", () => {
     await log.close();
   });
 
-  it("says when it cannot be written, and answers nobody any more", async () => {
+  it("reports a failed write, and completes no further sync", async () => {
     const directory = folder();
     const failure = new Promise<Error>((resolve) => {
       const log = open(directory, { onFailure: resolve });
@@ -161,7 +161,7 @@ describe("a log", () => {
     folders.pop();
   });
 
-  it("begins anew when a crash left nothing of a file but its name", async () => {
+  it("starts afresh when a crash left an empty segment", async () => {
     const directory = folder();
     open(directory);
     const crash = manifestNow(directory);
@@ -172,7 +172,7 @@ describe("a log", () => {
     expect(await recovered(directory)).toEqual(["b"]);
   });
 
-  it("refuses to go on when a file is missing", async () => {
+  it("refuses to recover when a segment is missing", async () => {
     const directory = folder();
     const log = open(directory, { segmentBytes: 1 });
     log.recover();
@@ -219,7 +219,7 @@ describe("a log", () => {
     expect(() => open(directory).recover()).toThrow(/is not the file that the manifest lists/);
   });
 
-  it("misses its last file after a crash too", async () => {
+  it("detects a missing last segment after a crash", async () => {
     const directory = folder();
     const log = open(directory, { segmentBytes: 1 });
     log.recover();
@@ -257,16 +257,16 @@ const history: fc.Arbitrary<History> = fc.record({
   keepEarlier: fc.boolean(),
 });
 
-/** Writes a history. */
+/** Writes a history to a new log. */
 async function play({ batches, segmentBytes, keepEarlier }: History): Promise<{
   readonly directory: string;
-  /** What recovery gives once all batches are durable. */
+  /** The records that recovery returns once all batches are durable. */
   readonly all: readonly Uint8Array[];
-  /** How many of the last records belong to the last batch. */
+  /** The number of records in the last batch. */
   readonly last: number;
-  /** The state of the files before the last batch was written. */
+  /** The sizes of the segments before the last batch was written. */
   readonly before: ReadonlyMap<string, number>;
-  /** Takes the seal back, as if the log had crashed during the last batch. */
+  /** Unseals the log, as if it had crashed during the last batch. */
   readonly crash: () => void;
 }> {
   const directory = folder();
@@ -309,7 +309,7 @@ describe("after a crash at any byte", () => {
     batches: one.batches.map((batch) => batch.map((entry) => ({ ...entry, snapshot: false }))),
   }));
 
-  it("recovery gives every synced record, and of the others a prefix; and the log goes on", async () => {
+  it("recovery returns every synced record and a prefix of the others, and the log accepts more", async () => {
     await fc.assert(
       fc.asyncProperty(
         withoutSnapshots,
@@ -318,7 +318,7 @@ describe("after a crash at any byte", () => {
         async (one, cut, garbage) => {
           const { directory, all, last, before, crash } = await play(one);
           crash();
-          // The last batch was not synced: of what it added to the files any length is there, or garbage of that length.
+          // The last batch was not synced, so any prefix of its bytes may survive, possibly followed by garbage.
           const name = [...sizes(directory)].sort().at(-1)?.[0] ?? "";
           const path = join(directory, name);
           const whole = readFileSync(path);
@@ -340,7 +340,7 @@ describe("after a crash at any byte", () => {
     );
   });
 
-  it("a torn snapshot is as if it had not been taken", async () => {
+  it("recovery ignores a torn snapshot", async () => {
     await fc.assert(
       fc.asyncProperty(withoutSnapshots, fc.nat(), async (one, cut) => {
         const { directory, all } = await play(one);
@@ -365,8 +365,8 @@ describe("after a crash at any byte", () => {
   });
 });
 
-describe("whatever byte decays", () => {
-  it("no record is ever altered, none in the middle is lost, and what was durable is missed when anything came after it", async () => {
+describe("after any byte is corrupted", () => {
+  it("recovery throws, or returns unaltered records and loses at most the last batch", async () => {
     await fc.assert(
       fc.asyncProperty(
         history,
@@ -389,7 +389,7 @@ describe("whatever byte decays", () => {
             expect(String(error)).toMatch(/DamagedLogError/);
             return;
           }
-          // Kept earlier records may come to be needed again when what stood for them has decayed.
+          // If a snapshot is corrupted, recovery may fall back to the retained earlier records.
           if (!one.keepEarlier) expect(isPrefix(records, all)).toBe(true);
           if (!one.batches.flat().some(({ snapshot }) => snapshot))
             expect(records.length).toBeGreaterThanOrEqual(all.length - last);

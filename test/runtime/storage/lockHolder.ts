@@ -1,4 +1,4 @@
-/** A program that locks a directory, says so, and waits to be killed. */
+/** A program that locks a directory, prints a line, and waits to be killed. */
 import { lockDirectory } from "../../../runtime/storage/directoryLock.ts";
 
 void lockDirectory(process.argv[2] ?? "").then(() => {

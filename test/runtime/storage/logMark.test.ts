@@ -93,7 +93,7 @@ it.each<[string, (data: string) => Promise<void> | void, readonly number[], RegE
     /is an older copy/,
   ],
   [
-    "a log that went on in a copy of the directory",
+    "a log that was continued in a copy of the directory",
     async (data) => {
       const other = copyOf(data);
       await run(other);
@@ -130,7 +130,7 @@ it("starts after any number of runs that were killed between opening a log and r
   expect(storedParts({}, data)).toEqual(storedParts({}, template));
 });
 
-it("accepts an undone command, although the logs that it left alone have been used since", async () => {
+it("accepts an undone command after the logs that it did not replace have been used", async () => {
   const data = copyOf(template);
   rmSync(join(logOf(data, 1), "manifest.json"));
   await replaceLogs({ data, processes: [processOf(1)], acceptDataLoss: true, files: quickFiles });

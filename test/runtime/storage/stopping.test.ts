@@ -1,4 +1,4 @@
-/** What signals do to the logs and the lock of a real run. */
+/** The effect of signals on the logs and the lock of a real run. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";

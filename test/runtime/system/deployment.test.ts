@@ -30,7 +30,7 @@ describe("a deployment", () => {
     ]);
   });
 
-  it("has another version with another table or another membership", () => {
+  it("changes its version when the routing table or the membership changes", () => {
     const versions = [
       deploy(banking),
       deploy(banking, { clients: 2 }),
@@ -41,7 +41,7 @@ describe("a deployment", () => {
     expect(deploy(banking).version).toBe(versions[0]);
   });
 
-  it("does not fit a system that lost a role", () => {
+  it("refuses a rewrite with a role that the system lacks", () => {
     const foreign = {
       ...rewrittenBanking,
       routing: { roles: { Vault: { components: {}, handlers: {}, timers: {} } } },
@@ -58,13 +58,13 @@ describe("a deployment", () => {
 
   it("needs a marker for each timer, and a component for each handler", () => {
     const bank = rewrittenBanking.routing.roles["Bank"];
-    if (bank === undefined) throw new Error("The banking system has a Bank.");
+    if (bank === undefined) throw new Error("The banking system has no Bank.");
     const route = (change: object) => ({ ...rewrittenBanking, routing: { roles: { Bank: { ...bank, ...change } } } });
     expect(() => deploy(banking, { rewritten: route({ timers: { tock: { component: "main" } } }) })).toThrow(
       /tock.*no marker/,
     );
     expect(() => deploy(banking, { rewritten: route({ handlers: { deposit: { component: "till" } } }) })).toThrow(
-      /till, which is no component/,
+      /till, which is not a component/,
     );
   });
 });
@@ -93,7 +93,7 @@ describe("system()", () => {
     ["no name", { ...good, name: "" }, /needs a name/],
     ["no roles", withRoles(), /at least one role/],
     ["an unmarked role", withRoles({ role: Unmarked, ids: ["a"] }), /Unmarked is not a role: put @Role\(\)/],
-    ["a role twice", withRoles(instances(Bank, ["a"]), instances(Bank, ["b"])), /Bank is there twice/],
+    ["a role twice", withRoles(instances(Bank, ["a"]), instances(Bank, ["b"])), /Bank is listed twice/],
     ["no nodes", withRoles(instances(Bank, [])), /Bank has no nodes/],
     ["an id twice", withRoles(instances(Auditor, ["a", "b", "a"])), /Auditor has two nodes called "a"/],
     ["an empty id", withRoles(instances(Bank, [""])), /empty id/],
@@ -104,7 +104,7 @@ describe("system()", () => {
     ],
     ["a reserved handler name", withRoles(instances(Reserved, 1)), /Reserved has a handler called id/],
     ["an unmarked driver", { ...good, clients: { driver: Unmarked } }, /Unmarked is not a role/],
-    ["a driver that is no client", { ...good, clients: { driver: Auditor } }, /has to extend an external role/],
+    ["a driver that is not external", { ...good, clients: { driver: Auditor } }, /must extend an external role/],
     [
       "a driver without operations",
       { ...good, clients: { driver: Silent as unknown as new () => ClientDriver } },
@@ -114,7 +114,7 @@ describe("system()", () => {
     expect(() => system(definition)).toThrow(reason);
   });
 
-  it("gives back what it was given", () => {
+  it("returns its argument", () => {
     expect(system(good)).toBe(good);
   });
 

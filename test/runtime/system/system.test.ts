@@ -17,8 +17,8 @@ class Limiter {
   }
 }
 
-describe("what the constructor of a role takes", () => {
-  it("is configuration that the topology gives, and components get the same", async () => {
+describe("the constructor arguments of a role", () => {
+  it("come from the system definition, and reach every component", async () => {
     const seen = new Set<number>();
     class Driver extends Asker {
       private readonly limiter = peer(() => Limiter);

@@ -87,7 +87,7 @@ describe("a changed durable type", () => {
     type: mapOf(objectOf(N, { name, schema: NUMBER, optional: true })),
   });
 
-  it("is accepted when it only adds an optional property, and then is the recorded one", async () => {
+  it("is accepted and recorded when it only adds an optional property", async () => {
     const data = await writtenBy(old);
     await runVersion(withOptional("limit"), data);
     await runVersion({ type: null }, data);
@@ -98,7 +98,7 @@ describe("a changed durable type", () => {
     );
   });
 
-  it("is refused when a stored value has another value under the new property's name", async () => {
+  it("is refused when a stored value already has the new property with another type", async () => {
     await expectRefusal(
       withOptional("undeclared"),
       await writtenBy(old),
@@ -106,7 +106,7 @@ describe("a changed durable type", () => {
     );
   });
 
-  it("is noticed by the values when no type was recorded", async () => {
+  it("is detected from the stored values when no type was recorded", async () => {
     const data = await writtenBy({ type: null });
     await expectRefusal(old, data, /a stored value of Store\.counts.*riven migrate/);
     await runVersion({}, data);
@@ -141,9 +141,9 @@ describe("a migration", () => {
       /Store\/store: totals\[0\]\[1\] is \d, but must be an object/,
     ],
     ["keeps a field that is gone", next, (stored) => stored, /Store has no durable field counts/],
-    ["leaves a field out", {}, () => ({}), /leaves out counts/],
+    ["omits a field", {}, () => ({}), /omits counts/],
     ["cannot be stored", {}, () => ({ counts: new Date(0) }), /an instance of Date/],
-    ["is no object", {}, () => undefined, /must return an object/],
+    ["is not an object", {}, () => undefined, /must return an object/],
   ])("changes nothing when its result %s", async (_, version, convert, reason) => {
     const data = await writtenBy({});
     const before = contentsOf(data);
@@ -153,7 +153,7 @@ describe("a migration", () => {
     expect(contentsOf(data)).toEqual(before);
   });
 
-  it("takes state of any depth", async () => {
+  it("handles state of any depth", async () => {
     let chain = {};
     for (let i = 0; i < 10_000; i++) chain = { previous: chain };
     const data = await writtenBy({ type: null, initial: new Map([["a", chain]]) });

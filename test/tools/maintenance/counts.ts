@@ -26,7 +26,7 @@ class Store {
   @Durable() readonly counts: unknown;
 
   @On() add(): void {
-    // The tests look at what a start stores, and send nothing.
+    // The tests inspect only the state that a start stores, and send no messages.
   }
 }
 
@@ -40,7 +40,7 @@ export interface Version {
   readonly field?: string;
   /** `null` for a library caller, which has no schema. */
   readonly type?: Schema | null;
-  /** What every partition starts with. */
+  /** The field's initial value on every partition. */
   readonly initial?: unknown;
   readonly owner?: (keys: never) => KeyValue;
   readonly component?: string;
@@ -84,7 +84,7 @@ export async function runVersion(version: Version, data: string): Promise<void> 
   await runInMemory(describeVersion(version), { data, seconds: 0, warmUpSeconds: 0, inflight: 0 });
 }
 
-/** Returns what each partition stores in the version's field. */
+/** Returns the stored value of the version's field on each partition. */
 export function storedParts({ field = "counts", component = "main" }: Version, data: string): readonly unknown[] {
   return [0, 1, 2].map((partition) =>
     readPartitionState(instanceDirectory(data, { role: "Store", id: "store", component, partition }))?.fields.get(

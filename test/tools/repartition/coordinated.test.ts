@@ -1,4 +1,4 @@
-/** A durable component with a coordinator: run, moved, and run again, with real logs. */
+/** Runs a coordinated durable component, repartitions its logs, and runs it again. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +42,7 @@ class Idler extends Editor {
   opened = (): undefined => undefined;
 }
 
-it("does not start for the first time once more", async () => {
+it("does not rerun the start handler after repartitioning", async () => {
   const data = mkdtempSync(join(tmpdir(), "riven-archive-"));
   const { main, coordinator } = routing.roles["Register"]?.components ?? {};
   if (main === undefined || coordinator === undefined) throw new Error("There is no register.");
@@ -75,7 +75,7 @@ it("does not start for the first time once more", async () => {
   rmSync(data, { recursive: true });
 });
 
-it("goes on with all that it had", async () => {
+it("retains every entry across repartitioning", async () => {
   const data = mkdtempSync(join(tmpdir(), "riven-coordinated-"));
   const run = async (partitions: number): Promise<void> => {
     const result = await runInMemory(register, {
@@ -110,7 +110,7 @@ it("goes on with all that it had", async () => {
 });
 
 it.each([["main.1"], ["coordinator.0"], ["main.0", "coordinator.0"], ["main.0", "main.1"]])(
-  "goes on in step after %s has been replaced",
+  "keeps its partitions consistent after %s has been replaced",
   async (...lost) => {
     const data = mkdtempSync(join(tmpdir(), "riven-replaced-"));
     const options = { rewritten, data, seconds: 0, warmUpSeconds: 0.1, clients: 1 };
@@ -120,7 +120,7 @@ it.each([["main.1"], ["coordinator.0"], ["main.0", "coordinator.0"], ["main.0", 
           name,
         ),
       );
-    // A run ends after a time, and a slow machine may not get as far as a round in it.
+    // A run lasts a fixed time, in which a slow machine may not complete a round.
     const runBeyond = async (round: number): Promise<void> => {
       do await runInMemory(register, options);
       while (Number(fieldOf("#round")[0]) <= round);

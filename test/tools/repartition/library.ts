@@ -1,4 +1,4 @@
-/** A component whose state is spread in every way that there is, with a table by hand. */
+/** A component with every kind of partitioned and replicated field, and a hand-written routing table. */
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { On, peer, Role } from "../../../decorators/index.ts";
@@ -24,7 +24,7 @@ abstract class Reader {
 @Role()
 class Library {
   @On() lend(_m: { readonly title: string }): void {
-    // What it would do is of no importance here.
+    // The tests send no messages.
   }
 }
 
@@ -78,7 +78,7 @@ export const rewrittenLibrary: RewrittenSystem = {
 const { desk } = rewrittenLibrary.routing.roles["Library"]?.components ?? {};
 if (desk === undefined) throw new Error("The library has no desk.");
 
-/** The same, with a coordinator of what all partitions do. */
+/** The same library with a coordinator. */
 export const coordinatedLibrary: RewrittenSystem = {
   ...rewrittenLibrary,
   routing: {
@@ -95,7 +95,7 @@ export const coordinatedLibrary: RewrittenSystem = {
   },
 };
 
-/** Changes files, and does not wait for the disk: tests do not pull plugs. */
+/** File operations that skip syncs, because the tests simulate no power failure. */
 export const quickFiles: FileOperations = {
   makeDirectory: (path) => {
     mkdirSync(path, { recursive: true });
@@ -110,7 +110,7 @@ export const quickFiles: FileOperations = {
   syncDirectory: () => undefined,
 };
 
-/** What a library has, wherever it lies. */
+/** The logical state of a library, across all partitions. */
 export interface Content {
   readonly lent: ReadonlyMap<string, unknown>;
   readonly reserved: ReadonlySet<string>;
@@ -135,7 +135,7 @@ export function overwrite(path: string, state: PartitionState): void {
   if (layout !== undefined) writeLayout(quickFiles, data, { ...layout, marks: { ...layout.marks, [log]: mark } });
 }
 
-/** Writes the content of both libraries down, in one partition. */
+/** Stores the content for both library nodes, in one partition each. */
 export function store(data: string, content: Content): void {
   mkdirSync(data, { recursive: true });
   writeLayout(quickFiles, data, layoutOf(deployLibrary(1)));
@@ -147,7 +147,7 @@ export function store(data: string, content: Content): void {
   }
 }
 
-/** The fields of each partition of a library. */
+/** Reads the fields of each partition of a library. */
 export function read(data: string, id: string, partitions: number): readonly ReadonlyMap<string, unknown>[] {
   return Array.from({ length: partitions }, (_, partition) => {
     const state = readPartitionState(instanceDirectory(data, { role: "Library", id, component: "desk", partition }));

@@ -39,8 +39,8 @@ async function move(data: string, partitions: number): Promise<void> {
   await repartition({ deployment: deployLibrary(partitions), data, files: quickFiles });
 }
 
-describe("re-partitioning", () => {
-  it("loses nothing, makes nothing up, and can be taken back", async () => {
+describe("repartitioning", () => {
+  it("preserves every entry, adds none, and is reversible", async () => {
     const folder = mkdtempSync(join(tmpdir(), "riven-repartition-"));
     let runs = 0;
     const partitions = fc.integer({ min: 1, max: 9 });

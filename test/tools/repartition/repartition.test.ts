@@ -38,7 +38,7 @@ const desk = (data: string, id: string, partition: number): string =>
   instanceDirectory(data, { role: "Library", id, component: "desk", partition });
 
 describe("riven repartition", () => {
-  it("gives every entry to the partition that owns it, and copies what is replicated", async () => {
+  it("moves every entry to its owner, and copies replicated fields to all partitions", async () => {
     const data = stored();
     const { moves, backup } = await repartition({ deployment: deployLibrary(3), data });
     expect(moves.map(({ component, from, to, journalRecords }) => [component, from, to, journalRecords])).toEqual([
@@ -70,7 +70,7 @@ describe("riven repartition", () => {
     await start(deployLibrary(1), join(data, "backup-1"));
   });
 
-  it("has nothing to do when the number is the same", async () => {
+  it("changes nothing when the partition count is the same", async () => {
     const data = stored();
     expect(await repartition({ deployment: deployLibrary(1), data })).toEqual({
       moves: [],
@@ -80,7 +80,7 @@ describe("riven repartition", () => {
     expect(readdirSync(data).sort()).toEqual(["Library", "layout.json"]);
   });
 
-  it("only says what it would do, in a dry run", async () => {
+  it("reports the moves of a dry run, and changes nothing", async () => {
     const data = stored();
     const before = contentsOf(data);
     const { moves, backup } = await repartition({ deployment: deployLibrary(2), data, dryRun: true });
@@ -90,7 +90,7 @@ describe("riven repartition", () => {
     expect(contentsOf(data)).toEqual(before);
   });
 
-  it("touches the components that it is told to", async () => {
+  it("moves only the named component", async () => {
     const data = stored();
     await expect(repartition({ deployment: deployLibrary(3), data, component: "attic" })).rejects.toThrow(
       "There is no component attic. There are: desk, main.",
@@ -110,7 +110,7 @@ describe("riven repartition of a component with a coordinator", () => {
   const address = { role: "Library", component: "director", partition: 0 };
   const deployCoordinated = (partitions: number): Deployment =>
     deploy(library, { rewritten: coordinatedLibrary, partitions });
-  /** What a run with a coordinator leaves. */
+  /** Creates the data that a run with a coordinator leaves. */
   async function coordinated(decided: number, done: readonly number[]): Promise<string> {
     const data = stored();
     await repartition({ deployment: deployCoordinated(done.length), data, files: quickFiles });
@@ -130,7 +130,7 @@ describe("riven repartition of a component with a coordinator", () => {
     return data;
   }
 
-  it("begins the rounds anew when all have done what was decided", async () => {
+  it("resets the round when every partition has applied every decision", async () => {
     const data = await coordinated(7, [7, 7]);
     const { backup } = await repartition({ deployment: deployCoordinated(3), data });
     for (const fields of read(data, "east", 3)) expect(fields.has("#round")).toBe(false);
@@ -139,14 +139,14 @@ describe("riven repartition of a component with a coordinator", () => {
     expect(existsSync(instanceDirectory(backup ?? "", { ...address, id: "east" }))).toBe(true);
   });
 
-  it("is refused when some partition has not", async () => {
+  it("is refused when a partition has not applied a decision", async () => {
     const data = await coordinated(8, [8, 7]);
     await expect(repartition({ deployment: deployCoordinated(3), data })).rejects.toThrow(
-      /^Library\/east#desk: Its coordinator has decided 8 rounds, and partition 1 has done 7 of them\./,
+      /^Library\/east#desk: Its coordinator has decided 8 rounds, and partition 1 has applied 7 of them\./,
     );
   });
 
-  it("is needed when there was no coordinator, though all lies in one partition", async () => {
+  it("is required after a coordinator is added, even with one partition", async () => {
     const data = stored();
     await repartition({ deployment: deployLibrary(1), data, files: quickFiles });
     await expect(start(deployCoordinated(1), data)).rejects.toThrow(/had no coordinator, and now has the coord/);
@@ -155,7 +155,7 @@ describe("riven repartition of a component with a coordinator", () => {
     expect(readPartitionState(instanceDirectory(data, { ...address, id: "west" }))).toBeDefined();
   });
 
-  it("is needed when there is no coordinator any more", async () => {
+  it("is required after the coordinator is removed", async () => {
     const data = await coordinated(7, [7, 7]);
     await expect(start(deployLibrary(2), data)).rejects.toThrow(
       /had the coordinator director, and now has no coordinator/,
@@ -165,7 +165,7 @@ describe("riven repartition of a component with a coordinator", () => {
   });
 });
 
-describe("riven repartition refuses, and changes nothing,", () => {
+describe("riven repartition changes nothing, and refuses", () => {
   async function expectRefusal(data: string, message: RegExp, partitions = 2): Promise<void> {
     const before = contentsOf(data);
     let thrown: unknown;
@@ -179,30 +179,26 @@ describe("riven repartition refuses, and changes nothing,", () => {
     expect(contentsOf(data)).toEqual(before);
   }
 
-  it("while a run uses the data", async () => {
+  it("data that a run is using", async () => {
     const data = stored();
     const run = await takeDataDirectory(deployLibrary(1), data);
     await expect(repartition({ deployment: deployLibrary(2), data })).rejects.toThrow(/Another run uses/);
     run.release();
   });
 
-  it("what is not there, or belongs to something else", async () => {
+  it("a missing data directory", async () => {
     await expect(repartition({ deployment: deployLibrary(2), data: join(folder, "nowhere") })).rejects.toThrow(
       /There is no data directory/,
     );
   });
 
-  it("copies that differ", async () => {
+  it("replicas that differ", async () => {
     const data = stored();
     await repartition({ deployment: deployLibrary(2), data });
     const [, second] = read(data, "east", 2);
     const fields = new Map([...(second ?? []), ["motto", "write"]]);
     overwrite(desk(data, "east", 1), { fields, journals: [] });
-    await expectRefusal(
-      data,
-      /^Library\/east#desk: Every partition has a copy of motto, and the one of partition 1 differs/,
-      3,
-    );
+    await expectRefusal(data, /^Library\/east#desk: The replica of motto on partition 1 differs/, 3);
   });
 
   it("an entry that two partitions have", async () => {
@@ -226,7 +222,7 @@ describe("riven repartition refuses, and changes nothing,", () => {
     await expectRefusal(data, /desk\.1 cannot be read: .*1\.log is missing/, 3);
   });
 
-  it("fields whose entries have no keys", async () => {
+  it("records and arrays with ambiguous key types", async () => {
     await expectRefusal(
       stored({ ...EXAMPLE, lent: JSON.parse('{"1":2,"2":3,"3":4}') as Content["lent"] }),
       /lent is a record or an array, which does not say whether the key \d is a string or a number/,
@@ -238,14 +234,14 @@ describe("riven repartition refuses, and changes nothing,", () => {
   });
 });
 
-describe("a re-partitioning that is killed", () => {
+describe("a killed repartitioning", () => {
   const template = join(folder, "template");
   beforeAll(async () => {
     store(template, EXAMPLE);
     await repartition({ deployment: deployLibrary(2), data: template });
   });
 
-  it("has done nothing or everything, wherever that was, and is finished by the next", async () => {
+  it("is atomic at every step, and the next command finishes it", async () => {
     const whole = join(folder, "whole");
     cpSync(template, whole, { recursive: true });
     const undisturbed = killedAt(Infinity);
@@ -258,14 +254,14 @@ describe("a re-partitioning that is killed", () => {
       await expect(repartition({ deployment: deployLibrary(3), data, files: killedAt(step) })).rejects.toThrow(
         "killed",
       );
-      // A run finds the old data, or the new.
+      // A run finds either the old data or the new data.
       const copy = `${data} for a run`;
       cpSync(data, copy, { recursive: true });
       const isOld = await isTakenBy(copy, 2);
       expect(await isTakenBy(copy, 3)).toBe(!isOld);
       expect(read(copy, "east", isOld ? 2 : 3)).toEqual(read(isOld ? template : whole, "east", isOld ? 2 : 3));
       if (isOld) unchanged++;
-      // The same command again ends where it would have ended.
+      // Repeating the command gives the same result as an uninterrupted one.
       await repartition({ deployment: deployLibrary(3), data, files: quickFiles });
       expect(contentsOf(data)).toEqual(expected);
     }

@@ -91,8 +91,8 @@ describe("a system with durable state", () => {
     };
     expectNothingForgotten(await launch(saving, { ...quick, ...rewritten }));
     await expect(launch(saving, { ...quick, ...rewritten, partitions: 3 })).rejects.toThrow(
-      `The data in ${data} does not fit this run: Vault/vault#main left its state in 2 partitions, and now has 3 partitions. ` +
-        "Nothing was changed. Run with what it was written by, or move the state: " +
+      `The data in ${data} does not fit this run: Vault/vault#main stored its state in 2 partitions, and now has 3 partitions. ` +
+        "Nothing was changed. Run the version that wrote it, or move the state: " +
         `riven repartition <folder of the protocol> --data ${data} --partitions 3`,
     );
     await expect(launch(saving, { ...quick, data })).rejects.toThrow(/in 2 partitions, and now has one partition/);

@@ -90,14 +90,14 @@ describe("accepts a correct decoupling with state in both components", () => {
     {
       title: "entries that are counted where they are stored",
       system: registry,
-      rewritten: registries.keptOnShelves,
+      rewritten: registries.storedOnShelves,
       exercises: ["repeatable", "repeated"],
       needsWitness: true,
     },
     {
       title: "entries that are confirmed after they are stored",
       system: archive,
-      rewritten: registries.notedWhenKept,
+      rewritten: registries.confirmedWhenStored,
       exercises: ["acknowledged", "held", "stalled"],
     },
   ];
@@ -207,14 +207,14 @@ describe("catches an unsafe decoupling or a faulty channel", () => {
     {
       title: "entries are confirmed before they are stored",
       system: archive,
-      rewritten: registries.notedBeforeKept,
+      rewritten: registries.confirmedBeforeStored,
       kind: "cycle",
       names: ["archive store handled list(", "sent noted({", "after it had arrived"],
     },
     {
       title: "a count is released before it is durable",
       system: registry,
-      rewritten: registries.keptOnShelves,
+      rewritten: registries.storedOnShelves,
       interceptor: mutants.sendsBeforeSync,
       kind: "durability",
       names: ["released a message before"],

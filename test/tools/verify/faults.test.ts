@@ -3,14 +3,14 @@ import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { batcher } from "../../fixtures/verify/batcher.ts";
-import { broker, publishApartFromSubscribe, topicsByTopic } from "../../fixtures/verify/broker.ts";
+import { broker, publishDecoupled, topicsByTopic } from "../../fixtures/verify/broker.ts";
 import { counters, countersByName } from "../../fixtures/verify/counters.ts";
 import { gate } from "../../fixtures/verify/gate.ts";
 import { heartbeat } from "../../fixtures/verify/heartbeat.ts";
-import { doorAndFloor, house } from "../../fixtures/verify/house.ts";
+import { numberingDecoupled, house } from "../../fixtures/verify/house.ts";
 import { inventory, stockBySku } from "../../fixtures/verify/inventory.ts";
 import * as lease from "../../fixtures/verify/lease.ts";
-import { lockServer, locksApart, locksByLock } from "../../fixtures/verify/lockServer.ts";
+import { lockServer, releaseDecoupled, locksByLock } from "../../fixtures/verify/lockServer.ts";
 import { replica } from "../../fixtures/verify/replica.ts";
 import { shipping } from "../../fixtures/verify/shipping.ts";
 import * as vaults from "../../fixtures/verify/vault.ts";
@@ -61,10 +61,10 @@ describe("accepts a correct rewrite under all faults", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem | undefined])[] = [
     ["voting, which stores nothing", voting, rewrittenVoting],
     ["a volatile lock server by lock", lockServer, locksByLock],
-    ["one component that assigns numbers and one that stores them", house, doorAndFloor],
+    ["one component that assigns numbers and one that stores them", house, numberingDecoupled],
     ["a vault as its own rewrite", vault, undefined],
     ["a vault by box", vault, vaults.boxesByBox],
-    ["a vault that replies from another component after logging", vault, vaults.answersApart],
+    ["a vault that replies from another component after logging", vault, vaults.repliesDecoupled],
     ["a voter as its own rewrite", voter, undefined],
     ["a voter by question", voter, voters.votersByQuestion],
     ["a stateless relay in front of a voter", voter, voters.relayed],
@@ -101,7 +101,7 @@ describe("catches a bug that needs a fault", () => {
     {
       title: "a vote that is sent by one component and logged by another",
       system: voter,
-      rewritten: voters.voteApartFromLog,
+      rewritten: voters.logDecoupled,
       kind: "durability",
       names: [
         "voter voter handled prepare(",
@@ -119,7 +119,7 @@ describe("catches a bug that needs a fault", () => {
     {
       title: "a journal append that is decoupled from the reply",
       system: vault,
-      rewritten: vaults.journalApart,
+      rewritten: vaults.journalDecoupled,
       kind: "durability",
       names: ["released a message before its journal entry was on stable storage", "vault journalist ran write"],
     },
@@ -154,7 +154,7 @@ describe("catches a bug that needs a fault", () => {
     {
       title: "outputs released before the sync",
       system: vault,
-      rewritten: vaults.answersApart,
+      rewritten: vaults.repliesDecoupled,
       interceptor: mutants.sendsBeforeSync,
       kind: "durability",
       names: ["released a message before its write to boxes was on stable storage"],
@@ -162,7 +162,7 @@ describe("catches a bug that needs a fault", () => {
     {
       title: "a component with volatile state that restarts alone",
       system: house,
-      rewritten: doorAndFloor,
+      rewritten: numberingDecoupled,
       interceptor: mutants.restartsInstanceAlone,
       kind: "replay mismatch",
       names: ["the rewritten system sent Guest/guest-", "seat: 0"],
@@ -170,7 +170,7 @@ describe("catches a bug that needs a fault", () => {
     {
       title: "a forward of an old incarnation that is accepted",
       system: house,
-      rewritten: doorAndFloor,
+      rewritten: numberingDecoupled,
       interceptor: mutants.acceptsStaleForwards,
       kind: "replay mismatch",
       names: ["the rewritten system sent Guest/guest-", "taken: true"],
@@ -185,14 +185,14 @@ describe("catches a bug that needs a fault", () => {
     {
       title: "a stale read, under faults too",
       system: lockServer,
-      rewritten: locksApart,
+      rewritten: releaseDecoupled,
       kind: "cycle",
       names: ["server releaser handled release("],
     },
     {
       title: "another stale read, under faults too",
       system: broker,
-      rewritten: publishApartFromSubscribe,
+      rewritten: publishDecoupled,
       kind: "cycle",
       names: ["broker publisher handled "],
     },
@@ -223,7 +223,7 @@ describe("catches a bug that needs a fault", () => {
   it("outputs released before the sync, whose record a crash then loses", () => {
     const { violations } = verifySystem({
       system: vault,
-      rewritten: vaults.answersApart,
+      rewritten: vaults.repliesDecoupled,
       interceptor: mutants.sendsBeforeSync,
       clients: 3,
       seeds: 100,

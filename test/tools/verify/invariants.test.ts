@@ -4,7 +4,7 @@ import type { Snapshot } from "../../../decorators/index.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
 import { invariantsOf, type SnapshotInvariant } from "../../../runtime/system/snapshot.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
-import { lockServer, locksApart } from "../../fixtures/verify/lockServer.ts";
+import { lockServer, releaseDecoupled } from "../../fixtures/verify/lockServer.ts";
 import { countedInSets, petition } from "../../fixtures/verify/petition.ts";
 import { asked, Audit, Bookkeeping, Rota, rota, shiftsByShift } from "../../fixtures/verify/rota.ts";
 
@@ -112,7 +112,7 @@ test("checks an invariant once if both a role and the system declare it", () => 
 test("blames the rewrite, not an invariant, for a run that the original cannot produce", () => {
   const { violations } = verifySystem({
     system: { ...lockServer, invariants: [always(() => false)] },
-    rewritten: locksApart,
+    rewritten: releaseDecoupled,
     seeds: 300,
     stopAfter: 300,
   });

@@ -9,7 +9,7 @@ import { durableKeeper, slotsOnDisk } from "../../fixtures/verify/keeper.ts";
 import { leases, leasesByLock } from "../../fixtures/verify/lease.ts";
 import { lockServer, locksByLock } from "../../fixtures/verify/lockServer.ts";
 import { countedInSets, petition } from "../../fixtures/verify/petition.ts";
-import { archive, keptOnShelves, notedWhenKept, registry } from "../../fixtures/verify/registry.ts";
+import { archive, storedOnShelves, confirmedWhenStored, registry } from "../../fixtures/verify/registry.ts";
 import { replica } from "../../fixtures/verify/replica.ts";
 import { boxesByBox, vault } from "../../fixtures/verify/vault.ts";
 import { voter, votersByQuestion } from "../../fixtures/verify/voter.ts";
@@ -47,7 +47,7 @@ const wrong: readonly UnsafeCase[] = [
     systems: [
       [petition, countedInSets],
       [bank, relayed],
-      [registry, keptOnShelves],
+      [registry, storedOnShelves],
     ],
     report: /the rewritten system never did|has stored nothing/,
   },
@@ -90,7 +90,7 @@ const wrong: readonly UnsafeCase[] = [
   {
     title: "a disk that loses synced data",
     interceptor: mutants.losesStableRecord,
-    systems: [[vault, undefined], inCounters, [archive, notedWhenKept]],
+    systems: [[vault, undefined], inCounters, [archive, confirmedWhenStored]],
     report: /lost wake-up|replay mismatch|durability/,
   },
 ];

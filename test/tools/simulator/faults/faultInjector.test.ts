@@ -12,7 +12,7 @@ import {
 import { NO_FAULTS } from "../../../../tools/simulator/trace/run.ts";
 import { counters, countersByName } from "../../../fixtures/verify/counters.ts";
 import { leases, leasesByLock } from "../../../fixtures/verify/lease.ts";
-import { answersApart, boxesByBox, vault } from "../../../fixtures/verify/vault.ts";
+import { repliesDecoupled, boxesByBox, vault } from "../../../fixtures/verify/vault.ts";
 import { rewrittenVoting, voting } from "../../../fixtures/verify/voting.ts";
 
 const SEEDS = Array.from({ length: 60 }, (_, index) => index + 1);
@@ -20,7 +20,7 @@ const SEEDS = Array.from({ length: 60 }, (_, index) => index + 1);
 const deployments = {
   voting: deploy(voting, { rewritten: rewrittenVoting, clients: 2 }),
   vault: deploy(vault, { rewritten: boxesByBox, clients: 2 }),
-  answersApart: deploy(vault, { rewritten: answersApart, clients: 2 }),
+  repliesDecoupled: deploy(vault, { rewritten: repliesDecoupled, clients: 2 }),
   counters: deploy(counters, { rewritten: countersByName, clients: 2 }),
   leases: deploy(leases, { rewritten: leasesByLock, clients: 2 }),
 };
@@ -104,7 +104,7 @@ describe("stable storage", () => {
 
   it("loses in a crash only what nobody has heard of", () => {
     const lost = SEEDS.flatMap((seed) =>
-      fragmentsOf(run("answersApart", seed)).filter(({ durability }) => durability.lost),
+      fragmentsOf(run("repliesDecoupled", seed)).filter(({ durability }) => durability.lost),
     );
     expect(lost.length).toBeGreaterThan(5);
     expect(lost.filter(({ durability }) => durability.hasSent)).toEqual([]);
@@ -130,7 +130,7 @@ describe("a part without volatile state", () => {
 describe("a node that comes back", () => {
   it("does so in a new incarnation, which no fragment of an older activation reaches", () => {
     for (const seed of SEEDS) {
-      const { activations, restarts, faults } = run("answersApart", seed);
+      const { activations, restarts, faults } = run("repliesDecoupled", seed);
       expect(restarts.map(({ ended }) => ended)).toEqual(restarts.map((_, index) => index));
       expect(faults.restarts).toBe(restarts.length);
       for (const { incarnation, fragments } of activations)

@@ -14,7 +14,7 @@ import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/syst
 import { ballots, heldBackAbove } from "../../../fixtures/verify/ballots.ts";
 import { bank, askedDirectlyAndHeld } from "../../../fixtures/verify/bank.ts";
 import { batcher, flushedInOnePartition } from "../../../fixtures/verify/batcher.ts";
-import { askedApart, heartbeat } from "../../../fixtures/verify/heartbeat.ts";
+import { queryDecoupled, heartbeat } from "../../../fixtures/verify/heartbeat.ts";
 import { keeper, slotsInMemory } from "../../../fixtures/verify/keeper.ts";
 import { leases, leasesByLock } from "../../../fixtures/verify/lease.ts";
 import { replica, throughProxies } from "../../../fixtures/verify/replica.ts";
@@ -37,7 +37,7 @@ const CASES: readonly (readonly [string, Case])[] = [
   ["a bank that acknowledges", { system: bank, rewritten: askedDirectlyAndHeld }],
   ["ballots that are held back", { system: ballots, rewritten: heldBackAbove, clients: 1, seeds: 1 }],
   ["batches, with timers", { system: batcher, rewritten: flushedInOnePartition, clients: 1 }],
-  ["heartbeats, with timers", { system: heartbeat, rewritten: askedApart, clients: 1 }],
+  ["heartbeats, with timers", { system: heartbeat, rewritten: queryDecoupled, clients: 1 }],
   ["leases, with one-shot timers", { system: leases, rewritten: leasesByLock, clients: 1, operations: 2 }],
   ["a keeper in partitions", { system: keeper, rewritten: slotsInMemory, clients: 1, seeds: 1 }],
   ["a vault with a disk", { system: vault, rewritten: boxesByBox }],

@@ -1,11 +1,11 @@
 import { verifySystem, type Verification, type Violation, type ViolationKind } from "../../../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
 import { batcher, flushedInOnePartition, neverFlushed } from "../../../fixtures/verify/batcher.ts";
-import { broker, publishApartFromSubscribe, topicsByTopic } from "../../../fixtures/verify/broker.ts";
+import { broker, publishDecoupled, topicsByTopic } from "../../../fixtures/verify/broker.ts";
 import { gate, windowByRequest } from "../../../fixtures/verify/gate.ts";
-import { askedApart, heartbeat, startedApart } from "../../../fixtures/verify/heartbeat.ts";
-import { checkApartFromAct, inventory, stockBySku } from "../../../fixtures/verify/inventory.ts";
-import { lockServer, locksApart, locksByLock } from "../../../fixtures/verify/lockServer.ts";
+import { queryDecoupled, heartbeat, startDecoupled } from "../../../fixtures/verify/heartbeat.ts";
+import { checkDecoupled, inventory, stockBySku } from "../../../fixtures/verify/inventory.ts";
+import { lockServer, releaseDecoupled, locksByLock } from "../../../fixtures/verify/lockServer.ts";
 import * as numbered from "../../../fixtures/verify/numberedVoting.ts";
 import { replica, throughProxies } from "../../../fixtures/verify/replica.ts";
 import { checkedOnlyWhenPaid, shipping } from "../../../fixtures/verify/shipping.ts";
@@ -106,21 +106,21 @@ describe("catches an unsafe rewrite", () => {
     {
       title: "stale read after a causally earlier reply: acquire decoupled from release",
       system: lockServer,
-      rewritten: locksApart,
+      rewritten: releaseDecoupled,
       kind: "cycle",
       names: ["server releaser handled release(", "read owner[", "sent granted(", "after it had arrived"],
     },
     {
       title: "stale read after a causally earlier reply: subscribe decoupled from publish",
       system: broker,
-      rewritten: publishApartFromSubscribe,
+      rewritten: publishDecoupled,
       kind: "cycle",
       names: ["broker publisher handled publish(", 'subscribers["topic-', "sent subscribed("],
     },
     {
       title: "a check decoupled from its update: stock is oversold",
       system: inventory,
-      rewritten: checkApartFromAct,
+      rewritten: checkDecoupled,
       kind: "cycle",
       names: ["inventory checker handled order(", 'read sold["sku-'],
     },
@@ -155,7 +155,7 @@ describe("catches an unsafe rewrite", () => {
     {
       title: "a timer decoupled from the state that it changes",
       system: heartbeat,
-      rewritten: askedApart,
+      rewritten: queryDecoupled,
       kind: "cycle",
       names: ["drum asked handled ask(", "read count (0)"],
     },
@@ -176,7 +176,7 @@ describe("catches an unsafe rewrite", () => {
     {
       title: "a start handler decoupled from the state that it initializes",
       system: heartbeat,
-      rewritten: startedApart,
+      rewritten: startDecoupled,
       kind: "cycle",
       names: ["ran greet at startup", 'read greeting ("")'],
     },
@@ -203,7 +203,7 @@ describe("catches an unsafe rewrite", () => {
 
 describe("a violation", () => {
   it("stops the search, and reproduces from its seed", () => {
-    const options = { system: lockServer, rewritten: locksApart, firstSeed: 100 };
+    const options = { system: lockServer, rewritten: releaseDecoupled, firstSeed: 100 };
     const { violations, coverage } = verifySystem(options);
     expect(violations).toHaveLength(1);
     expect(coverage.runs).toBeLessThan(1000);
@@ -214,7 +214,7 @@ describe("a violation", () => {
   it("also mentions a violated invariant", () => {
     const { violations } = verifySystem({
       system: inventory,
-      rewritten: checkApartFromAct,
+      rewritten: checkDecoupled,
       seeds: 200,
       stopAfter: 200,
     });

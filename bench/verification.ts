@@ -1,6 +1,6 @@
 /**
  * How fast runs are simulated and judged, and how the time for one run grows with its operations and with the nodes:
- * `npm run bench:verification` prints the tables and writes bench/results/verification.json.
+ * `npm run bench -- verification` prints the tables and writes bench/results/verification.json.
  *
  * A step is a handler that runs, or a client that issues or receives. Systems take turns, so that what else the machine does hits all
  * of them; times are CPU of the one process, medians of windows with the quartiles beside them.
@@ -10,7 +10,7 @@ import { planRuns } from "../tools/verify/campaign/plannedRun.ts";
 import type { VerifyOptions } from "../tools/verify/campaign/verifySystem.ts";
 import { verifyRun } from "../tools/verify/refinement/verifyRun.ts";
 import { simulate, type SimulatedRun } from "../tools/simulator/index.ts";
-import { allInvariants } from "../runtime/system/snapshot.ts";
+import { allInvariants } from "../runtime/system/invariants.ts";
 import { instances, type RewrittenSystem, type SystemDefinition } from "../runtime/system/system.ts";
 import lockServerRewritten from "../samples/lock-server/rewritten/index.ts";
 import lockServer from "../samples/lock-server/run.ts";
@@ -152,7 +152,7 @@ function print(rows: readonly Row[]): void {
 
 const result = {
   benchmark: "simulating and judging runs",
-  ...describeMachine("npm run bench:verification"),
+  ...describeMachine("npm run bench -- verification"),
   rounds: ROUNDS,
   speed: measureAll(speed),
   growth: measureAll(growth),

@@ -59,7 +59,7 @@ export {
   historyInvariants,
   invariantsOf,
   snapshotInvariants,
-} from "./system/snapshot.ts";
+} from "./system/invariants.ts";
 export {
   type Choose,
   type ClientDriver,

@@ -32,7 +32,7 @@ export class Coordinator<Input> {
   }
 
   /** The number of inputs that wait for votes. */
-  get underway(): number {
+  get inFlight(): number {
     return this.#open.length;
   }
 
@@ -51,7 +51,7 @@ export class Coordinator<Input> {
   /** Starts a round for an input, and returns its number. The caller must ask every partition to vote. */
   begin(input: Input): number {
     const round = ++this.#last;
-    this.#open.push({ round, input, missing: new Set(Array.from({ length: this.#partitions }, (_, part) => part)) });
+    this.#open.push({ round, input, missing: new Set(Array.from({ length: this.#partitions }, (_, partition) => partition)) });
     return round;
   }
 

@@ -8,7 +8,7 @@ import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { OwnState } from "../state/ownState.ts";
 import { NodeReference } from "../system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
-import { AS_IT_IS, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
+import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
 import { Coordinator, type Decided } from "./coordinator.ts";
 import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
@@ -63,7 +63,7 @@ export class CoordinatorParticipant implements Participant {
       [
         release,
         () => {
-          this.#tellAll(release, encodePayload({ round: this.decided }), undefined);
+          this.#broadcast(release, encodePayload({ round: this.decided }), undefined);
         },
       ],
     ]);
@@ -126,7 +126,7 @@ export class CoordinatorParticipant implements Participant {
   #checkSettled(): void {
     const done = this.#onSettled;
     if (done === undefined) return;
-    if (this.own.length > 0 && this.#coordinator.underway + this.#decisions.rounds.length > 0) return;
+    if (this.own.length > 0 && this.#coordinator.inFlight + this.#decisions.rounds.length > 0) return;
     this.#onSettled = () => undefined;
     // Removals normally share the record of the next decision. None will follow, so an empty activation writes them.
     if (this.#written.flush()) this.#context.run(coordinationHandler("release", this.#component), () => undefined);
@@ -138,7 +138,7 @@ export class CoordinatorParticipant implements Participant {
   }
 
   sendingOf(): Sending {
-    return AS_IT_IS;
+    return SEND_WHOLE;
   }
 
   refusalOf(): undefined {
@@ -159,7 +159,7 @@ export class CoordinatorParticipant implements Participant {
         payload: payload instanceof Uint8Array ? payload.slice() : encodePayload(undefined),
       };
       const round = this.#coordinator.begin(input);
-      this.#tellAll(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
+      this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
     };
   }
 
@@ -176,10 +176,10 @@ export class CoordinatorParticipant implements Participant {
   }
 
   #commit({ round, input: { handler, from, payload } }: Decided<Input>): void {
-    this.#tellAll(handler, payload, round, from);
+    this.#broadcast(handler, payload, round, from);
   }
 
-  #tellAll(
+  #broadcast(
     handler: string,
     payload: Uint8Array,
     round: number | undefined,

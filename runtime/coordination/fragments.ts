@@ -7,7 +7,7 @@ import type { Fragment } from "../wire/fragment.ts";
 const INCOMPLETE_LIMIT = 4_096;
 
 /** The fields that identify the message to which a fragment belongs. */
-export interface Part {
+export interface FragmentHeader {
   readonly handler: string;
   readonly from: LogicalAddress;
   readonly fragment?: Fragment | undefined;
@@ -20,7 +20,7 @@ export interface Collected<M> {
   readonly dropped?: readonly M[];
 }
 
-export class Fragments<M extends Part> {
+export class Fragments<M extends FragmentHeader> {
   readonly #limit: number;
   /** Fragments by message, oldest first, and then by partition. */
   readonly #incomplete = new Map<string, Map<number, M>>();
@@ -33,7 +33,7 @@ export class Fragments<M extends Part> {
 
   /** The fragments of incomplete messages, oldest message first. */
   get waiting(): readonly M[] {
-    return [...this.#incomplete.values()].flatMap((parts) => [...parts.values()]);
+    return [...this.#incomplete.values()].flatMap((received) => [...received.values()]);
   }
 
   /** The number of incomplete messages. */
@@ -45,12 +45,12 @@ export class Fragments<M extends Part> {
     const name = nameOf(message, fragment);
     const end = this.#done.get(name);
     if (end !== undefined) return end === "complete" ? {} : { dropped: [message] };
-    const parts = this.#incomplete.get(name) ?? new Map<number, M>();
-    this.#incomplete.set(name, parts);
-    if (!parts.has(fragment.part)) parts.set(fragment.part, message);
-    if (parts.size === fragment.of) {
+    const received = this.#incomplete.get(name) ?? new Map<number, M>();
+    this.#incomplete.set(name, received);
+    if (!received.has(fragment.part)) received.set(fragment.part, message);
+    if (received.size === fragment.of) {
       this.#finish(name, "complete");
-      return { whole: [...parts].sort(([a], [b]) => a - b).map(([, part]) => part) };
+      return { whole: [...received].sort(([a], [b]) => a - b).map(([, one]) => one) };
     }
     return this.#incomplete.size > this.#limit ? this.#dropOldest() : {};
   }
@@ -58,15 +58,15 @@ export class Fragments<M extends Part> {
   /** Sorts the finished messages, because their order matters only when the oldest is forgotten. */
   describe(describeMessage: (message: M) => string): Description {
     return [
-      [...this.#incomplete.values()].map((parts) => [...parts.values()].map(describeMessage)),
+      [...this.#incomplete.values()].map((received) => [...received.values()].map(describeMessage)),
       [...this.#done].map(([name, end]) => `${name} ${end}`).sort(),
     ];
   }
 
   #dropOldest(): Collected<M> {
-    for (const [name, parts] of this.#incomplete) {
+    for (const [name, received] of this.#incomplete) {
       this.#finish(name, "evicted");
-      return { dropped: [...parts.values()] };
+      return { dropped: [...received.values()] };
     }
     return {};
   }
@@ -83,6 +83,6 @@ export class Fragments<M extends Part> {
 }
 
 /** Includes the sending handler, because each component of a node numbers its own rounds. */
-function nameOf({ handler, from }: Part, { epoch, round, ordinal, of, by }: Fragment): string {
+function nameOf({ handler, from }: FragmentHeader, { epoch, round, ordinal, of, by }: Fragment): string {
   return JSON.stringify([from.role, from.id, by, handler, epoch, round, ordinal, of]);
 }

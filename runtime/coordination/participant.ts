@@ -65,4 +65,4 @@ export interface Participant extends HostCoordination {
 }
 
 /** The sending instance sends the whole message. */
-export const AS_IT_IS: Sending = { leaves: true };
+export const SEND_WHOLE: Sending = { leaves: true };

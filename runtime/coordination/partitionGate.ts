@@ -31,7 +31,7 @@ export interface PartitionGateOptions<M> {
 export class PartitionGate<M> {
   readonly #kindOf: (message: M) => Arrival;
   readonly #limit: number;
-  #kept: M[] = [];
+  #queue: M[] = [];
   /** The number of admitted prepares whose commits have not been applied. */
   #open = 0;
   #released: boolean;
@@ -48,8 +48,8 @@ export class PartitionGate<M> {
   }
 
   /** The queued messages, in arrival order. */
-  get kept(): readonly M[] {
-    return this.#kept;
+  get queued(): readonly M[] {
+    return this.#queue;
   }
 
   /**
@@ -64,12 +64,12 @@ export class PartitionGate<M> {
   ): { readonly now: boolean; readonly dropped?: M | undefined } {
     const kind = this.#kindOf(message);
     if (kind === "order") return { now: true };
-    if (this.#kept.length === 0 && (kind === "prepare" ? this.#released : !this.isStopped)) {
+    if (this.#queue.length === 0 && (kind === "prepare" ? this.#released : !this.isStopped)) {
       if (kind === "prepare") this.#open++;
       return { now: true };
     }
-    this.#kept.push(keep(message));
-    return { now: false, dropped: this.#kept.length > this.#limit ? this.#dropOldest() : undefined };
+    this.#queue.push(keep(message));
+    return { now: false, dropped: this.#queue.length > this.#limit ? this.#dropOldest() : undefined };
   }
 
   /** Records that the commit of a round was handled. */
@@ -84,19 +84,19 @@ export class PartitionGate<M> {
 
   /** Dequeues the messages that may now be handled, up to and including the next prepare. */
   takeReady(): readonly M[] {
-    if (this.isStopped || this.#kept.length === 0) return [];
-    const next = this.#kept.findIndex((message) => this.#kindOf(message) === "prepare");
-    const ready = this.#kept.splice(0, next < 0 ? this.#kept.length : next + 1);
+    if (this.isStopped || this.#queue.length === 0) return [];
+    const next = this.#queue.findIndex((message) => this.#kindOf(message) === "prepare");
+    const ready = this.#queue.splice(0, next < 0 ? this.#queue.length : next + 1);
     if (next >= 0) this.#open++;
     return ready;
   }
 
   describe(describeMessage: (message: M) => string): Description {
-    return [this.#kept.map(describeMessage), this.#open, this.#released];
+    return [this.#queue.map(describeMessage), this.#open, this.#released];
   }
 
   #dropOldest(): M | undefined {
-    const oldest = this.#kept.findIndex((message) => this.#kindOf(message) === "message");
-    return oldest < 0 ? undefined : this.#kept.splice(oldest, 1)[0];
+    const oldest = this.#queue.findIndex((message) => this.#kindOf(message) === "message");
+    return oldest < 0 ? undefined : this.#queue.splice(oldest, 1)[0];
   }
 }

@@ -8,7 +8,7 @@ import type { ChangeListener } from "../state/membraneTracker.ts";
 import type { Incoming } from "../wire/message.ts";
 import type { OwnState } from "../state/ownState.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
-import { AS_IT_IS, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
+import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
 import type { Vote } from "./coordinatorParticipant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
@@ -17,7 +17,7 @@ interface Running {
   readonly round: number;
   readonly handler: DeployedHandler;
   /** The number of sealed messages that the activation has sent. */
-  parts: number;
+  sealedMessages: number;
 }
 
 const nothing: Method = () => undefined;
@@ -92,7 +92,7 @@ export class PartitionParticipant implements Participant {
     const { round } = message;
     if (handler === undefined || round === undefined) return method;
     if (round <= this.#last) return nothing;
-    this.#running = { round, handler, parts: 0 };
+    this.#running = { round, handler, sealedMessages: 0 };
     this.#round.value = round;
     return method;
   }
@@ -105,13 +105,13 @@ export class PartitionParticipant implements Participant {
 
   sendingOf(role: string, message: string): Sending {
     const running = this.#running;
-    if (running === undefined || this.#partitions === 1) return AS_IT_IS;
+    if (running === undefined || this.#partitions === 1) return SEND_WHOLE;
     const { handler, round } = running;
     const { partition } = this.#context.instance;
     const send = handler.replicated?.sends[`${role}.${message}`];
     if (send === undefined) return { leaves: partition === 0 };
-    if (send === "each") return AS_IT_IS;
-    const ordinal = ++running.parts;
+    if (send === "each") return SEND_WHOLE;
+    const ordinal = ++running.sealedMessages;
     const of = this.#partitions;
     const epoch = this.#context.incarnation;
     return { leaves: true, fragment: { epoch, round, ordinal, part: partition, of, by: handler.name } };

@@ -102,7 +102,7 @@ export class HostChannels {
 
   /** The messages that wait because the instance stands still, in the order in which they came. */
   get stopped(): readonly Incoming[] {
-    return this.#options.gate?.kept ?? [];
+    return this.#options.gate?.queued ?? [];
   }
 
   /** The parts of messages that wait for other parts. */
@@ -176,7 +176,7 @@ export class HostChannels {
     const { gate } = this.#options;
     const woken = this.#woken;
     if (woken.length > 0) this.#woken = [];
-    if (gate === undefined || (woken.length === 0 && gate.kept.length === 0)) return woken;
+    if (gate === undefined || (woken.length === 0 && gate.queued.length === 0)) return woken;
     const passing = woken.filter((message) => this.#mayPass(message));
     return [...passing, ...gate.takeReady().filter((message) => this.#findsEntry(message))];
   }

@@ -5,7 +5,7 @@ import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import type { ExternalEvent } from "../../decorators/snapshot.ts";
 import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
-import type { SnapshotInvariant } from "./snapshot.ts";
+import type { SnapshotInvariant } from "./invariants.ts";
 
 /** A constructible class: a role that is not external, or one of its components. */
 export type NodeClass = new (...args: never[]) => object;

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { verifySystem } from "../../tools/verify/index.ts";
-import { snapshotInvariants } from "../../runtime/system/snapshot.ts";
+import { snapshotInvariants } from "../../runtime/system/invariants.ts";
 import type { SystemDefinition } from "../../runtime/system/system.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 

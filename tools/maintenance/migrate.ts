@@ -22,9 +22,9 @@ import {
   printMismatch,
   replayFields,
 } from "../../runtime/index.ts";
-import { stageComponent, uniteComponent } from "../repartition/componentState.ts";
+import { stageComponent, mergeComponent } from "../repartition/componentState.ts";
 import { encodePartitionState, type PartitionState } from "../repartition/partitionState.ts";
-import { naming, RepartitionRefusal } from "../repartition/refusal.ts";
+import { withSubject, MaintenanceRefusal } from "../repartition/refusal.ts";
 import { isSameValue } from "../repartition/partitionField.ts";
 import { takePartitions } from "../repartition/readPartitions.ts";
 
@@ -72,11 +72,11 @@ export function migrate(options: MigrateOptions): Promise<MigrateResult> {
     const problems = inspectData(deployment, data, stored);
     const blocking = problems.filter(({ kind }) => kind === "foreign" || kind === "lost");
     const refusal = describeProblems(blocking, deployment, data);
-    if (refusal !== undefined) throw new RepartitionRefusal(refusal);
+    if (refusal !== undefined) throw new MaintenanceRefusal(refusal);
     const changed = problems.filter((problem) => problem.kind === "changed");
     const alreadyApplied = migration !== undefined && stored.migrations.includes(migration.digest);
     if (alreadyApplied && changed[0] !== undefined) {
-      throw new RepartitionRefusal(`This migration was applied before, and ${changed[0].text}. Write a new one.`);
+      throw new MaintenanceRefusal(`This migration was applied before, and ${changed[0].text}. Write a new one.`);
     }
     const names = new Set([...changed.map(({ role }) => role), ...(migration?.roles.keys() ?? [])]);
     if (alreadyApplied || names.size === 0) return { layout: undefined, result: { nodes: [], alreadyApplied } };
@@ -100,7 +100,7 @@ function requireSchema({ schema, roles }: Deployment, migration: Migration | und
 
 /** Returns the current layout for the migrated roles, and the stored one for the others. */
 function layoutAfter({ deployment, migration }: MigrateOptions, stored: Layout, roles: ReadonlySet<string>): Layout {
-  const wanted = layoutOf(deployment);
+  const expected = layoutOf(deployment);
   const isMigrated = ([name]: readonly [string, unknown]): boolean => roles.has(name.split("/")[0] ?? "");
   const merge = <T>(before: Readonly<Record<string, T>>, now: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries([
@@ -109,8 +109,8 @@ function layoutAfter({ deployment, migration }: MigrateOptions, stored: Layout, 
     ]);
   return {
     ...stored,
-    components: merge(stored.components, wanted.components),
-    types: merge(stored.types, wanted.types),
+    components: merge(stored.components, expected.components),
+    types: merge(stored.types, expected.types),
     migrations: [...stored.migrations, ...(migration === undefined ? [] : [migration.digest])],
   };
 }
@@ -126,12 +126,12 @@ async function migrateNode(
   const name = printLogical(node);
   const components = takeComponents(exchange, data, node);
   if (components.size === 0) return [];
-  const before = naming(name, () => uniteNode([...components.values()]));
+  const before = withSubject(name, () => mergeNode([...components.values()]));
   const convert = migration?.roles.get(role.name);
   const after = convert === undefined ? before : await applyMigration(convert, before, node);
-  naming(name, () => checkFields(schema, role, before, after));
+  withSubject(name, () => checkFields(schema, role, before, after));
 
-  const wanted = layoutOf(deployment).components;
+  const expected = layoutOf(deployment).components;
   const routes = Object.entries(deployment.table.roles[role.name]?.components ?? {}).filter(
     ([, { coordinates }]) => coordinates === undefined,
   );
@@ -141,12 +141,12 @@ async function migrateNode(
     // The journals of a removed component move to the log of the first one, where they remain readable.
     const inherited = index === 0 ? orphans.flatMap(([, { journals }]) => journals) : [];
     const journals = [...(components.get(component)?.journals ?? []), ...inherited];
-    if (wanted[componentName(address)] === undefined && !components.has(component) && journals.length === 0) continue;
+    if (expected[componentName(address)] === undefined && !components.has(component) && journals.length === 0) continue;
     const fields = new Map([...after].filter(([field]) => route.durable?.includes(field)));
     // A component whose logs were all replaced must still start as it did the first time.
     const wasEmptied = componentName(address) in exchange.stored.components && !components.has(component);
     if (wasEmptied && fields.size === 0 && journals.length === 0) continue;
-    naming(componentName(address), () => stageComponent(exchange, address, route, { fields, journals }));
+    withSubject(componentName(address), () => stageComponent(exchange, address, route, { fields, journals }));
   }
   return [{ node: name, fields: [...after.keys()], removed: [...before.keys()].filter((field) => !after.has(field)) }];
 }
@@ -166,20 +166,20 @@ function takeComponents(
   const states = firsts
     .filter(({ component }) => !coordinators.includes(component))
     .flatMap((instance) =>
-      naming(componentName(instance), () => {
-        const parts = takePartitions(exchange, data, instance);
+      withSubject(componentName(instance), () => {
+        const partitions = takePartitions(exchange, data, instance);
         const { replicates = [] } = components[componentName(instance)] ?? {};
-        return parts.length === 0 ? [] : [[instance.component, uniteComponent(replicates, parts)] as const];
+        return partitions.length === 0 ? [] : [[instance.component, mergeComponent(replicates, partitions)] as const];
       }),
     );
   return new Map(states);
 }
 
-function uniteNode(components: readonly PartitionState[]): Fields {
+function mergeNode(components: readonly PartitionState[]): Fields {
   const united = new Map<string, unknown>();
   for (const [name, value] of components.flatMap(({ fields }) => [...fields])) {
     if (united.has(name) && !isSameValue(united.get(name), value)) {
-      throw new RepartitionRefusal(`Two components hold different values of ${name}.`);
+      throw new MaintenanceRefusal(`Two components hold different values of ${name}.`);
     }
     united.set(name, value);
   }
@@ -195,7 +195,7 @@ async function applyMigration(convert: RoleMigration, before: Fields, node: Logi
     }
     return replayFields(encodePartitionState({ fields: new Map(Object.entries(result)), journals: [] }));
   } catch (error) {
-    throw new RepartitionRefusal(`${printLogical(node)}: the migration failed. ${String(error)}`);
+    throw new MaintenanceRefusal(`${printLogical(node)}: the migration failed. ${String(error)}`);
   }
 }
 
@@ -203,15 +203,15 @@ function checkFields({ roles, definitions }: ProtocolSchema, role: DeployedRole,
   const durable = new Set(role.components.flatMap((component) => component.durable));
   for (const [field, value] of after) {
     if (!durable.has(field)) {
-      throw new RepartitionRefusal(`${role.name} has no durable field ${field}. A migration must rename or omit it.`);
+      throw new MaintenanceRefusal(`${role.name} has no durable field ${field}. A migration must rename or omit it.`);
     }
     const type = roles[role.name]?.durable[field];
     const mismatch = type && findMismatch(type, value, definitions);
-    if (mismatch !== undefined) throw new RepartitionRefusal(`${printMismatch(field, mismatch)}.`);
+    if (mismatch !== undefined) throw new MaintenanceRefusal(`${printMismatch(field, mismatch)}.`);
   }
   const omitted = [...before.keys()].find((field) => durable.has(field) && !after.has(field));
   if (omitted !== undefined) {
-    throw new RepartitionRefusal(
+    throw new MaintenanceRefusal(
       `The migration omits ${omitted}, which is still durable. Return every field: { ...stored, changed }.`,
     );
   }

@@ -1,8 +1,8 @@
 /** Merges the state of a component's partitions, and splits it again. */
 import { type ComponentRoute, type InstanceAddress, listEntries, type LogExchange } from "../../runtime/index.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
-import { RepartitionRefusal } from "./refusal.ts";
-import { isSameValue, splitField, uniteField } from "./partitionField.ts";
+import { MaintenanceRefusal } from "./refusal.ts";
+import { isSameValue, splitField, mergeField } from "./partitionField.ts";
 
 /**
  * Merges the state of all partitions. Journals are concatenated, because entries of different partitions are unordered.
@@ -10,24 +10,24 @@ import { isSameValue, splitField, uniteField } from "./partitionField.ts";
  * @param replicates The fields of which every partition had a replica.
  * @throws MaintenanceRefusal when partitions disagree.
  */
-export function uniteComponent(replicates: readonly string[], parts: readonly PartitionState[]): PartitionState {
-  const names = new Set(parts.flatMap(({ fields }) => [...fields.keys()]));
+export function mergeComponent(replicates: readonly string[], shares: readonly PartitionState[]): PartitionState {
+  const names = new Set(shares.flatMap(({ fields }) => [...fields.keys()]));
   const united = [...names].map((name) => {
     // A replaced partition of a coordinated component has the replicated fields only.
-    const values = parts.filter(({ fields }) => fields.has(name)).map(({ fields }) => fields.get(name));
-    return [name, replicates.includes(name) ? theSame(name, values) : uniteField(name, values)] as const;
+    const values = shares.filter(({ fields }) => fields.has(name)).map(({ fields }) => fields.get(name));
+    return [name, replicates.includes(name) ? requireEqualReplicas(name, values) : mergeField(name, values)] as const;
   });
-  return { fields: new Map(united), journals: parts.flatMap(({ journals }) => journals) };
+  return { fields: new Map(united), journals: shares.flatMap(({ journals }) => journals) };
 }
 
 /** @throws MaintenanceRefusal when two partitions have the same entry, which merging them would hide. */
-export function refuseDuplicates({ owners }: ComponentRoute, parts: readonly PartitionState[]): void {
+export function refuseDuplicates({ owners }: ComponentRoute, shares: readonly PartitionState[]): void {
   for (const [name, owner] of Object.entries(owners ?? {})) {
     const seen = new Set<string>();
-    for (const { keys } of parts.flatMap(({ fields }) => listEntries(owner, fields.get(name), 1))) {
+    for (const { keys } of shares.flatMap(({ fields }) => listEntries(owner, fields.get(name), 1))) {
       const identity = JSON.stringify(keys.map((key) => [typeof key, String(key)]));
       if (seen.has(identity)) {
-        throw new RepartitionRefusal(`${name} has the entry ${keys.map(String).join(", ")} on two partitions.`);
+        throw new MaintenanceRefusal(`${name} has the entry ${keys.map(String).join(", ")} on two partitions.`);
       }
       seen.add(identity);
     }
@@ -49,14 +49,14 @@ export function stageComponent(
 ): readonly number[] {
   const entries = Array.from({ length: route.partitions }, () => 0);
   const split = [...state.fields].map(([name, whole]) => {
-    if (route.partitions === 1 && route.owners?.[name] === undefined) return { name, parts: [whole] };
-    if (route.replicates?.includes(name) === true) return { name, parts: entries.map(() => whole) };
-    const { parts, owners } = splitField(name, requireOwner(route, name), whole, route.partitions);
+    if (route.partitions === 1 && route.owners?.[name] === undefined) return { name, shares: [whole] };
+    if (route.replicates?.includes(name) === true) return { name, shares: entries.map(() => whole) };
+    const { shares, owners } = splitField(name, requireOwner(route, name), whole, route.partitions);
     for (const owner of owners) entries[owner] = (entries[owner] ?? 0) + 1;
-    return { name, parts };
+    return { name, shares };
   });
   const written = entries.map((_, partition) => {
-    const fields = new Map(split.map(({ name, parts }) => [name, parts[partition]]));
+    const fields = new Map(split.map(({ name, shares }) => [name, shares[partition]]));
     const records = encodePartitionState({ fields, journals: partition === 0 ? state.journals : [] });
     return exchange.stage({ ...component, partition }, records);
   });
@@ -65,7 +65,7 @@ export function stageComponent(
     exchange.stage(address, encodePartitionState({ fields: new Map(), journals: [] }));
   }
   const read = written.flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])));
-  if (!exchange.isDryRun && !isSameValue(state, uniteComponent(route.replicates ?? [], read))) {
+  if (!exchange.isDryRun && !isSameValue(state, mergeComponent(route.replicates ?? [], read))) {
     throw new Error(
       "The new logs do not reproduce the stored state. Nothing was changed. Please report this as a bug in Riven.",
     );
@@ -76,15 +76,15 @@ export function stageComponent(
 function requireOwner({ owners }: ComponentRoute, field: string): NonNullable<ComponentRoute["owners"]>[string] {
   const owner = owners?.[field];
   if (owner !== undefined) return owner;
-  throw new RepartitionRefusal(
+  throw new MaintenanceRefusal(
     `The routing table does not say to which partition the entries of ${field} belong. Build the protocol again: riven build.`,
   );
 }
 
-function theSame(name: string, values: readonly unknown[]): unknown {
+function requireEqualReplicas(name: string, values: readonly unknown[]): unknown {
   const different = values.findIndex((value) => !isSameValue(value, values[0]));
   if (different < 0) return values[0];
-  throw new RepartitionRefusal(
+  throw new MaintenanceRefusal(
     `The replica of ${name} on partition ${String(different)} differs from that on partition 0. ` +
       "Start the system once with its previous number of partitions, so that the replicas converge.",
   );

@@ -1,6 +1,6 @@
 /** Splits one partitioned field among partitions, and merges it again. */
 import { entriesOf, isContainer, kindOf, listEntries, type OwnedEntry, type Owner } from "../../runtime/index.ts";
-import { RepartitionRefusal } from "./refusal.ts";
+import { MaintenanceRefusal } from "./refusal.ts";
 
 /**
  * Splits a field among partitions. Each gets its own entries and every enclosing container, because handlers may rely
@@ -13,7 +13,7 @@ export function splitField(
   owner: Owner,
   whole: unknown,
   partitions: number,
-): { readonly parts: readonly unknown[]; readonly owners: readonly number[] } {
+): { readonly shares: readonly unknown[]; readonly owners: readonly number[] } {
   const entries = listEntries(owner, whole, partitions);
   const owners = entries.map((entry) => onlyOwner(name, entry));
   const ownersByKey = new Map<object, Map<unknown, number | undefined>>();
@@ -21,23 +21,23 @@ export function splitField(
     const known = ownersByKey.get(container) ?? new Map<unknown, number | undefined>();
     ownersByKey.set(container, known.set(keys.at(-1), owners[index]));
   }
-  const partOf = (value: unknown, partition: number): unknown => {
+  const shareOf = (value: unknown, partition: number): unknown => {
     if (!isContainer(value)) return value;
-    const part = emptyLike(value);
+    const share = emptyLike(value);
     const owned = ownersByKey.get(value);
     for (const [key, inner] of entriesOf(value)) {
-      if (owned === undefined) put(part, key, partOf(inner, partition));
-      else if (owned.get(key) === partition) put(part, key, inner);
+      if (owned === undefined) put(share, key, shareOf(inner, partition));
+      else if (owned.get(key) === partition) put(share, key, inner);
     }
-    return part;
+    return share;
   };
-  return { parts: Array.from({ length: partitions }, (_, partition) => partOf(whole, partition)), owners };
+  return { shares: Array.from({ length: partitions }, (_, partition) => shareOf(whole, partition)), owners };
 }
 
 function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEntry): number {
   if (first !== undefined && second === undefined) return first;
   const entry = keys.map(String).join(", ");
-  throw new RepartitionRefusal(
+  throw new MaintenanceRefusal(
     first === undefined
       ? `The key function of ${name} throws for the stored entry ${entry}.`
       : `${name} is a record or an array, which does not say whether the key ${entry} is a string or a number. ` +
@@ -51,13 +51,13 @@ function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEnt
  *
  * @throws MaintenanceRefusal when two partitions hold different values under one key.
  */
-export function uniteField(name: string, values: readonly unknown[], keys: readonly unknown[] = []): unknown {
+export function mergeField(name: string, values: readonly unknown[], keys: readonly unknown[] = []): unknown {
   const [first] = values;
   if (values.every((value, index) => index === 0 || isSameValue(first, value))) return first;
   const containers = values.filter(isContainer);
   if (!isContainer(first) || containers.filter((one) => kindOf(one) === kindOf(first)).length < values.length) {
     const place = keys.length === 0 ? "" : ` for the entry ${keys.map(String).join(", ")}`;
-    throw new RepartitionRefusal(`${name} has different values${place} on two partitions.`);
+    throw new MaintenanceRefusal(`${name} has different values${place} on two partitions.`);
   }
   const byKey = new Map<unknown, unknown[]>();
   for (const container of containers) {
@@ -65,7 +65,7 @@ export function uniteField(name: string, values: readonly unknown[], keys: reado
   }
   const whole = emptyLike(first);
   if (Array.isArray(whole)) whole.length = Math.max(...containers.map((array) => (array as unknown[]).length));
-  for (const [key, inner] of byKey) put(whole, key, uniteField(name, inner, [...keys, key]));
+  for (const [key, inner] of byKey) put(whole, key, mergeField(name, inner, [...keys, key]));
   return whole;
 }
 

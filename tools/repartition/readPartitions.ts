@@ -1,12 +1,12 @@
 import {
-  addressOfLog,
-  componentName,
-  type InstanceAddress,
-  instanceDirectory,
-  type LogExchange,
+addressOfLog,
+componentName,
+type InstanceAddress,
+instanceDirectory,
+type LogExchange,
 } from "../../runtime/index.ts";
-import { endCoordination } from "./endCoordination.ts";
-import { readPartitionState, type PartitionState } from "./partitionState.ts";
+import { type PartitionState,readPartitionState } from "./partitionState.ts";
+import { MaintenanceRefusal } from "./refusal.ts";
 
 /**
  * Reads the partitions of a component, and has the exchange remove their logs and that of their coordinator.
@@ -25,11 +25,44 @@ export function takePartitions(
   };
   const name = componentName(component);
   const { coordinator } = exchange.stored.components[name] ?? {};
-  const parts = exchange.stored.logs
+  const partitions = exchange.stored.logs
     .map(addressOfLog)
     .filter((instance) => componentName(instance) === name)
     .sort((a, b) => a.partition - b.partition)
     .flatMap((instance) => take(instance) ?? []);
   const decided = coordinator === undefined ? undefined : take({ ...component, component: coordinator, partition: 0 });
-  return endCoordination(parts, decided);
+  return endCoordination(partitions, decided);
+}
+
+
+/** The name under which runtime/coordination logs the round. */
+export const ROUND = "#round";
+/** The prefix of the runtime's own entries in a log. */
+const OWN = "#";
+
+/**
+ * Returns the state of the partitions without the runtime's coordination entries.
+ *
+ * @throws MaintenanceRefusal when a partition has not applied every decision.
+ */
+export function endCoordination(
+  partitions: readonly PartitionState[],
+  coordinator: PartitionState | undefined,
+): readonly PartitionState[] {
+  const decided = roundOf(coordinator);
+  const behind = partitions.findIndex((partition) => roundOf(partition) !== decided);
+  if (behind >= 0) {
+    throw new MaintenanceRefusal(
+      `Its coordinator has decided ${String(decided)} rounds, and partition ${String(behind)} has applied ` +
+        `${String(roundOf(partitions[behind]))} of them. Start the previous version once and stop it cleanly, so that it applies the rest.`,
+    );
+  }
+  return partitions.map((partition) => ({
+    ...partition,
+    fields: new Map([...partition.fields].filter(([name]) => !name.startsWith(OWN))),
+  }));
+}
+
+export function roundOf(state: Pick<PartitionState, "fields"> | undefined): number {
+  return Number(state?.fields.get(ROUND) ?? 0);
 }

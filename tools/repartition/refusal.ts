@@ -1,13 +1,13 @@
 /** Thrown when stored state cannot be moved or converted. The message gives the reason and the next step. */
-export class RepartitionRefusal extends Error {
-  override readonly name = "RepartitionRefusal";
+export class MaintenanceRefusal extends Error {
+  override readonly name = "MaintenanceRefusal";
 }
 
 /** Prefixes `subject` to the message of any refusal that `work` throws. */
-export function naming<T>(subject: string, work: () => T): T {
+export function withSubject<T>(subject: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw error instanceof RepartitionRefusal ? new RepartitionRefusal(`${subject}: ${error.message}`) : error;
+    throw error instanceof MaintenanceRefusal ? new MaintenanceRefusal(`${subject}: ${error.message}`) : error;
   }
 }

@@ -14,8 +14,8 @@ import {
   layoutOf,
   type LogExchange,
 } from "../../runtime/index.ts";
-import { refuseDuplicates, stageComponent, uniteComponent } from "./componentState.ts";
-import { naming, RepartitionRefusal } from "./refusal.ts";
+import { refuseDuplicates, stageComponent, mergeComponent } from "./componentState.ts";
+import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
 
 export interface RepartitionOptions extends ExchangeOptions {
@@ -50,25 +50,25 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
   return exchangeLogs(options, (exchange) => {
     const { deployment, data, progress } = options;
     const { stored } = exchange;
-    const wanted = layoutOf(deployment);
+    const expected = layoutOf(deployment);
     const misplaced = findMisplaced(options, exchange);
     const components = { ...stored.components };
     const moves: ComponentMove[] = [];
     for (const [index, address] of misplaced.entries()) {
       const name = componentName(address);
-      const [before, after] = [stored.components[name], wanted.components[name]];
+      const [before, after] = [stored.components[name], expected.components[name]];
       const route = deployment.table.roles[address.role]?.components[address.component];
       if (before === undefined || after === undefined || route === undefined) continue;
       progress?.(`${name} (${String(index + 1)} of ${String(misplaced.length)}) ...`);
       components[name] = after;
-      naming(name, () => {
-        const parts = takePartitions(exchange, data, address);
-        if (parts.length === 0) return;
+      withSubject(name, () => {
+        const partitions = takePartitions(exchange, data, address);
+        if (partitions.length === 0) return;
         // If the keys or replicated fields have changed, one new entry may contain several old ones.
         if (before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join()) {
-          refuseDuplicates(route, parts);
+          refuseDuplicates(route, partitions);
         }
-        const state = uniteComponent(before.replicates, parts);
+        const state = mergeComponent(before.replicates, partitions);
         const entries = stageComponent(exchange, address, route, state);
         const journalRecords = state.journals.length;
         moves.push({ component: name, from: before.partitions, to: after.partitions, entries, journalRecords });
@@ -91,7 +91,7 @@ function findMisplaced(
   // `endCoordination` refuses pending decisions, whether or not they can be delivered.
   const others = problems.filter(({ kind }) => kind !== "misplaced" && kind !== "pending");
   const refusal = describeProblems(others, deployment, data);
-  if (refusal !== undefined) throw others[0]?.kind === "lost" ? new RepartitionRefusal(refusal) : new Error(refusal);
+  if (refusal !== undefined) throw others[0]?.kind === "lost" ? new MaintenanceRefusal(refusal) : new Error(refusal);
   const misplaced = new Set(problems.flatMap((problem) => (problem.kind === "misplaced" ? problem.component : [])));
   return deployment.instances.filter(
     (instance) =>

@@ -12,11 +12,11 @@ describe("a coordinator", () => {
         (partitions, earlier, choices) => {
           const coordinator = new Coordinator<string>(partitions, earlier);
           const votes = new Array<number>(partitions).fill(earlier);
-          let asked = earlier;
+          let begun = earlier;
           const decided: number[] = [];
           const vote = (partition: number): void => {
             const last = votes[partition] ?? 0;
-            if (last === asked) return;
+            if (last === begun) return;
             votes[partition] = last + 1;
             const made = coordinator.vote(last + 1, partition);
             expect(made).toEqual(
@@ -27,14 +27,14 @@ describe("a coordinator", () => {
             if (made !== undefined) decided.push(made.round);
             expect(coordinator.vote(last + 1, partition)).toBeUndefined(); // a duplicate vote
             expect(coordinator.decided).toBe(Math.min(...votes));
-            expect(coordinator.underway).toBe(asked - Math.min(...votes));
+            expect(coordinator.inFlight).toBe(begun - Math.min(...votes));
           };
-          for (const [asks, choice] of choices) {
-            if (asks) expect(coordinator.begin(`#${String(asked + 1)}`)).toBe(++asked);
+          for (const [begins, choice] of choices) {
+            if (begins) expect(coordinator.begin(`#${String(begun + 1)}`)).toBe(++begun);
             else vote(choice % partitions);
           }
           for (let i = 0; i < partitions * choices.length; i++) vote(i % partitions);
-          expect(decided).toEqual(Array.from({ length: asked - earlier }, (_, n) => earlier + 1 + n));
+          expect(decided).toEqual(Array.from({ length: begun - earlier }, (_, n) => earlier + 1 + n));
         },
       ),
     );

@@ -3,7 +3,7 @@ import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { FragmentIntake } from "../../../runtime/coordination/fragmentIntake.ts";
 import type { Fragment } from "../../../runtime/wire/fragment.ts";
-import { Fragments, type Part } from "../../../runtime/coordination/fragments.ts";
+import { Fragments, type FragmentHeader } from "../../../runtime/coordination/fragments.ts";
 import { mergePayloads } from "../../../runtime/coordination/mergePayloads.ts";
 import type { Incoming } from "../../../runtime/wire/message.ts";
 import type { SealedColumn } from "../../../runtime/routing/routingTable.ts";
@@ -11,7 +11,7 @@ import { Cluster } from "./cluster.ts";
 
 const by = "open";
 
-function part(round: number, number: number, of: number, more: Partial<Fragment> = {}): Part & { fragment: Fragment } {
+function fragmentOf(round: number, number: number, of: number, more: Partial<Fragment> = {}): FragmentHeader & { fragment: Fragment } {
   const fragment = { epoch: 0, round, ordinal: 1, part: number, of, by, ...more };
   return { handler: "opened", from: { role: "Register", id: "register" }, fragment };
 }
@@ -35,18 +35,18 @@ describe("fragments", () => {
         fc.integer({ min: 1, max: 5 }),
         fc.array(fc.tuple(fc.nat(), fc.boolean()), { minLength: 60, maxLength: 80 }),
         (of, rounds, choices) => {
-          const fragments = new Fragments<Part>();
-          const parts = Array.from({ length: rounds * of }, (_, n) => part(1 + Math.floor(n / of), n % of, of));
+          const fragments = new Fragments<FragmentHeader>();
+          const pieces = Array.from({ length: rounds * of }, (_, n) => fragmentOf(1 + Math.floor(n / of), n % of, of));
           const whole: number[][] = [];
           for (const [choice, again] of choices) {
-            if (parts.length === 0) break;
-            const at = choice % parts.length;
-            const chosen = again ? parts[at] : parts.splice(at, 1)[0];
+            if (pieces.length === 0) break;
+            const at = choice % pieces.length;
+            const chosen = again ? pieces[at] : pieces.splice(at, 1)[0];
             if (chosen === undefined) continue;
             const { whole: complete } = fragments.add(chosen, chosen.fragment);
             if (complete !== undefined) whole.push(complete.map(({ fragment }) => fragment?.part ?? -1));
           }
-          for (const left of parts) {
+          for (const left of pieces) {
             const { whole: complete } = fragments.add(left, left.fragment);
             if (complete !== undefined) whole.push(complete.map(({ fragment }) => fragment?.part ?? -1));
           }
@@ -64,19 +64,19 @@ describe("fragments", () => {
     ["another round", { round: 2 }],
     ["another component of the node, which has its own rounds", { by: "close" }],
   ])("from %s belong to another message", (_, other) => {
-    const fragments = new Fragments<Part>();
-    const [first, second] = [part(1, 0, 2), part(1, 1, 2, other)];
+    const fragments = new Fragments<FragmentHeader>();
+    const [first, second] = [fragmentOf(1, 0, 2), fragmentOf(1, 1, 2, other)];
     expect([first, second].map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}]);
     expect(fragments.waiting).toEqual([first, second]);
   });
 
   it("are dropped, oldest message first, when too many messages are incomplete", () => {
-    const fragments = new Fragments<Part>(2);
-    const parts = [1, 2, 3].map((round) => part(round, 0, 2));
-    expect(parts.map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}, { dropped: [parts[0]] }]);
-    const late = part(1, 1, 2);
+    const fragments = new Fragments<FragmentHeader>(2);
+    const pieces = [1, 2, 3].map((round) => fragmentOf(round, 0, 2));
+    expect(pieces.map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}, { dropped: [pieces[0]] }]);
+    const late = fragmentOf(1, 1, 2);
     expect(fragments.add(late, late.fragment)).toEqual({ dropped: [late] }); // reported so that it is counted
-    expect(fragments.waiting).toEqual([parts[1], parts[2]]);
+    expect(fragments.waiting).toEqual([pieces[1], pieces[2]]);
   });
 });
 
@@ -85,11 +85,11 @@ describe("merged fragments", () => {
     const lines: string[] = [];
     const { cluster, intake } = intakeOf(lines);
     const entries = "x".repeat(9_000_000);
-    const parts = [0, 1].map((number): Incoming => {
+    const pieces = [0, 1].map((number): Incoming => {
       const payload = encodePayload({ id: "o", epoch: 1, entries: [{ key: entries, epoch: number }] });
-      return { ...part(1, number, 2), payload };
+      return { ...fragmentOf(1, number, 2), payload };
     });
-    expect(parts.map((one) => intake.accept(one))).toEqual([undefined, undefined]);
+    expect(pieces.map((one) => intake.accept(one))).toEqual([undefined, undefined]);
     expect(lines).toEqual([
       expect.stringMatching(/^Editor.* 2 fragments of the message opened .* merged payload has 18\d+ bytes$/),
     ]);
@@ -99,10 +99,10 @@ describe("merged fragments", () => {
 
 describe("the payloads of fragments", () => {
   const order = ((a: number, b: number) => a - b) as (a: never, b: never) => number;
-  const merge = (columns: readonly SealedColumn[], ...parts: readonly unknown[]): unknown =>
+  const merge = (columns: readonly SealedColumn[], ...pieces: readonly unknown[]): unknown =>
     decodePayload(
       mergePayloads(
-        parts.map((value) => encodePayload(value)),
+        pieces.map((value) => encodePayload(value)),
         columns,
       ),
     );

@@ -58,6 +58,6 @@ describe("a partition", () => {
     expect(
       [forward(1), message(2), message(3), forward(4), forward(5)].map((arrived) => one.admit(arrived).dropped?.n),
     ).toEqual([undefined, undefined, 2, 3, undefined]);
-    expect(one.kept).toEqual([forward(1), forward(4), forward(5)]);
+    expect(one.queued).toEqual([forward(1), forward(4), forward(5)]);
   });
 });

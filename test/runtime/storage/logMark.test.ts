@@ -7,7 +7,7 @@ import { replaceLogs } from "../../../tools/maintenance/replaceLogs.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
 import { takeDataDirectory } from "../../../runtime/durability/dataDirectory.ts";
 import { FileLog } from "../../../runtime/storage/fileLog.ts";
-import { deployVersion, runVersion, storedParts } from "../../tools/maintenance/counts.ts";
+import { deployVersion, runVersion, storedPartitions } from "../../tools/maintenance/counts.ts";
 import { quickFiles } from "../../tools/repartition/library.ts";
 import { contentsOf, start } from "./dataFiles.ts";
 
@@ -127,7 +127,7 @@ it("starts after any number of runs that were killed between opening a log and r
     data = crashed;
   }
   await run(data);
-  expect(storedParts({}, data)).toEqual(storedParts({}, template));
+  expect(storedPartitions({}, data)).toEqual(storedPartitions({}, template));
 });
 
 it("accepts an undone command after the logs that it did not replace have been used", async () => {
@@ -138,7 +138,7 @@ it("accepts an undone command after the logs that it did not replace have been u
   putBack(join(data, "backup-1/layout.json"), join(data, "layout.json"));
   putBack(logOf(template, 1), logOf(data, 1));
   await run(data);
-  expect(storedParts({}, data)).toEqual(storedParts({}, template));
+  expect(storedPartitions({}, data)).toEqual(storedPartitions({}, template));
 });
 
 describe("a replaced log", () => {
@@ -148,13 +148,13 @@ describe("a replaced log", () => {
     await replaceLogs({ data, processes: [processOf(0)], acceptDataLoss: true, files: quickFiles });
     return data;
   }
-  const survivors = (): readonly unknown[] => storedParts({}, template).slice(1);
+  const survivors = (): readonly unknown[] => storedPartitions({}, template).slice(1);
 
   it("is empty for a migration", async () => {
     const data = await withoutFirstPartition();
     await migrateUnchanged(data);
     await run(data);
-    expect(storedParts({}, data)).toEqual([new Map(), ...survivors()]);
+    expect(storedPartitions({}, data)).toEqual([new Map(), ...survivors()]);
   });
 
   it("is empty for a repartitioning", async () => {
@@ -162,7 +162,7 @@ describe("a replaced log", () => {
     const single = deployVersion({}, 1);
     await repartition({ deployment: single, data, files: quickFiles });
     await start(single, data);
-    const entries = survivors().flatMap((part) => [...(part as Map<string, number>)]);
-    expect(storedParts({}, data)[0]).toEqual(new Map(entries));
+    const entries = survivors().flatMap((partition) => [...(partition as Map<string, number>)]);
+    expect(storedPartitions({}, data)[0]).toEqual(new Map(entries));
   });
 });

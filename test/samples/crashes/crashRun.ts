@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { historyInvariants } from "../../../runtime/system/snapshot.ts";
+import { historyInvariants } from "../../../runtime/system/invariants.ts";
 import { temporaryDirectory } from "../../../runtime/storage/temporaryDirectory.ts";
 import { launch } from "../../../tools/cluster/supervisor/launch.ts";
 import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";

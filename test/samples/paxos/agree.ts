@@ -1,7 +1,7 @@
 /** Simulates Multi-Paxos, and holds what its clients see and what its nodes do against what must be. */
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
-import { historyInvariants } from "../../../runtime/system/snapshot.ts";
+import { historyInvariants } from "../../../runtime/system/invariants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { countRarities, findDisagreements } from "./logInvariants.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NamedSchema, Schema } from "../../../decorators/schema.ts";
 import { migrate, type Migration, type RoleMigration } from "../../../tools/maintenance/migrate.ts";
-import { RepartitionRefusal } from "../../../tools/repartition/refusal.ts";
+import { MaintenanceRefusal } from "../../../tools/repartition/refusal.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import { quickFiles } from "../repartition/library.ts";
@@ -16,7 +16,7 @@ import {
   mapOf,
   NUMBER,
   runVersion,
-  storedParts,
+  storedPartitions,
   type Version,
 } from "./counts.ts";
 
@@ -49,7 +49,7 @@ describe("a changed key function", () => {
     let length = 1;
     const version = { owner: ([key]: [string]) => key.slice(0, length) };
     const data = await writtenBy(version);
-    expect(storedParts(version, data)).toEqual(split(COUNTS, (key) => key.slice(0, 1)));
+    expect(storedPartitions(version, data)).toEqual(split(COUNTS, (key) => key.slice(0, 1)));
     length = 2;
     await expectRefusal(
       version,
@@ -58,7 +58,7 @@ describe("a changed key function", () => {
     );
     await repartition({ deployment: deployVersion(version), data, files: quickFiles });
     await runVersion(version, data);
-    expect(storedParts(version, data)).toEqual(split(COUNTS));
+    expect(storedPartitions(version, data)).toEqual(split(COUNTS));
   });
 
   it.each<[string, unknown, (keys: readonly string[]) => number]>([
@@ -77,7 +77,7 @@ describe("a changed key function", () => {
     await expectRefusal(after, data, /riven repartition/);
     await repartition({ deployment: deployVersion(after), data, files: quickFiles });
     await runVersion(after, data);
-    expect(storedParts(after, data)).toEqual(storedParts(after, await writtenBy(after)));
+    expect(storedPartitions(after, data)).toEqual(storedPartitions(after, await writtenBy(after)));
   });
 });
 
@@ -130,7 +130,7 @@ describe("a migration", () => {
     expect(contentsOf(data)).toEqual(before);
     expect((await migrate(options)).nodes).toEqual([{ node: "Store/store", fields: ["totals"], removed: ["counts"] }]);
     await runVersion(next, data);
-    expect(storedParts(next, data)).toEqual(split(wrap(COUNTS)));
+    expect(storedPartitions(next, data)).toEqual(split(wrap(COUNTS)));
   });
 
   it.each<[string, Version, RoleMigration, RegExp]>([
@@ -149,7 +149,7 @@ describe("a migration", () => {
     const before = contentsOf(data);
     const outcome = migrate({ deployment: deployVersion(version), data, migration: migration(convert) });
     await expect(outcome).rejects.toThrow(reason);
-    await expect(outcome).rejects.toBeInstanceOf(RepartitionRefusal);
+    await expect(outcome).rejects.toBeInstanceOf(MaintenanceRefusal);
     expect(contentsOf(data)).toEqual(before);
   });
 
@@ -192,7 +192,7 @@ describe("a migration", () => {
         () => true,
       );
       outcomes.add((await migrate({ ...options, data, files: quickFiles })).alreadyApplied);
-      expect(storedParts({}, data)).toEqual(split(doubled(COUNTS)));
+      expect(storedPartitions({}, data)).toEqual(split(doubled(COUNTS)));
     }
     expect([...outcomes]).toEqual([false, true]);
   });

@@ -85,7 +85,7 @@ export async function runVersion(version: Version, data: string): Promise<void> 
 }
 
 /** Returns the stored value of the version's field on each partition. */
-export function storedParts({ field = "counts", component = "main" }: Version, data: string): readonly unknown[] {
+export function storedPartitions({ field = "counts", component = "main" }: Version, data: string): readonly unknown[] {
   return [0, 1, 2].map((partition) =>
     readPartitionState(instanceDirectory(data, { role: "Store", id: "store", component, partition }))?.fields.get(
       field,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
 import { readJournal } from "../../../runtime/durability/readJournal.ts";
-import { RepartitionRefusal } from "../../../tools/repartition/refusal.ts";
+import { MaintenanceRefusal } from "../../../tools/repartition/refusal.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
 import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
@@ -174,7 +174,7 @@ describe("riven repartition changes nothing, and refuses", () => {
     } catch (error) {
       thrown = error;
     }
-    expect(thrown).toBeInstanceOf(RepartitionRefusal);
+    expect(thrown).toBeInstanceOf(MaintenanceRefusal);
     expect((thrown as Error).message).toMatch(message);
     expect(contentsOf(data)).toEqual(before);
   }

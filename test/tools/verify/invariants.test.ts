@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import type { Snapshot } from "../../../decorators/index.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
-import { invariantsOf, type SnapshotInvariant } from "../../../runtime/system/snapshot.ts";
+import { invariantsOf, type SnapshotInvariant } from "../../../runtime/system/invariants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { lockServer, releaseDecoupled } from "../../fixtures/verify/lockServer.ts";
 import { countedInSets, petition } from "../../fixtures/verify/petition.ts";

@@ -1,4 +1,4 @@
-import { RepartitionRefusal } from "../../repartition/refusal.ts";
+import { MaintenanceRefusal } from "../../repartition/refusal.ts";
 import type { ExchangeResult } from "../../../runtime/index.ts";
 import type { Context } from "../context.ts";
 import { theUsersErrors } from "../../usageError.ts";
@@ -25,7 +25,7 @@ export async function maintainData<Result extends ExchangeResult>(
       result: { dryRun, refused: null, ...result },
     };
   } catch (error) {
-    if (!(error instanceof RepartitionRefusal)) throw error;
+    if (!(error instanceof MaintenanceRefusal)) throw error;
     const unchanged = error.message.includes(UNCHANGED) ? "" : `\n${UNCHANGED}`;
     const text = `${colours.red("refused")} ${error.message}${unchanged}`;
     return { diagnostics: [], root: io.cwd, text, result: { dryRun, refused: error.message }, failed: true };

@@ -1,11 +1,10 @@
 /** @type {import('jest').Config} */
 module.exports = {
   roots: ["<rootDir>/test"],
-  // One for each core: a run is mostly computation.
   maxWorkers: "100%",
-  // Only there to end a test that hangs. Machines differ by a factor of four, so no test has a limit of its own.
+  // Ends tests that hang. Machines differ in speed by a factor of four, so no test has a tighter limit.
   testTimeout: 300_000,
-  // In Jest's sandbox each look at a global is a call into Node, which takes half the time of a simulation.
+  // In the sandbox, each access to a global calls into Node, which would double the time of a simulation.
   sandboxInjectedGlobals: [
     ...["Array", "Map", "Object", "Proxy", "Set", "WeakMap", "WeakSet"],
     ...["BigInt", "Boolean", "JSON", "Math", "Number", "Reflect", "String", "Symbol"],
@@ -13,15 +12,14 @@ module.exports = {
   ],
   testMatch: ["**/*.test.ts"],
   testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
-  // ts-morph takes a second to evaluate; the environment loads it once per worker instead of once per test file.
-  // It loads magic-string too, Graphviz and chokidar: ES modules, which cannot be required from inside Jest's own module system.
-  testEnvironment: "<rootDir>/test/support/environment.cjs",
+  globalSetup: "<rootDir>/test/support/jest/globalSetup.cjs",
+  testEnvironment: "<rootDir>/test/support/jest/environment.cjs",
   moduleNameMapper: {
-    "^ts-morph$": "<rootDir>/test/support/tsMorph.cjs",
-    "^magic-string$": "<rootDir>/test/support/magicString.cjs",
-    "^chokidar$": "<rootDir>/test/support/chokidar.cjs",
-    "^@hpcc-js/wasm-graphviz$": "<rootDir>/test/support/graphviz.cjs",
-    "^fast-check$": "<rootDir>/test/support/fastCheck.cjs",
+    "^ts-morph$": "<rootDir>/test/support/jest/tsMorph.cjs",
+    "^magic-string$": "<rootDir>/test/support/jest/magicString.cjs",
+    "^chokidar$": "<rootDir>/test/support/jest/chokidar.cjs",
+    "^@hpcc-js/wasm-graphviz$": "<rootDir>/test/support/jest/graphviz.cjs",
+    "^fast-check$": "<rootDir>/test/support/jest/fastCheck.cjs",
     "^riven$": "<rootDir>/decorators/index.ts",
     "^riven/runtime$": "<rootDir>/tools/cluster/index.ts",
     "^riven/simulator$": "<rootDir>/tools/simulator/index.ts",

@@ -1,20 +1,15 @@
-/** Shows what Riven does, on one sample. Installs what is missing first; leaves no process behind. */
+/** `npm run demo`: installs missing dependencies, then demonstrates Riven on one sample. */
 import { spawn } from "node:child_process";
-import { fileURLToPath } from "node:url";
-import { ensureInstalled } from "./ensure-installed.mjs";
+import { root, tsx } from "./lib/commands.mjs";
+import { ensureInstalled } from "./lib/ensureInstalled.mjs";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
-
-if (ensureInstalled(root)) {
-  const demo = spawn(process.execPath, ["--import", "tsx", "scripts/demo/demo.ts", ...process.argv.slice(2)], {
-    cwd: root,
-    stdio: "inherit",
-  });
-  // Ctrl-C reaches the whole group, and the demo stops what it started. This process only has to outlive it.
-  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => demo.kill(signal));
-  demo.on("close", (code) => {
-    process.exitCode = code ?? 1;
-  });
-} else {
-  process.exitCode = 1;
-}
+if (!ensureInstalled(root)) process.exit(1);
+const demo = spawn(process.execPath, tsx("scripts/demo/demo.ts", ...process.argv.slice(2)), {
+  cwd: root,
+  stdio: "inherit",
+});
+// The demo stops its own children on a signal, so this process must outlive it.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => demo.kill(signal));
+demo.on("close", (code) => {
+  process.exitCode = code ?? 1;
+});

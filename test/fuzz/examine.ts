@@ -21,7 +21,7 @@ import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { verifySystem, type Coverage, type Verification } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
-import { answersByPartitions, type AnswersByPartitions } from "../verdicts/answersByPartitions.ts";
+import { compareReplies, type ReplyComparison } from "../verdicts/partitionCounts.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { printPlan, type FuzzedPlan } from "./plans.ts";
 import { printProtocol } from "./printProtocol.ts";
@@ -179,7 +179,7 @@ export interface Examined {
   readonly coverage: readonly Coverage[];
   readonly failure: Failure | undefined;
   /** Whether clients are told the same by one, two and three partitions. */
-  readonly answers?: AnswersByPartitions["kind"] | undefined;
+  readonly answers?: ReplyComparison["kind"] | undefined;
 }
 
 /** Compiles a plan; by the way of the pipeline unless said. */
@@ -206,17 +206,17 @@ export function examinePlan(
       if (failure !== undefined) return { compiled, coverage, failure };
     }
     const { system, rewritten } = loadTree(tree, compiled);
-    const answers = rewritten === undefined ? undefined : answersByPartitions(system, rewritten);
+    const answers = rewritten === undefined ? undefined : compareReplies(system, rewritten);
     return { compiled, coverage, failure: explainAnswers(answers), answers: answers?.kind };
   } catch (error) {
     return { compiled: undefined, coverage: [], failure: exceptionOf(error) };
   }
 }
 
-function explainAnswers(answers: AnswersByPartitions | undefined): Failure | undefined {
+function explainAnswers(answers: ReplyComparison | undefined): Failure | undefined {
   if (answers?.kind !== "different") return undefined;
-  const { partitions, expected, got } = answers;
-  const summary = `With ${String(partitions)} partitions clients are told\n${got}\nand not\n${expected}`;
+  const { partitions, expected, actual } = answers;
+  const summary = `With ${String(partitions)} partitions clients are told\n${actual}\nand not\n${expected}`;
   return { kind: "violation", violation: "other answers", summary };
 }
 

@@ -75,7 +75,7 @@ export class Tally {
 
   answers(kind: Examined["answers"]): void {
     if (kind === "equal") this.sameAnswers++;
-    if (kind === "not determined") this.openAnswers++;
+    if (kind === "nondeterministic") this.openAnswers++;
   }
 
   varied(lost: readonly string[]): void {

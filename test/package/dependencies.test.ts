@@ -1,4 +1,4 @@
-/** docs/dependencies.md names exactly what package.json names, with a reason each. */
+/** docs/internals/dependencies.md names exactly what package.json names, with a reason each. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -7,7 +7,9 @@ const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   readonly dependencies: { readonly [name: string]: string };
   readonly devDependencies: { readonly [name: string]: string };
 };
-const [, needed = "", working = ""] = readFileSync(join(root, "docs", "dependencies.md"), "utf8").split(/^## /m);
+const [, needed = "", working = ""] = readFileSync(join(root, "docs", "internals", "dependencies.md"), "utf8").split(
+  /^## /m,
+);
 
 /** The rows of the table in a section: the package in the first column, its reason in the last. */
 function rows(section: string): readonly { readonly name: string; readonly why: string }[] {

@@ -1,4 +1,4 @@
-/** Ends `npm run vscode:package`: the server that the extension brings has to find the problem of the demo. */
+/** Ends `npm run generate -- vscode`: the server that the extension brings has to find the problem of the demo. */
 import { cpSync } from "node:fs";
 import { resolve } from "node:path";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";

@@ -1,6 +1,6 @@
 /**
- * The package as a user gets it: built, packed, unpacked into a project of theirs. Every way to use it is tried there,
- * in processes of their own, because Jest resolves "riven" to the sources.
+ * Builds and packs the package, and uses it from other projects. Everything runs in child processes, because Jest
+ * resolves "riven" to the sources.
  */
 import { execFileSync, execSync } from "node:child_process";
 import {
@@ -17,13 +17,13 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
+import { describeLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
 
 const root = join(__dirname, "..", "..");
 const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
   readonly files: readonly string[];
-  readonly main: string;
   readonly bin: { readonly riven: string };
   readonly dependencies: { readonly [name: string]: string };
 };
@@ -33,7 +33,7 @@ let scratch: string;
 let project: string;
 let tarball: string;
 
-/** Runs a program of Node's in the project; what it printed. A failure throws with what it printed. */
+/** Runs Node in the project and returns its output. If it fails, the error includes the output. */
 function node(...args: readonly string[]): string {
   try {
     return execFileSync(process.execPath, args, { cwd: project, encoding: "utf8", stdio: "pipe" });
@@ -45,15 +45,13 @@ function node(...args: readonly string[]): string {
 
 /** Builds the package in a folder, and packs it there. Returns the path of the tarball. */
 function pack(staging: string): string {
-  execFileSync(process.execPath, [tsc, "-p", join(root, "tsconfig.build.json"), "--outDir", join(staging, "dist")]);
-  execFileSync(process.execPath, [join(root, "tools/viz/page/build.mjs"), join(staging, "dist/tools/viz/page")]);
-  execFileSync(process.execPath, [join(root, "plugin/editor/bundle.mjs"), join(staging, packageJson.main)]);
+  execFileSync(process.execPath, [join(root, "scripts/build.mjs"), join(staging, "dist")]);
   for (const file of ["package.json", ...packageJson.files].filter(
     (name) => name !== "dist" && existsSync(join(root, name)),
   )) {
     cpSync(join(root, file), join(staging, file), { recursive: true });
   }
-  // Through a shell, because npm is a script with another name on Windows; the command line is a constant.
+  // On Windows npm is a batch file, which needs a shell.
   const packed = execFileSync("npm pack --json --ignore-scripts --loglevel=error", {
     cwd: staging,
     encoding: "utf8",
@@ -94,17 +92,17 @@ const entryPoints = [
   "riven/jest",
 ];
 
-test.each(entryPoints)("%s can be imported", (entryPoint) => {
-  const names = node("--input-type=module", "-e", `console.log(Object.keys(await import("${entryPoint}")).length)`);
-  expect(Number(names)).toBeGreaterThan(0);
+test.each([
+  ["module", "await import"],
+  ["commonjs", "require"],
+])("loads every entry point from %s code", (type, load) => {
+  const counts = entryPoints.map((name) => `"${name}": Object.keys(${load}("${name}")).length`);
+  const output = node(`--input-type=${type}`, "-e", `console.log(JSON.stringify({ ${counts.join(", ")} }))`);
+  const exportCounts = JSON.parse(output) as { readonly [entryPoint: string]: number };
+  expect(entryPoints.filter((name) => !exportCounts[name])).toEqual([]);
 });
 
-test.each(entryPoints)("%s can be required from CommonJS", (entryPoint) => {
-  const names = node("--input-type=commonjs", "-e", `console.log(Object.keys(require("${entryPoint}")).length)`);
-  expect(Number(names)).toBeGreaterThan(0);
-});
-
-test("types resolve from modules of both kinds", () => {
+test("resolves its types from ES modules and from CommonJS", () => {
   const text = `
     import { On, Role, type Ref } from "riven";
     import { system } from "riven/runtime";
@@ -120,7 +118,7 @@ test("types resolve from modules of both kinds", () => {
     class Server {
       @On() ping(m: { n: number }, from: Ref<Client>): void {
         from.pong({ n: m.n });
-        // @ts-expect-error -- a client takes a number: were the types not found, nothing would be wrong here
+        // @ts-expect-error -- this line is an error only if the types resolved
         from.pong({ n: "one" });
       }
     }
@@ -134,53 +132,14 @@ test("types resolve from modules of both kinds", () => {
   expect(node(tsc, ...options, "consumer.mts", "consumer.cts")).toBe("");
 });
 
-test("the riven command prints its help", () => {
+test("installs a riven command that prints its help", () => {
   const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
   expect(readFileSync(bin, "utf8").startsWith("#!/usr/bin/env node\n")).toBe(true);
   const help = node(bin, "--help");
   for (const command of ["check", "explain", "build", "verify", "run"]) expect(help).toContain(`\n  ${command} `);
 });
 
-test("the packed language server says what is wrong, in its first start and in the next", async () => {
-  const workspace = new Workspace();
-  try {
-    cpSync(join(__dirname, "echo"), workspace.at("echo"), { recursive: true });
-    for (const _start of [1, 2]) {
-      const editor = await Editor.start(workspace, [join(project, "node_modules", "riven", packageJson.bin.riven)]);
-      const text = workspace.read("echo/protocol.ts");
-      await editor.type("echo/protocol.ts", text.replace(/(@On\(\)[^{]*\{[^{]*\{)/, "$1 Math.random();"));
-      await editor.until(() => editor.codes("echo/protocol.ts").length > 0);
-      await editor.stop();
-    }
-  } finally {
-    workspace.remove();
-  }
-});
-
-test("the packed command takes a protocol in a project of its own all the way to processes", () => {
-  const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
-  const tsconfig = {
-    compilerOptions: {
-      module: "nodenext",
-      target: "es2022",
-      strict: true,
-      allowImportingTsExtensions: true,
-      noEmit: true,
-    },
-  };
-  writeFileSync(join(project, "tsconfig.json"), JSON.stringify(tsconfig));
-  cpSync(join(__dirname, "echo"), join(project, "echo"), { recursive: true });
-  const ok = (...argv: readonly string[]): unknown => JSON.parse(node(bin, ...argv, "--json"));
-  expect(ok("check", "echo")).toMatchObject({ ok: true, diagnostics: [] });
-  expect(ok("build", "echo")).toMatchObject({ ok: true });
-  expect(ok("build", "echo", "--check")).toMatchObject({ ok: true, result: { outOfDate: [] } });
-  expect(ok("verify", "echo", "--seeds", "10")).toMatchObject({ ok: true, result: { verdict: "refines" } });
-  expect(ok("viz", "echo", "--out", "echo.html")).toMatchObject({ ok: true, result: { written: "echo.html" } });
-  const load = ["--transport", "tcp", "--seconds", "0.5", "--warm-up", "0.1"];
-  expect(ok("run", "echo", ...load)).toMatchObject({ ok: true, result: { rewritten: true, protocolProcesses: 2 } });
-});
-
-test("every step that riven init prints works in a project made by npm init -y", () => {
+test("completes every step that riven init prints, in a project made by npm init -y", () => {
   const cwd = join(scratch, "fresh");
   mkdirSync(cwd);
   const env = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
@@ -203,22 +162,63 @@ test("every step that riven init prints works in a project made by npm init -y",
   expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).not.toMatchObject({ type: "module" });
 });
 
-test.each(Object.entries(ordinaryProjects))(
-  "%s: builds, verifies, runs, and passes the project's own tsc",
-  (name, files) => {
-    const folder = join(project, "kinds", name.replace(/\W+/g, "-"));
-    writeFiles(folder, files);
-    mkdirSync(join(folder, "node_modules"), { recursive: true });
-    symlinkSync(join(root, "node_modules/typescript-5.9"), join(folder, "node_modules/typescript"));
+describeLong("the installed package", () => {
+  test("reports diagnostics from the language server, with a cold and a warm code cache", async () => {
+    const workspace = new Workspace();
+    try {
+      cpSync(join(__dirname, "echo"), workspace.at("echo"), { recursive: true });
+      for (const _start of [1, 2]) {
+        const editor = await Editor.start(workspace, [join(project, "node_modules", "riven", packageJson.bin.riven)]);
+        const text = workspace.read("echo/protocol.ts");
+        await editor.type("echo/protocol.ts", text.replace(/(@On\(\)[^{]*\{[^{]*\{)/, "$1 Math.random();"));
+        await editor.until(() => editor.codes("echo/protocol.ts").length > 0);
+        await editor.stop();
+      }
+    } finally {
+      workspace.remove();
+    }
+  });
+
+  test("checks, builds, verifies, draws and runs a protocol", () => {
     const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
-    const riven = (command: string, ...options: readonly string[]): unknown =>
-      JSON.parse(node(bin, command, join(folder, "p"), ...options, "--json"));
-    expect(riven("build")).toMatchObject({ ok: true, diagnostics: [] });
-    expect(riven("verify", "--seeds", "2")).toMatchObject({ ok: true, result: { verdict: "refines" } });
-    expect(riven("run", "--transport", "tcp", "--seconds", "0.1", "--warm-up", "0.1")).toMatchObject({
-      ok: true,
-      result: { rewritten: true, protocolProcesses: 2 },
-    });
-    expect(node(join(folder, "node_modules/typescript/bin/tsc"), "-b", folder)).toBe("");
-  },
-);
+    const tsconfig = {
+      compilerOptions: {
+        module: "nodenext",
+        target: "es2022",
+        strict: true,
+        allowImportingTsExtensions: true,
+        noEmit: true,
+      },
+    };
+    writeFileSync(join(project, "tsconfig.json"), JSON.stringify(tsconfig));
+    cpSync(join(__dirname, "echo"), join(project, "echo"), { recursive: true });
+    const ok = (...argv: readonly string[]): unknown => JSON.parse(node(bin, ...argv, "--json"));
+    expect(ok("check", "echo")).toMatchObject({ ok: true, diagnostics: [] });
+    expect(ok("build", "echo")).toMatchObject({ ok: true });
+    expect(ok("build", "echo", "--check")).toMatchObject({ ok: true, result: { outOfDate: [] } });
+    expect(ok("verify", "echo", "--seeds", "10")).toMatchObject({ ok: true, result: { verdict: "refines" } });
+    expect(ok("viz", "echo", "--out", "echo.html")).toMatchObject({ ok: true, result: { written: "echo.html" } });
+    const load = ["--transport", "tcp", "--seconds", "0.5", "--warm-up", "0.1"];
+    expect(ok("run", "echo", ...load)).toMatchObject({ ok: true, result: { rewritten: true, protocolProcesses: 2 } });
+  });
+
+  test.each(Object.entries(ordinaryProjects))(
+    "%s: builds, verifies, runs, and passes the project's own tsc",
+    (name, files) => {
+      const folder = join(project, "kinds", name.replace(/\W+/g, "-"));
+      writeFiles(folder, files);
+      mkdirSync(join(folder, "node_modules"), { recursive: true });
+      symlinkSync(join(root, "node_modules/typescript-5.9"), join(folder, "node_modules/typescript"));
+      const bin = join(project, "node_modules", "riven", packageJson.bin.riven);
+      const riven = (command: string, ...options: readonly string[]): unknown =>
+        JSON.parse(node(bin, command, join(folder, "p"), ...options, "--json"));
+      expect(riven("build")).toMatchObject({ ok: true, diagnostics: [] });
+      expect(riven("verify", "--seeds", "2")).toMatchObject({ ok: true, result: { verdict: "refines" } });
+      expect(riven("run", "--transport", "tcp", "--seconds", "0.1", "--warm-up", "0.1")).toMatchObject({
+        ok: true,
+        result: { rewritten: true, protocolProcesses: 2 },
+      });
+      expect(node(join(folder, "node_modules/typescript/bin/tsc"), "-b", folder)).toBe("");
+    },
+  );
+});

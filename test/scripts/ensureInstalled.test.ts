@@ -1,11 +1,11 @@
-/** What makes `npm test` and `npm run demo` install first. The script is plain Node, so it runs in a process of its own. */
+/** The script is an ES module, so these tests run it in a child process. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-const script = pathToFileURL(join(__dirname, "..", "..", "scripts", "ensure-installed.mjs")).href;
+const script = pathToFileURL(join(__dirname, "..", "..", "scripts", "lib", "ensureInstalled.mjs")).href;
 let folder: string;
 
 beforeEach(() => {
@@ -20,38 +20,38 @@ interface Entry {
 }
 type Packages = { readonly [path: string]: Entry };
 
-const wanted: Packages = {
+const locked: Packages = {
   "node_modules/a": { version: "1.0.0", integrity: "sha512-a" },
   "node_modules/a-win32": { version: "1.0.0", optional: true },
 };
 
-/** What the script says about a project whose lock file wants `wanted`, with `present` installed. */
-function whyInstall(present: Packages | undefined): string {
+/** Runs the script on a project whose lock file lists `locked`, with `installed` in node_modules. */
+function findInstallReason(installed: Packages | undefined): string {
   const lock = (packages: Packages): string => JSON.stringify({ packages: { "": {}, ...packages } });
-  writeFileSync(join(folder, "package-lock.json"), lock(wanted));
-  if (present !== undefined) {
+  writeFileSync(join(folder, "package-lock.json"), lock(locked));
+  if (installed !== undefined) {
     mkdirSync(join(folder, "node_modules"));
-    writeFileSync(join(folder, "node_modules", ".package-lock.json"), lock(present));
+    writeFileSync(join(folder, "node_modules", ".package-lock.json"), lock(installed));
   }
-  const program = `import { whyInstall } from "${script}"; console.log(whyInstall(${JSON.stringify(folder)}) ?? "")`;
+  const program = `import { findInstallReason } from "${script}"; console.log(findInstallReason(${JSON.stringify(folder)}) ?? "")`;
   return execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).trim();
 }
 
-test("nothing is installed", () => {
-  expect(whyInstall(undefined)).toBe("there is no node_modules");
+test("reports a missing node_modules", () => {
+  expect(findInstallReason(undefined)).toBe("there is no node_modules");
 });
 
-test("all is in place; what is optional may be missing", () => {
-  expect(whyInstall({ "node_modules/a": { version: "1.0.0", integrity: "sha512-a" } })).toBe("");
+test("accepts an installation that lacks only optional packages", () => {
+  expect(findInstallReason({ "node_modules/a": { version: "1.0.0", integrity: "sha512-a" } })).toBe("");
 });
 
-test("a package is missing", () => {
-  expect(whyInstall({})).toBe("node_modules/a is missing");
+test("reports a missing package", () => {
+  expect(findInstallReason({})).toBe("node_modules/a is missing");
 });
 
 test.each([
   ["version", { version: "0.9.0", integrity: "sha512-a" }],
   ["content", { version: "1.0.0", integrity: "sha512-b" }],
-])("a package has another %s", (_, entry) => {
-  expect(whyInstall({ "node_modules/a": entry })).toBe("node_modules/a is not the one in package-lock.json");
+])("reports a package with a different %s", (_, entry) => {
+  expect(findInstallReason({ "node_modules/a": entry })).toBe("node_modules/a differs from package-lock.json");
 });

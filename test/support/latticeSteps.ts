@@ -7,7 +7,7 @@ type Ballot = readonly [round: number, proposer: string];
 export class Ledger {
   readonly seen = new GrowSet<string>();
   readonly ballot = new MaxReg<Ballot>([0, ""]);
-  readonly high = new MaxReg<number>(0);
+  readonly high = new MaxReg(0);
   readonly votes = new Tally<string>();
   readonly weight = new Counter();
   readonly decided = new Once<string>();

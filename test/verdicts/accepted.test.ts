@@ -1,53 +1,53 @@
 /**
- * Right rewrites: the rules accept them, TypeScript accepts what is emitted, no schedule tells it from the original, and clients are told
- * the same by one, two and three partitions.
+ * For each accepted fixture: the rules prove the plan, the output type-checks, the verifier finds no counterexample, and
+ * clients receive the same replies from one, two and three partitions.
  */
-import { answersByPartitions } from "./answersByPartitions.ts";
-import { verifyGenerated } from "../support/generatedClients.ts";
 import {
-  removeScratchFolder,
-  describeDiagnostic,
-  verifyFixture,
   checkFixture,
+  describeDiagnostic,
   loadBoth,
   printVerification,
   readFixtures,
+  removeScratchFolder,
 } from "../support/fixtures.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
+import { verifyGenerated } from "../support/generatedClients.ts";
+import { byTier } from "../support/tier.ts";
+import { compareReplies } from "./partitionCounts.ts";
 
-/** Of 270 wrong rewrites all but two are caught within so many runs, most of them by the first (caught.json). */
-const SEEDS = 15;
-/** In steps: enough to notice a false alarm that is common. `RIVEN_BUDGET=7500` spends as much as a build does. */
-const GENERATED_BUDGET = Number(process.env["RIVEN_BUDGET"] ?? 600);
+/** Fifteen runs expose almost every forced wrong rewrite, and the first run exposes most of them (see caught.json). */
+const SEEDS = byTier({ standard: 15, long: 100 });
+/** Simulated steps with generated clients. The standard budget reveals common false alarms; the long one is a build's. */
+const GENERATED_BUDGET = byTier({ standard: 600, long: 7500 });
+/** The share of fixtures whose replies must be deterministic, so that comparing them is a meaningful test. */
+const MIN_COMPARED_SHARE = 0.9;
 
 const accepted = readFixtures().filter(({ expectation }) => expectation.kind === "accepted");
-
-/** Of the protocols: what clients are told is determined by what they ask, and so can be compared. */
-const DETERMINED = 0.9;
-let determined = 0;
+let compared = 0;
 
 afterAll(removeScratchFolder);
 
-it.each(accepted.map((fixture) => [fixture.name, fixture] as const))("%s", async (_name, fixture) => {
-  const judged = checkFixture(fixture);
-  expect(
-    judged.errors.map((diagnostic) => `${describeDiagnostic(judged.protocol, diagnostic)}: ${diagnostic.message}`),
-  ).toEqual([]);
-  const verification = await verifyFixture(fixture, judged, SEEDS);
-  const told = printVerification(verification);
-  expect(told).toMatch(/^refines/);
-  const { instancesTouched, instances: parts, completedOperations, coordination, conflictingActivations } = verification.coverage;
-  expect(`${told}\nparts: ${String(instancesTouched)}`).toContain(`parts: ${String(parts)}`);
-  expect(completedOperations).toBeGreaterThan(0);
-  // What all partitions do, and nothing else notices, shows nothing.
-  if (coordination.begun > 0) expect(conflictingActivations).toBeGreaterThan(0);
-  const { system, rewritten } = await loadBoth(fixture, judged);
-  const answers = answersByPartitions(system, rewritten);
-  expect(answers).not.toMatchObject({ kind: "different" });
-  if (answers.kind === "equal" && answers.answers > 0) determined++;
-  const { counterexample, brokenOutput, skipped } = await verifyGenerated(fixture, judged, GENERATED_BUDGET);
+it.each(accepted.map((fixture) => [fixture.name, fixture] as const))("accepts and verifies %s", async (_, fixture) => {
+  const checked = checkFixture(fixture);
+  expect(checked.errors.map((error) => `${describeDiagnostic(checked.protocol, error)}: ${error.message}`)).toEqual([]);
+
+  const { system, rewritten } = await loadBoth(fixture, checked);
+  const verification = verifySystem({ system, rewritten, seeds: SEEDS });
+  expect(printVerification(verification)).toMatch(/^refines/);
+  const { coverage } = verification;
+  expect(coverage).toMatchObject({ instancesTouched: coverage.instances });
+  expect(coverage.completedOperations).toBeGreaterThan(0);
+  // A coordinated round is tested only if it conflicts with another activation.
+  if (coverage.coordination.begun > 0) expect(coverage.conflictingActivations).toBeGreaterThan(0);
+
+  const comparison = compareReplies(system, rewritten);
+  expect(comparison).not.toMatchObject({ kind: "different" });
+  if (comparison.kind === "equal" && comparison.replies > 0) compared++;
+
+  const { counterexample, brokenOutput, skipped } = await verifyGenerated(fixture, checked, GENERATED_BUDGET);
   expect({ counterexample: counterexample?.problem, brokenOutput, skipped }).toEqual({ skipped: [] });
 });
 
-it("has compared what most of them say with one, two and three partitions", () => {
-  expect(determined).toBeGreaterThan(DETERMINED * accepted.length);
+it("compares the replies of most fixtures across partition counts", () => {
+  expect(compared).toBeGreaterThan(MIN_COMPARED_SHARE * accepted.length);
 });

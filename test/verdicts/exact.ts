@@ -1,10 +1,10 @@
 /**
- * The third judge, for longer than a test may take: exact containment of the fixtures, accepted and forced ones.
+ * Model-checks trace containment for the accepted fixtures and for the forced rewrites of the refused ones.
  *
  *     npm run test:long -- exact --only '^locks' --seconds 20 --clients 2 --operations 3 --crashes 1
  *
- * Prints what it decides, and what it needed; `--show` prints counterexamples as well. Ends with exit code 1 when an accepted
- * fixture, or one that is said not to show that it is wrong, has a counterexample.
+ * Prints each verdict with the size of its search; `--show` also prints counterexamples. Exits with code 1 if an accepted
+ * fixture, or one marked `not shown`, has a counterexample.
  */
 import { parseArgs } from "node:util";
 import type { ContainmentCounterexample } from "../../tools/verify/exhaustive/containmentVerdict.ts";
@@ -31,41 +31,44 @@ const tally = new Map<string, number>();
 for (const fixture of readFixtures()) {
   const kind = kindOf(fixture);
   if (!only.test(fixture.name) || !values.kind.includes(kind)) continue;
-  const began = performance.now();
-  const { verdict, told } = await judge(fixture, kind);
-  const seconds = ((performance.now() - began) / 1000).toFixed(1);
-  process.stdout.write(`${kind} | ${fixture.name} | ${verdict} | ${told} | ${seconds} s\n`);
+  const start = performance.now();
+  const { verdict, details } = await modelCheck(fixture, kind);
+  const seconds = ((performance.now() - start) / 1000).toFixed(1);
+  process.stdout.write(`${kind} | ${fixture.name} | ${verdict} | ${details} | ${seconds} s\n`);
   tally.set(`${kind}: ${verdict}`, (tally.get(`${kind}: ${verdict}`) ?? 0) + 1);
   if (verdict === "counterexample" && kind !== "refused") process.exitCode = 1;
 }
 removeScratchFolder();
-process.stdout.write([...tally].map(([what, count]) => `${what}: ${count}\n`).join(""));
+process.stdout.write([...tally].map(([outcome, count]) => `${outcome}: ${count}\n`).join(""));
 
 function kindOf({ expectation }: Fixture): Kind {
   if (expectation.kind === "accepted") return "accepted";
   return expectation.notShown === undefined ? "refused" : "not shown";
 }
 
-async function judge(fixture: Fixture, kind: Kind): Promise<{ readonly verdict: string; readonly told: string }> {
-  const judged = checkFixture(fixture, kind !== "accepted");
-  if (judged.files.length === 0) return { verdict: "cannot be built", told: "" };
+async function modelCheck(
+  fixture: Fixture,
+  kind: Kind,
+): Promise<{ readonly verdict: string; readonly details: string }> {
+  const checked = checkFixture(fixture, kind !== "accepted");
+  if (checked.files.length === 0) return { verdict: "cannot be built", details: "" };
   try {
     const verification = verifyExactly({
-      ...(await loadBoth(fixture, judged)),
+      ...(await loadBoth(fixture, checked)),
       clients: Number(values.clients),
       operations: Number(values.operations),
       salts: Number(values.salts),
       crashes: Number(values.crashes),
       bounds: { milliseconds: 1000 * Number(values.seconds) },
     });
-    return { verdict: verification.verdict, told: tell(verification) };
+    return { verdict: verification.verdict, details: summarize(verification) };
   } catch (error) {
     const [message = ""] = String(error).split("\n");
-    return { verdict: "cannot be run", told: message };
+    return { verdict: "cannot be run", details: message };
   }
 }
 
-function tell({ checks }: ExactVerification): string {
+function summarize({ checks }: ExactVerification): string {
   const complete = checks.filter(({ containment }) => containment.coverage.isComplete);
   const last = checks.at(-1);
   if (last === undefined) return "";

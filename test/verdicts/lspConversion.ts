@@ -1,9 +1,8 @@
-/** Whether the doors of Riven say the same. */
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { convertDiagnostic } from "../../plugin/editor/lsp/convert.ts";
 
-/** Diagnostics that the language server would show elsewhere than the command line, or as something else. */
+/** Returns the diagnostics whose code, place or text would change in the conversion for the language server. */
 export function findAlteredByLsp(
   diagnostics: readonly Diagnostic[],
   files: { readonly [path: string]: string },

@@ -1,27 +1,27 @@
-/** What must not make a difference: to build again, and a plan that asks for nothing. */
+/** Compilation is deterministic, and an empty rewrite changes no behaviour. */
 import { deploy } from "../../runtime/system/deployment.ts";
 import { randomScheduler, simulate } from "../../tools/simulator/index.ts";
 import { removeScratchFolder, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
+import { byTier } from "../support/tier.ts";
 
-/** One fixture in so many: both judges look at all of them elsewhere. */
-const SHARE = 60;
+const STRIDE = byTier({ standard: 60, long: 1 });
 const SEEDS = [1, 2, 3];
 
-const chosen = readFixtures()
+const sample = readFixtures()
   .filter(({ expectation }) => expectation.kind === "accepted")
-  .filter((_, index) => index % SHARE === 0)
+  .filter((_, index) => index % STRIDE === 0)
   .map((fixture) => [fixture.name, fixture] as const);
 
 afterAll(removeScratchFolder);
 
-it.each(chosen)("%s: two builds are the same, byte by byte", (_, fixture) => {
+it.each(sample)("%s: two builds are identical", (_, fixture) => {
   const { files } = checkFixture(fixture);
   expect(files.length).toBeGreaterThan(0);
   expect(checkFixture(fixture).files).toEqual(files);
 });
 
-it.each(chosen)(
-  "%s: without a plan no component is written, and nodes that no plan names run as they are",
+it.each(sample)(
+  "%s: emits no component without a plan, and runs unchanged under an empty rewrite",
   async (_, fixture) => {
     const { "riven.plan.ts": _plan, ...files } = fixture.files;
     const unplanned: Fixture = { ...fixture, files };

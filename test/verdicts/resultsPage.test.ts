@@ -1,22 +1,19 @@
-/** The page of both judges says what the protocols say, and leaves nobody out. */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { readFixtures } from "../support/fixtures.ts";
-import { PAGE, readCaught, renderJudges } from "./resultsPage.ts";
+import { PAGE, readMeasurements, renderResultsPage } from "./resultsPage.ts";
 
 const refused = readFixtures().filter(({ expectation }) => expectation.kind === "refused");
+const measurements = readMeasurements();
 
-it("is made from the protocols, and from what was seen", () => {
-  const page = readFileSync(join(process.cwd(), PAGE), "utf8");
-  expect(page).toBe(renderJudges(refused, readCaught()));
+it("matches the fixtures and the measurements (npm run generate -- fixture-results)", () => {
+  expect(readFileSync(PAGE, "utf8")).toBe(renderResultsPage(refused, measurements));
 });
 
-it("shows every wrong rewrite caught, or says why no schedule can", () => {
-  const caught = readCaught();
-  const open = refused.filter(({ name, expectation }) => {
-    const catches = caught[name];
-    const isCaught = catches?.built === true && Object.values(catches.after).some((run) => run !== null);
+it("records a counterexample or an explanation for every refused fixture", () => {
+  const unexplained = refused.filter(({ name, expectation }) => {
+    const measured = measurements[name];
+    const isCaught = measured?.built === true && Object.values(measured.after).some((run) => run !== null);
     return !isCaught && expectation.kind === "refused" && expectation.notShown === undefined;
   });
-  expect(open.map(({ name }) => name)).toEqual([]);
+  expect(unexplained.map(({ name }) => name)).toEqual([]);
 });

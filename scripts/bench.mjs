@@ -1,0 +1,48 @@
+import { dispatch, tsx } from "./lib/commands.mjs";
+
+const BUILD = ["scripts/build.mjs"];
+
+dispatch(
+  `Usage: npm run bench -- <name>... [options]
+
+Benchmarks print a table and write it to bench/results. docs/internals/benchmarks.md describes the method.`,
+  {
+    all: {
+      about: "throughput of every sample before and after rewriting (overnight); takes sample names and --pairs <n>",
+      command: tsx("bench/scaleOut.ts", "all"),
+    },
+    short: {
+      about: "a ten-minute subset of `all`, written to riven-bench",
+      command: tsx("bench/scaleOut.ts", "short"),
+    },
+    report: { about: "regenerates the result pages from the result files", command: tsx("bench/report.ts") },
+    build: {
+      about: "time of a cold build, and the time that verification adds",
+      before: [tsx("bench/buildTime.ts"), BUILD],
+      command: tsx("bench/buildVerification.ts"),
+    },
+    codec: { about: "encoding and decoding of messages", command: tsx("bench/codec.ts") },
+    commit: { about: "durable writes with group commit", command: tsx("bench/groupCommit.ts") },
+    coordination: { about: "handlers that run on all partitions", command: tsx("bench/coordinationCost.ts") },
+    editor: {
+      about: "latency from an edit to its diagnostics",
+      before: [BUILD],
+      command: tsx("bench/editorLatency.ts"),
+    },
+    etcd: { about: "etcd on the same machine, for reference; needs the etcd program", command: tsx("bench/etcd.ts") },
+    exploration: { about: "speed and memory of the model checker", command: tsx("bench/exploration.ts") },
+    hop: { about: "a forward over each kind of channel", command: tsx("bench/channelHop.ts") },
+    leader: {
+      about: "unavailability of Multi-Paxos after its leader is killed",
+      command: tsx("bench/leaderChange.ts"),
+    },
+    linearizability: { about: "speed of the linearizability checker", command: tsx("bench/linearizability.ts") },
+    messages: {
+      about: "CPU time per message, compared with a hand-written loop",
+      command: tsx("bench/messageCost.ts"),
+    },
+    paxos: { about: "Multi-Paxos compared with a hand-written version", command: tsx("bench/handWrittenPaxos.ts") },
+    routing: { about: "cost of choosing the partition of a message", command: tsx("bench/routingCost.ts") },
+    verification: { about: "speed of the simulator and the verifier", command: tsx("bench/verification.ts") },
+  },
+);

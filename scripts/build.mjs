@@ -1,0 +1,11 @@
+/** `npm run build [-- folder]`: compiles the package into `dist`, or into the given folder. */
+import { join, resolve } from "node:path";
+import { root, run, TSC } from "./lib/commands.mjs";
+
+const dist = resolve(process.argv[2] ?? join(root, "dist"));
+
+process.exitCode = run([
+  [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
+  ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],
+  ["plugin/editor/bundle.mjs", join(dist, "plugin/editor/tsserver/bundle.cjs")],
+]);

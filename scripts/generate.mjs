@@ -1,0 +1,18 @@
+import { dispatch, tsx } from "./lib/commands.mjs";
+
+dispatch("Usage: npm run generate -- <name>... [options]", {
+  snapshots: {
+    about: "the rendered diagnostics of the refused fixtures; takes rule folders, such as co-hashing",
+    command: tsx("test/verdicts/writeSnapshots.ts"),
+  },
+  diagnostics: { about: "the generated blocks of docs/diagnostics", command: tsx("test/diagnostics/refresh.ts") },
+  "fixture-results": {
+    about: "docs/internals/fixture-results.md; measures new fixtures, and those that match --only <pattern>",
+    command: tsx("test/verdicts/writeResults.ts"),
+  },
+  vscode: {
+    about: "the VS Code extension, followed by a smoke test of its language server",
+    before: [["plugin/editor/vscode/package.mjs"]],
+    command: tsx("test/package/extensionServer.ts"),
+  },
+});

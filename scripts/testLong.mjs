@@ -1,0 +1,37 @@
+import { dispatch, JEST, tsx } from "./lib/commands.mjs";
+
+const campaigns = {
+  broad: {
+    about: "the tests that `npm test` runs on a sample of their inputs, on all inputs",
+    command: [JEST, "--findRelatedTests", "test/support/tier.ts"],
+    env: { RIVEN_TIER: "long" },
+  },
+  page: { about: "the `riven viz` page in Chromium", command: [JEST, "--testMatch=**/*.page.ts"] },
+  fuzz: { about: "random protocols, compiled and verified", command: tsx("test/fuzz/fuzz.ts") },
+  "fuzz-order": {
+    about: "random components, to test the order-sensitivity analysis",
+    command: tsx("test/fuzz/order/fuzzOrder.ts"),
+  },
+  "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
+  crashes: {
+    about: "the samples as real processes, killed at random",
+    command: tsx("test/samples/crashes/explore.ts"),
+  },
+  integrations: {
+    about: "every fixture through the command line, editors, bundlers and Jest",
+    command: tsx("test/integrations/compare.ts"),
+  },
+  exact: { about: "exhaustive model checking of every fixture", command: tsx("test/verdicts/exact.ts") },
+  mutation: {
+    about: "mutation testing of the rules and analyses; updates test/mutation/survivors.json",
+    command: tsx("test/mutation/mutate.ts"),
+  },
+};
+
+dispatch(
+  `Usage: npm run test:long -- [campaign...] [options]
+
+Without arguments, runs every campaign, which takes hours. Options go to the named campaigns.`,
+  campaigns,
+  Object.keys(campaigns),
+);

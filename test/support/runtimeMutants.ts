@@ -1,0 +1,434 @@
+/** Seeded runtime bugs, as interceptors for the simulator. The verifier's tests require that it catches each of them. */
+import {
+  type Acknowledgement,
+  type ComponentHost,
+  coordinationKind,
+  type DeployedInstance,
+  type DeployedNode,
+  type Deployment,
+  HEADER_BYTES,
+  type Incoming,
+  type Outgoing,
+  type Segment,
+  SEGMENT_HEAD,
+  type Stamp,
+} from "../../runtime/index.ts";
+import { isReliable } from "../../tools/simulator/forwards.ts";
+import type { SimulatedClock } from "../../tools/simulator/host/simulatedClock.ts";
+import type { SimulatedStorage } from "../../tools/simulator/host/simulatedStorage.ts";
+import { layOutTorn, type RecoveredLog } from "../../tools/simulator/host/tornLog.ts";
+import type { BootingProcess, InterceptorContext, InterceptorFactory } from "../../tools/simulator/index.ts";
+import type { Packet } from "../../tools/simulator/network.ts";
+
+export type Mutant = InterceptorFactory;
+type Selector = (instance: DeployedInstance) => boolean;
+
+// Durability
+
+/** Releases messages before the records that they depend on are stable. */
+export const sendsBeforeSync: Mutant = () => ({
+  execute({ storage }, next) {
+    const result = next();
+    storage.notifyWaiters(storage.length);
+    return result;
+  },
+});
+
+/** Like {@link sendsBeforeSync}, but only for the first activation that would wait for a slow disk. */
+export const sendsBeforeSlowSync: Mutant = () => ({
+  execute({ storage }, next) {
+    const wasAwaited = storage.isAwaited;
+    const result = next();
+    if (storage.isBusy && !wasAwaited) storage.notifyWaiters(storage.length);
+    return result;
+  },
+});
+
+/** Loses the whole log of the selected instances in a crash. */
+export function losesLog(isAffected: Selector): Mutant {
+  return () => ({
+    crash({ instance, storage }, next) {
+      next();
+      if (isAffected(instance)) storage.load([]);
+    },
+  });
+}
+
+/** Loses the last stable record in a crash. */
+export const losesStableRecord: Mutant = () => ({
+  crash({ storage }, next) {
+    next();
+    storage.load(storage.entries.slice(0, Math.max(1, storage.length - 1)));
+  },
+});
+
+/** Recovers a torn record as if it were complete, provided that it can be decoded. */
+export const trustsTornRecords: Mutant = () => {
+  const intactLengths = new Map<SimulatedStorage<unknown>, number>();
+  return {
+    boot({ storage }, next) {
+      if (!intactLengths.has(storage)) {
+        intactLengths.set(storage, 0);
+        skipChecksums(storage, (length) => intactLengths.set(storage, length));
+      }
+      try {
+        return next();
+      } catch {
+        storage.load(storage.entries.slice(0, intactLengths.get(storage)));
+        return next();
+      }
+    },
+  };
+};
+
+/** Makes a storage ignore checksums when it recovers. `onCrash` receives the number of intact records. */
+export function skipChecksums(storage: SimulatedStorage<unknown>, onCrash?: (intactLength: number) => void): void {
+  const crash = storage.crash.bind(storage);
+  storage.crash = (survivors, tear) => {
+    const [entries, stable] = [[...storage.entries], storage.stable];
+    crash(survivors, tear);
+    onCrash?.(storage.length);
+    if (tear === undefined) return;
+    const { before, records } = readWithoutChecksums(layOutTorn(entries, stable, storage.length, tear));
+    const recovered = entries.slice(0, before + records.length);
+    storage.load(recovered.map((entry, index) => ({ ...entry, record: records[index - before] ?? entry.record })));
+  };
+}
+
+/** Accepts every record whose header has the expected sequence number. */
+function readWithoutChecksums(segments: readonly Segment[]): RecoveredLog {
+  const first = segments[0]?.first ?? 1;
+  const records: Uint8Array[] = [];
+  for (const { bytes } of segments) {
+    let start = SEGMENT_HEAD.length;
+    while (bytes.length - start >= HEADER_BYTES && bytes.readUIntBE(start + 9, 6) === first + records.length) {
+      const end = start + HEADER_BYTES + bytes.readUInt32BE(start + 4);
+      records.push(bytes.subarray(start + HEADER_BYTES, end));
+      start = end;
+    }
+  }
+  return { before: first - 1, records };
+}
+
+// Restarts
+
+/** Restarts two neighbouring partitions with each other's logs. */
+export const swapsLogs: Mutant = () => {
+  const storages = new Map<DeployedInstance, SimulatedStorage<unknown>>();
+  const incarnations = new Map<DeployedNode, number>();
+  const swap = (node: DeployedNode): void => {
+    const all = [...storages].filter(([instance]) => instance.node === node);
+    const [first, second] = all
+      .filter(([{ partition, component }]) =>
+        all.some(([other]) => other.component === component && other.partition === (partition || 2) - 1),
+      )
+      .map(([, storage]) => storage);
+    if (first === undefined || second === undefined) return;
+    const { entries } = first;
+    first.load(second.entries);
+    second.load(entries);
+  };
+  return {
+    boot({ instance, incarnation, storage }, next) {
+      storages.set(instance, storage);
+      if (incarnation > (incarnations.get(instance.node) ?? 0)) swap(instance.node);
+      incarnations.set(instance.node, incarnation);
+      return next();
+    },
+  };
+};
+
+/** Replaces a crashed instance alone, although it has lost volatile state. */
+export const restartsInstanceAlone = patchHosts((host) => override(host, { hasVolatileState: false }));
+
+/** Runs start and recovery handlers twice. */
+export const startsTwice = patchHosts((host) =>
+  override(host, { startHandlers: [...host.startHandlers, ...host.startHandlers] }),
+);
+
+/** Never runs recovery handlers. */
+export const skipsRecovery = patchHosts((host, { incarnation }) => {
+  if (incarnation > 0) override(host, { startHandlers: [] });
+});
+
+/** Gives a restarted process the one-shot timers of the crashed one. */
+export const keepsTimers: Mutant = () => {
+  const clocks = new Map<DeployedInstance, SimulatedClock>();
+  return {
+    boot({ instance, clock }, next) {
+      const host = next();
+      for (const { handler, key } of clocks.get(instance)?.pending ?? []) clock.set(handler, key);
+      clocks.set(instance, clock);
+      return host;
+    },
+  };
+};
+
+/** Handles forwards from an earlier incarnation of the node. */
+export const acceptsStaleForwards: Mutant = (context) => {
+  const stale = new WeakSet<Packet>();
+  return {
+    arrive(packet, next) {
+      const incarnation = context.incarnationOf(packet.origin.node);
+      if (packet.content.kind !== "forward" || packet.incarnation === incarnation) return next(packet);
+      const renewed = { ...packet, incarnation };
+      stale.add(renewed);
+      next(renewed);
+    },
+    lose(packet, next) {
+      // The process that would retransmit a stale forward has crashed.
+      if (!stale.has(packet) || !isReliable(packet.content)) next();
+    },
+  };
+};
+
+// Channels
+
+/** Handles ordered forwards once each, but in their order of arrival. */
+export const ignoresOrder: Mutant = () => {
+  const handled = new WeakSet<Outgoing>();
+  return {
+    accept(_packet, message, next) {
+      if (orderedStamp(message) === undefined) return next();
+      if (handled.has(message)) return [];
+      handled.add(message);
+      return [message];
+    },
+  };
+};
+
+/** Handles ordered forwards on arrival, and drops those that a later one has overtaken. */
+export const skipsGaps: Mutant = () => {
+  const positions = new Map<string, number>();
+  return {
+    accept({ destination }, message, next) {
+      const stamp = orderedStamp(message);
+      if (stamp === undefined) return next();
+      const stream = `${stamp.channel} ${String(stamp.sender)} ${String(destination.number)}`;
+      if (stamp.sequence <= (positions.get(stream) ?? 0)) return [];
+      positions.set(stream, stamp.sequence);
+      return [message];
+    },
+  };
+};
+
+/** Treats a forward as acknowledged when it is sent, which releases the messages that should wait for it. */
+export const acknowledgesOnSend: Mutant = (context) => ({
+  send(outgoing, origin, next) {
+    next(outgoing);
+    const { stamp, destination } = outgoing;
+    if (stamp !== undefined) context.acknowledge(origin, acknowledgementOf(stamp, destination));
+  },
+});
+
+/** Acknowledges an ordered forward on arrival, although it may have to wait for earlier ones. */
+export const acknowledgesOnArrival: Mutant = (context) => ({
+  accept({ origin, destination }, message, next) {
+    const stamp = orderedStamp(message);
+    if (stamp !== undefined) {
+      context.transmit({
+        origin: destination,
+        destination: origin,
+        incarnation: context.incarnationOf(destination.node),
+        content: { kind: "acknowledgement", acknowledgement: acknowledgementOf(stamp, destination) },
+      });
+    }
+    return next();
+  },
+});
+
+/** Leaves messages parked after the state that they wait for has arrived. */
+export const losesWakeUps = patchHosts(({ channels }) => {
+  if (channels === undefined) return;
+  const takeWoken = channels.takeWoken.bind(channels);
+  const forgotten: Incoming[] = [];
+  override(channels, {
+    takeWoken() {
+      forgotten.push(...takeWoken());
+      return [];
+    },
+    get parked() {
+      const parked = Reflect.get(Object.getPrototypeOf(channels) as object, "parked", channels) as readonly Incoming[];
+      return [...forgotten, ...parked];
+    },
+  });
+});
+
+/** Never retransmits on reliable channels. */
+export const neverRetransmits: Mutant = () => ({
+  lose({ content }, next) {
+    if (!isReliable(content)) next();
+  },
+});
+
+/** Lets messages to `@Fifo` handlers overtake each other. */
+export const reordersFifoMessages: Mutant = () => ({ transmit: (arrival, next) => next({ ...arrival, fifo: false }) });
+
+/** Handles some forwards twice, on channels that guarantee exactly-once handling. */
+export const duplicatesForwards = duplicates(
+  ({ content }) => content.kind === "forward" && content.outgoing.stamp?.channel !== "repeatable",
+);
+
+/** Handles some messages between nodes twice. */
+export const duplicatesMessages = duplicates(({ content }) => content.kind === "message");
+
+/** Duplicates one in four of the selected packets. The duplicates bypass the receiver's deduplication. */
+function duplicates(isAffected: (packet: Packet) => boolean): Mutant {
+  return (context) => {
+    const copies = new WeakSet<Packet>();
+    return {
+      accept(packet, message, next) {
+        if (copies.has(packet)) return [message];
+        if (isAffected(packet) && context.scheduler.choose(4, "network") === 0) {
+          const copy = { ...packet };
+          copies.add(copy);
+          context.transmit(copy);
+        }
+        return next();
+      },
+    };
+  };
+}
+
+// Coordination
+
+/** Lets a partition handle messages between its vote and the commit. */
+export const ignoresFreeze: Mutant = () => {
+  const hosts = new Map<DeployedInstance, ComponentHost>();
+  return {
+    boot({ instance }, next) {
+      const host = next();
+      hosts.set(instance, host);
+      return host;
+    },
+    accept({ destination }, message, next) {
+      const isFrozen = hosts.get(destination)?.coordination?.isStopped === true;
+      return isFrozen && message.stamp === undefined ? [message] : next();
+    },
+  };
+};
+
+/** The last partition ignores commits, by relabelling them with a round that it has already applied. */
+export const skipsCommits = mutateCommits((commit, _state, context) => [context.derive(commit, { round: 0 })]);
+
+/** The last partition applies a commit twice if no other round is open. */
+export const repeatsCommits = mutateCommits((commit, { openRounds }, context) =>
+  // The fractional round is new to the partition, yet precedes the next real round.
+  openRounds === 0 ? [commit, context.derive(commit, { round: (commit.round ?? 0) + 0.5 })] : [commit],
+);
+
+/** The last partition swaps two commits when several rounds are open. */
+export const swapsCommits = mutateCommits((commit, state) => {
+  const { delayed } = state;
+  state.delayed = undefined;
+  if (delayed !== undefined) return [commit, delayed];
+  if (state.openRounds === 0) return [commit];
+  state.delayed = commit;
+  return [];
+});
+
+interface CommitState {
+  readonly incarnation: number;
+  /** The number of rounds in which the partition has voted and not yet received the commit. */
+  openRounds: number;
+  delayed?: Incoming | undefined;
+}
+
+/** Replaces each commit that the last partition of a component is about to handle. */
+function mutateCommits(
+  replace: (commit: Incoming, state: CommitState, context: InterceptorContext) => readonly Incoming[],
+): Mutant {
+  return (context) => {
+    const states = new Map<DeployedInstance, CommitState>();
+    return {
+      accept({ destination }, _message, next) {
+        const accepted = next();
+        if (destination.partition === 0 || partitionsOf(context.deployment, destination).at(-1) !== destination)
+          return accepted;
+        const incarnation = context.incarnationOf(destination.node);
+        const known = states.get(destination);
+        const state = known?.incarnation === incarnation ? known : { incarnation, openRounds: 0 };
+        states.set(destination, state);
+        return accepted.flatMap((message) => {
+          const kind = message.round === undefined ? "other" : (coordinationKind(message.handler) ?? "commit");
+          if (kind === "prepare") state.openRounds++;
+          if (kind !== "commit") return [message];
+          state.openRounds--;
+          return replace(message, state, context);
+        });
+      },
+    };
+  };
+}
+
+// Routing
+
+/** Delivers each fragment of a sealed message as a message of its own. */
+export const skipsMerging: Mutant = () => ({
+  send: (outgoing, _origin, next) => next(outgoing.internal ? outgoing : { ...outgoing, fragment: undefined }),
+});
+
+/** Makes every partition but the first send under its own name instead of its node's. */
+export const leaksPartitionNames = mutateMessages((outgoing, { partition }) => {
+  const { from } = outgoing;
+  return partition === 0 ? outgoing : { ...outgoing, from: { ...from, id: `${from.id}.${String(partition)}` } };
+});
+
+/** Makes the selected senders route keyed messages to the partition after the key's owner. */
+export function misroutes(isAffected: Selector): Mutant {
+  return mutateMessages((outgoing, origin, deployment) => {
+    const { destination, handler } = outgoing;
+    const isKeyed = deployment.roles.get(destination.role)?.handlers.get(handler)?.key !== undefined;
+    if (!isKeyed || !isAffected(origin)) return outgoing;
+    const partitions = partitionsOf(deployment, destination);
+    return { ...outgoing, destination: partitions[(destination.partition + 1) % partitions.length] ?? destination };
+  });
+}
+
+/** Changes each unfragmented message between nodes as it enters the network, after the run has recorded the original. */
+function mutateMessages(
+  change: (outgoing: Outgoing, origin: DeployedInstance, deployment: Deployment) => Outgoing,
+): Mutant {
+  return (context) => ({
+    transmit(arrival, next) {
+      const { packet } = arrival;
+      const { content, origin } = packet;
+      if (content.kind !== "message") return next(arrival);
+      const changed = change(content.outgoing, origin, context.deployment);
+      const { destination } = changed;
+      const outgoing = context.derive(content.outgoing, changed);
+      next({
+        ...arrival,
+        place: destination.number,
+        packet: { ...packet, destination, content: { ...content, outgoing } },
+      });
+    },
+  });
+}
+
+function patchHosts(patch: (host: ComponentHost, process: BootingProcess) => void): Mutant {
+  return () => ({
+    boot(process, next) {
+      const host = next();
+      patch(host, process);
+      return host;
+    },
+  });
+}
+
+/** Replaces members of `target`, including read-only fields and accessors. */
+function override<T extends object>(target: T, members: Partial<T>): void {
+  Object.defineProperties(target, Object.getOwnPropertyDescriptors(members));
+}
+
+function orderedStamp({ stamp }: Outgoing): Stamp | undefined {
+  return stamp?.channel === "repeatable" ? undefined : stamp;
+}
+
+function acknowledgementOf({ channel, sender, sequence }: Stamp, receiver: DeployedInstance): Acknowledgement {
+  return { channel, sender, sequence, receiver: receiver.number };
+}
+
+function partitionsOf({ instances }: Deployment, { node, component }: DeployedInstance): readonly DeployedInstance[] {
+  return instances.filter((instance) => instance.node === node && instance.component === component);
+}

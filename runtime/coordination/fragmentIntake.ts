@@ -58,34 +58,34 @@ export class FragmentIntake {
     }
     const { whole, dropped } = this.#fragments.add(keep?.(message) ?? message, fragment);
     if (dropped !== undefined) this.#drop(dropped, "too many messages are incomplete");
-    return whole === undefined ? undefined : this.#putTogether(message, whole, columns);
+    return whole === undefined ? undefined : this.#merge(message, whole, columns);
   }
 
   describe(): Description {
     return this.#fragments.describe(describeMessage);
   }
 
-  #putTogether(message: Incoming, parts: readonly Incoming[], columns: readonly SealedColumn[]): Incoming | undefined {
+  #merge(message: Incoming, fragments: readonly Incoming[], columns: readonly SealedColumn[]): Incoming | undefined {
     try {
       const payload = mergePayloads(
-        parts.map((part) => part.payload),
+        fragments.map((fragment) => fragment.payload),
         columns,
       );
       if (payload.length > MAX_PAYLOAD_BYTES) throw new Error(`the merged payload has ${String(payload.length)} bytes`);
-      return { ...message, payload, fragment: undefined, fragmentsOf: parts };
+      return { ...message, payload, fragment: undefined, fragmentsOf: fragments };
     } catch (error) {
-      this.#drop(parts, error instanceof Error ? error.message : String(error));
+      this.#drop(fragments, error instanceof Error ? error.message : String(error));
       return undefined;
     }
   }
 
-  #drop(parts: readonly Incoming[], reason: string): void {
+  #drop(fragments: readonly Incoming[], reason: string): void {
     const { counters, instance, onDrop } = this.#options;
-    counters.fragmentsDropped += parts.length;
-    const [first] = parts;
+    counters.fragmentsDropped += fragments.length;
+    const [first] = fragments;
     if (first === undefined) return;
     onDrop(
-      `${printInstance(instance)}: ${String(parts.length)} fragments of the message ${first.handler} from ${printLogical(first.from)} were dropped: ${reason}`,
+      `${printInstance(instance)}: ${String(fragments.length)} fragments of the message ${first.handler} from ${printLogical(first.from)} were dropped: ${reason}`,
     );
   }
 }

@@ -10,15 +10,15 @@ import type { SealedColumn } from "../routing/routingTable.ts";
  * @param fragments At least one encoded payload, in partition order.
  * @throws Error when the payloads are incompatible.
  */
-export function mergePayloads(parts: readonly Uint8Array[], columns: readonly SealedColumn[]): Uint8Array {
-  const payloads = parts.map((bytes) => decodePayload(bytes));
+export function mergePayloads(fragments: readonly Uint8Array[], columns: readonly SealedColumn[]): Uint8Array {
+  const payloads = fragments.map((bytes) => decodePayload(bytes));
   const merged = columns.reduce((payload, column) => {
     const pieces = payloads.map((one) => valueAt(one, column.path));
     const all = unite(pieces, column);
     return all === undefined ? payload : withValueAt(payload, column.path, all);
   }, payloads[0]);
-  const bones = payloads.map((payload) => skeletonOf(payload, columns));
-  if (bones.some((other) => !isSame(other, bones[0]))) {
+  const skeleton = payloads.map((payload) => skeletonOf(payload, columns));
+  if (skeleton.some((other) => !isSame(other, skeleton[0]))) {
     throw new Error("The fragments of a message differ outside their sealed columns.");
   }
   return encodePayload(merged);
@@ -41,11 +41,11 @@ function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unkno
 
 /** Encodes a payload with null in place of its sealed columns. */
 function skeletonOf(payload: unknown, columns: readonly SealedColumn[]): Uint8Array {
-  const bones = columns.reduce(
+  const skeleton = columns.reduce(
     (rest, { path }) => (valueAt(payload, path) === undefined ? rest : withValueAt(rest, path, null)),
     payload,
   );
-  return encodePayload(bones);
+  return encodePayload(skeleton);
 }
 
 function valueAt(payload: unknown, path: readonly string[]): unknown {

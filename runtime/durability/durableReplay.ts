@@ -35,7 +35,7 @@ export class DurableReplay {
         for (const fill of record.fills) this.#change(fill);
         return;
       case "changes":
-        if (!this.#begun) throw makesNoSense("changes before a snapshot");
+        if (!this.#begun) throw replayError("changes before a snapshot");
         for (const change of record.changes) this.#change(change);
     }
   }
@@ -64,7 +64,7 @@ export class DurableReplay {
         this.#fill(container, first as number, second as readonly unknown[]);
         return;
       default:
-        throw makesNoSense(`the unknown operation ${String(operation)}`);
+        throw replayError(`the unknown operation ${String(operation)}`);
     }
   }
 
@@ -98,7 +98,7 @@ export class DurableReplay {
       case CONTAINER.unchanging:
         return content; // the decoder has frozen it
       default:
-        throw makesNoSense(`a container of unknown kind ${String(kind)}`);
+        throw replayError(`a container of unknown kind ${String(kind)}`);
     }
   }
 
@@ -122,12 +122,12 @@ export class DurableReplay {
 
   #known(number: number): object {
     const container = this.#containers[number];
-    if (container === undefined) throw makesNoSense(`a reference to the undefined container ${String(number)}`);
+    if (container === undefined) throw replayError(`a reference to the undefined container ${String(number)}`);
     return container;
   }
 }
 
-function makesNoSense(content: string): Error {
+function replayError(content: string): Error {
   return new Error(
     `The log cannot be replayed: it contains ${content}. Another version of Riven, or another program, wrote it.`,
   );

@@ -26,12 +26,12 @@ const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "
 
 /** Returns the problems, the most urgent first. */
 export function inspectData(deployment: Deployment, directory: string, stored: Layout): readonly DataProblem[] {
-  const wanted = layoutOf(deployment);
-  const members = compareMembers(stored, wanted, deployment);
+  const expected = layoutOf(deployment);
+  const members = compareMembers(stored, expected, deployment);
   if (members.some(({ kind }) => kind === "foreign")) return members.filter(({ kind }) => kind === "foreign");
-  const problems = [...members, ...compareTypes(stored, wanted)];
+  const problems = [...members, ...compareTypes(stored, expected)];
   for (const [component, before] of Object.entries(stored.components)) {
-    const now = wanted.components[component];
+    const now = expected.components[component];
     const text = now === undefined ? undefined : compareComponents(component, before, now);
     if (text !== undefined) problems.push({ kind: "misplaced", text, component });
   }
@@ -45,7 +45,7 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
       fieldsByLog.set(path, new Map([...fields].filter(([field]) => field.startsWith("#"))));
       for (const [field, value] of fields) {
         const problem =
-          inspectType(deployment, stored, wanted, instance, field, value) ??
+          inspectType(deployment, stored, expected, instance, field, value) ??
           inspectPlaces(deployment, instance, field, value);
         if (problem !== undefined) problems.push(problem);
       }
@@ -108,10 +108,10 @@ function typeOf({ types }: Layout, role: string, field: string): ClosedSchema | 
   return schema === undefined ? undefined : { schema, definitions };
 }
 
-function compareTypes(stored: Layout, wanted: Layout): readonly DataProblem[] {
+function compareTypes(stored: Layout, expected: Layout): readonly DataProblem[] {
   return Object.entries(stored.types).flatMap(([role, { fields }]) =>
     Object.keys(fields).flatMap((field): readonly DataProblem[] => {
-      const [before, now] = [typeOf(stored, role, field), typeOf(wanted, role, field)];
+      const [before, now] = [typeOf(stored, role, field), typeOf(expected, role, field)];
       if (before === undefined || now === undefined || isWidening(before, now)) return [];
       return [{ kind: "changed", role, text: `the type of the durable field ${role}.${field} has changed` }];
     }),
@@ -125,7 +125,7 @@ function compareTypes(stored: Layout, wanted: Layout): readonly DataProblem[] {
 function inspectType(
   { table }: Deployment,
   stored: Layout,
-  wanted: Layout,
+  expected: Layout,
   { role, component }: InstanceAddress,
   field: string,
   value: unknown,
@@ -135,7 +135,7 @@ function inspectType(
     const text = `it holds ${role}.${field}, and the component ${component} has no durable field of that name now`;
     return { kind: "changed", role, text };
   }
-  const [before, now] = [typeOf(stored, role, field), typeOf(wanted, role, field)];
+  const [before, now] = [typeOf(stored, role, field), typeOf(expected, role, field)];
   if (now === undefined) return undefined;
   // An equivalent type needs no check, and `compareTypes` has reported a type that is not a widening.
   if (before !== undefined && (isWidening(now, before) || !isWidening(before, now))) return undefined;

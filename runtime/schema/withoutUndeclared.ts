@@ -9,8 +9,8 @@ import { findMismatch } from "./findMismatch.ts";
  */
 export function withoutUndeclared(schema: Schema, value: unknown, definitions: Definitions): unknown {
   if (typeof value !== "object" || value === null) return value;
-  const within = (inner: Schema | undefined, part: unknown): unknown =>
-    inner === undefined ? part : withoutUndeclared(inner, part, definitions);
+  const within = (inner: Schema | undefined, child: unknown): unknown =>
+    inner === undefined ? child : withoutUndeclared(inner, child, definitions);
   if (schema.kind === "reference") return within(definitions[schema.name], value);
   if (schema.kind === "union") {
     const [member, another] = schema.members.filter((one) => findMismatch(one, value, definitions) === undefined);

@@ -15,15 +15,15 @@ import { writeWholeLog } from "./wholeLog.ts";
 
 const EXCHANGE_FILE = "exchange.json";
 /** The staging directory, which has the same structure as the data directory. */
-const ARRIVALS = "exchange.new";
+const STAGING = "exchange.new";
 
 interface Exchange {
   /** The subdirectory of the data directory that receives the replaced logs. */
   readonly backup: string;
   /** The directories of the replaced logs, relative to the data directory. */
-  readonly leaving: readonly string[];
+  readonly outgoing: readonly string[];
   /** The directories of the new logs. */
-  readonly arriving: readonly string[];
+  readonly incoming: readonly string[];
   readonly before: Layout;
   readonly after: Layout;
 }
@@ -79,8 +79,8 @@ export async function exchangeLogs<Result>(
     const finished = earlier && join(directory, earlier.backup);
     const before = readLayout(directory);
     if (before === undefined) throw new Error(`There is no durable state in ${directory}.`);
-    const [arrivals, removed, arriving] = [join(directory, ARRIVALS), new Set<string>(), new Map<string, LogMark>()];
-    if (!dryRun) files.remove(arrivals);
+    const [staging, removed, incoming] = [join(directory, STAGING), new Set<string>(), new Map<string, LogMark>()];
+    if (!dryRun) files.remove(staging);
     const exchange: LogExchange = {
       stored: before,
       isDryRun: dryRun,
@@ -89,29 +89,29 @@ export async function exchangeLogs<Result>(
         if (dryRun) return undefined;
         const path = logPath(instance);
         removed.add(path);
-        arriving.set(path, markOf(writeWholeLog(files, join(arrivals, path), records, [path, before.marks])));
-        return join(arrivals, path);
+        incoming.set(path, markOf(writeWholeLog(files, join(staging, path), records, [path, before.marks])));
+        return join(staging, path);
       },
     };
     const { layout, result } = await Promise.resolve(exchange)
       .then(work)
       .catch((error: unknown) => {
-        if (!dryRun) files.remove(arrivals);
+        if (!dryRun) files.remove(staging);
         throw error;
       });
     if (dryRun || layout === undefined) return { ...result, backup: undefined, finished };
-    const logs = [...before.logs.filter((path) => !removed.has(path)), ...arriving.keys()].sort();
-    const kept = Object.entries(before.marks).filter(([path]) => !removed.has(path));
+    const logs = [...before.logs.filter((path) => !removed.has(path)), ...incoming.keys()].sort();
+    const retained = Object.entries(before.marks).filter(([path]) => !removed.has(path));
     // The logs that are not replaced keep changing, and the backup's layout must still accept them after an undo.
-    const backupMarks = { ...before.marks, ...Object.fromEntries(kept.map(([path]) => [path, "any"] as const)) };
-    const leaving = [...removed].filter((path) => existsSync(join(directory, path)));
+    const backupMarks = { ...before.marks, ...Object.fromEntries(retained.map(([path]) => [path, "any"] as const)) };
+    const outgoing = [...removed].filter((path) => existsSync(join(directory, path)));
     const backup = freeBackupName(directory);
     const decided: Exchange = {
       backup,
-      leaving,
-      arriving: [...arriving.keys()],
+      outgoing,
+      incoming: [...incoming.keys()],
       before: { ...before, marks: backupMarks },
-      after: { ...layout, logs, marks: Object.fromEntries([...kept, ...arriving]) },
+      after: { ...layout, logs, marks: Object.fromEntries([...retained, ...incoming]) },
     };
     replaceFile(files, directory, EXCHANGE_FILE, `${JSON.stringify(decided, null, 2)}\n`);
     finishExchange(files, directory);
@@ -138,19 +138,19 @@ export function finishExchange(files: FileOperations, directory: string): Exchan
   if (!isExchanging(directory)) return undefined;
   const file = join(directory, EXCHANGE_FILE);
   const exchange = JSON.parse(readFileSync(file, "utf8")) as Exchange;
-  const { backup, leaving, arriving, before, after } = exchange;
+  const { backup, outgoing, incoming, before, after } = exchange;
   const touched = new Set<string>();
   const move = (from: string, to: string): void => {
     files.makeDirectory(dirname(to));
     files.rename(from, to);
     touched.add(dirname(from)).add(dirname(to));
   };
-  for (const path of leaving) {
+  for (const path of outgoing) {
     // If the old log is already in the backup, the directory at its path is the new log.
     if (!existsSync(join(directory, backup, path))) move(join(directory, path), join(directory, backup, path));
   }
-  for (const path of arriving) {
-    const from = join(directory, ARRIVALS, path);
+  for (const path of incoming) {
+    const from = join(directory, STAGING, path);
     if (existsSync(from)) move(from, join(directory, path));
   }
   for (const changed of touched) files.syncDirectory(changed);
@@ -159,7 +159,7 @@ export function finishExchange(files: FileOperations, directory: string): Exchan
     writeLayout(files, join(directory, backup), before);
   }
   writeLayout(files, directory, after);
-  files.remove(join(directory, ARRIVALS));
+  files.remove(join(directory, STAGING));
   files.syncDirectory(directory);
   files.remove(file);
   files.syncDirectory(directory);

@@ -94,7 +94,7 @@ export class FileLog implements Storage {
   /** The segments before the open one that the log still needs. */
   #closed: ListedSegment[] = [];
   /** The sequence numbers of the last appended record and of the last durable one. */
-  #taken = 0;
+  #appended = 0;
   #durable = 0;
   /** Set while entries are being written. */
   #writing: Promise<void> | undefined;
@@ -123,8 +123,8 @@ export class FileLog implements Storage {
     this.#removeSegments((first) => first > last);
     this.#closed = segments.filter(({ first }) => first < last);
     if (end !== undefined) this.#reopen(end.segment, end.offset);
-    this.#taken = records.at(-1)?.sequence ?? (end === undefined ? 0 : end.segment.first - 1);
-    this.#durable = this.#taken;
+    this.#appended = records.at(-1)?.sequence ?? (end === undefined ? 0 : end.segment.first - 1);
+    this.#durable = this.#appended;
     return records.map(({ payload }) => payload);
   }
 
@@ -137,15 +137,15 @@ export class FileLog implements Storage {
   }
 
   append(payload: Uint8Array): void {
-    this.#take({ payload });
+    this.#enqueue({ payload });
   }
 
   snapshot(payload: Uint8Array, snapshot: SnapshotOptions): void {
-    this.#take({ payload, snapshot });
+    this.#enqueue({ payload, snapshot });
   }
 
   sync(done: () => void): void {
-    this.#waiters.push({ sequence: this.#taken, done });
+    this.#waiters.push({ sequence: this.#appended, done });
     // Deferring the write lets the other records of the current task join the batch.
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
@@ -186,8 +186,8 @@ export class FileLog implements Storage {
     this.#manifestTimer = undefined;
   }
 
-  #take(entry: Entry): void {
-    this.#taken++;
+  #enqueue(entry: Entry): void {
+    this.#appended++;
     this.#entries.push(entry);
   }
 

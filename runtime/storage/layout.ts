@@ -63,7 +63,7 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
     role.external
       ? []
       : role.components
-          .filter((component) => keeps(role, component))
+          .filter((component) => storesState(role, component))
           .flatMap((component) => {
             const layout = componentLayout(deployment, role, component);
             return role.nodes.map(
@@ -89,7 +89,7 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
  * Tests whether a component has durable fields, or must remember that it has started because its node has some. The
  * state of a durable component's coordinator counts as that component's.
  */
-function keeps({ components, timers }: DeployedRole, { name, durable, coordinates }: DeployedComponent): boolean {
+function storesState({ components, timers }: DeployedRole, { name, durable, coordinates }: DeployedComponent): boolean {
   if (durable.length > 0) return true;
   if (coordinates !== undefined && components[coordinates]?.durable.length !== 0) return false;
   if (components.every((component) => component.durable.length === 0)) return false;
@@ -154,9 +154,9 @@ export function writeLayout(files: FileOperations, directory: string, layout: La
 }
 
 /** Finds the components that have durable state in only one of two layouts. */
-export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deployment): readonly DataProblem[] {
-  if (stored.system !== undefined && wanted.system !== undefined && stored.system !== wanted.system) {
-    return [{ kind: "foreign", text: `it belongs to the system ${stored.system}, and this is ${wanted.system}` }];
+export function compareMembers(stored: Layout, expected: Layout, { roles }: Deployment): readonly DataProblem[] {
+  if (stored.system !== undefined && expected.system !== undefined && stored.system !== expected.system) {
+    return [{ kind: "foreign", text: `it belongs to the system ${stored.system}, and this is ${expected.system}` }];
   }
   const only = (layout: Layout, other: Layout, describe: (name: string) => string): readonly DataProblem[] =>
     Object.keys(layout.components)
@@ -169,8 +169,12 @@ export function compareMembers(stored: Layout, wanted: Layout, { roles }: Deploy
         return { kind: "foreign", text: `it has state of ${name}, and ${absent} now` };
       });
   return [
-    ...only(stored, wanted, (name) => `it has state of ${name}, and there is no such component with durable state now`),
-    ...only(wanted, stored, (name) => `${name} has durable state now, and had none when the data was written`),
+    ...only(
+      stored,
+      expected,
+      (name) => `it has state of ${name}, and there is no such component with durable state now`,
+    ),
+    ...only(expected, stored, (name) => `${name} has durable state now, and had none when the data was written`),
   ];
 }
 

@@ -73,7 +73,7 @@ export function readLog(segments: readonly Segment[]): LogReading {
     }
     const lost = (records.at(-1)?.sequence ?? segment.first - 1) + 1;
     const rest = [{ ...segment, bytes: segment.bytes.subarray(offset) }, ...segments.slice(index + 1)];
-    if (rest.some(({ bytes }) => bearsWitnessOf(bytes, lost))) {
+    if (rest.some(({ bytes }) => provesDurable(bytes, lost))) {
       throw damagedAt(segment, offset, lost);
     }
     return offset === 0 ? { records, end } : { records, end: { segment, offset } };
@@ -115,7 +115,7 @@ function hasHead(bytes: Buffer): boolean {
 }
 
 /** Tests whether a record at any offset in `bytes` was written after record `sequence` became durable. */
-function bearsWitnessOf(bytes: Buffer, sequence: number): boolean {
+function provesDurable(bytes: Buffer, sequence: number): boolean {
   for (let start = 0; start + HEADER_BYTES <= bytes.length; start++) {
     const plausible = bytes.readUIntBE(start + 9, 6);
     if (plausible <= sequence || bytes.readUInt32BE(start + 4) > bytes.length - start - HEADER_BYTES) continue;

@@ -52,7 +52,7 @@ function copyPlainData(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== "object" || value === null) return value;
   const known = copies.get(value);
   if (known !== undefined) return known;
-  const inner = (part: unknown): unknown => copyPlainData(part, copies);
+  const inner = (child: unknown): unknown => copyPlainData(child, copies);
   const remember = <T extends object>(copy: T): T => (copies.set(value, copy), copy);
   const kind = kindOf(value);
   if (kind === "bytes") return remember(Buffer.isBuffer(value) ? Buffer.from(value) : (value as Uint8Array).slice());

@@ -19,7 +19,7 @@ export interface OwnedEntry {
 }
 
 /** Thrown when the owner function reads a key beyond the current depth, which shows that the entries are deeper. */
-class FurtherIn extends Error {}
+class DeeperKeyNeeded extends Error {}
 
 /** Lists the entries of a field's stored value, with their owners among `partitions`. */
 export function listEntries(owner: Owner, held: unknown, partitions: number): readonly OwnedEntry[] {
@@ -36,7 +36,7 @@ export function listEntries(owner: Owner, held: unknown, partitions: number): re
       depth = keys.length;
       return [partition];
     } catch (error) {
-      return error instanceof FurtherIn ? undefined : [];
+      return error instanceof DeeperKeyNeeded ? undefined : [];
     }
   };
   const visit = (container: unknown, outer: readonly unknown[], outerAsNumbers: readonly unknown[]): void => {
@@ -105,7 +105,7 @@ function watched(keys: readonly unknown[]): readonly unknown[] {
   return new Proxy(keys, {
     get: (target, name, receiver): unknown => {
       if (name === "length") return Number.MAX_SAFE_INTEGER;
-      if (typeof name === "string" && /^\d+$/.test(name) && Number(name) >= target.length) throw new FurtherIn();
+      if (typeof name === "string" && /^\d+$/.test(name) && Number(name) >= target.length) throw new DeeperKeyNeeded();
       return Reflect.get(target, name, receiver);
     },
   });

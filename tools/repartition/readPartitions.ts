@@ -1,11 +1,11 @@
 import {
-addressOfLog,
-componentName,
-type InstanceAddress,
-instanceDirectory,
-type LogExchange,
+  addressOfLog,
+  componentName,
+  type InstanceAddress,
+  instanceDirectory,
+  type LogExchange,
 } from "../../runtime/index.ts";
-import { type PartitionState,readPartitionState } from "./partitionState.ts";
+import { type PartitionState, readPartitionState } from "./partitionState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
 
 /**
@@ -34,14 +34,14 @@ export function takePartitions(
   return endCoordination(partitions, decided);
 }
 
-
 /** The name under which runtime/coordination logs the round. */
 export const ROUND = "#round";
 /** The prefix of the runtime's own entries in a log. */
 const OWN = "#";
 
 /**
- * Returns the state of the partitions without the runtime's coordination entries.
+ * Returns the state of the partitions without the runtime's coordination entries. When the coordinator and all partitions
+ * agree on the round, the component is quiescent, so rounds can be numbered from the start again.
  *
  * @throws MaintenanceRefusal when a partition has not applied every decision.
  */

@@ -14,11 +14,11 @@ export type Answer =
   | { readonly kind: "written" | "rejected"; readonly id: string; readonly epoch: number }
   | { readonly kind: "opened"; readonly id: string; readonly epoch: number; readonly entries: readonly Entry[] };
 
-type Carried =
+type Packet =
   | { readonly kind: "message"; readonly message: Outgoing }
   | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement };
 
-interface Part {
+interface Member {
   readonly instance: DeployedInstance;
   readonly storage: SimulatedStorage<undefined>;
   host: ComponentHost;
@@ -32,14 +32,14 @@ export class Cluster {
   readonly answers: Answer[] = [];
   readonly log: string[] = [];
   /** The highest epoch that the client had seen when it sent each request. */
-  readonly heard = new Map<string, number>();
+  readonly seenEpochs = new Map<string, number>();
   /** The number of protocol messages sent, by handler, excluding fragments. */
-  readonly left = new Map<string, number>();
-  network: Carried[] = [];
+  readonly sentCounts = new Map<string, number>();
+  network: Packet[] = [];
   /** A partition whose forwards are delayed while any other message is in flight. */
   slow: number | undefined;
   readonly #partitions: number;
-  readonly #parts: readonly Part[];
+  readonly #members: readonly Member[];
   #incarnation = 0;
   #constructed: Register | undefined;
 
@@ -48,11 +48,11 @@ export class Cluster {
     const { routing } = rewrittenRegister(options);
     const main = this.#watchedClass();
     this.deployment = deploy(register, { rewritten: { components: { Register: { main } }, routing } });
-    this.#parts = this.deployment.instances.map((instance) => {
+    this.#members = this.deployment.instances.map((instance) => {
       const storage = new SimulatedStorage<undefined>(undefined);
       return { instance, storage, ...this.#createHost(instance, storage), started: false };
     });
-    this.#start(this.#parts);
+    this.#start(this.#members);
   }
 
   get partitions(): readonly ComponentHost[] {
@@ -66,9 +66,9 @@ export class Cluster {
   }
 
   get client(): ComponentHost {
-    const part = this.#parts.find(({ instance }) => instance.role === "Editor" || instance.role === "Typist");
-    if (part === undefined) throw new Error("There is no client.");
-    return part.host;
+    const member = this.#members.find(({ instance }) => instance.role === "Editor" || instance.role === "Typist");
+    if (member === undefined) throw new Error("There is no client.");
+    return member.host;
   }
 
   /** The epoch of each replica, and the entries of all partitions. */
@@ -88,32 +88,32 @@ export class Cluster {
 
   /** Delivers one message in flight. With `again`, channel traffic also stays in flight as a duplicate. */
   deliver(index: number, again: boolean): void {
-    const fast = this.network.filter((carried) => !this.#isSlow(carried));
+    const fast = this.network.filter((packet) => !this.#isSlow(packet));
     const candidates = fast.length > 0 ? fast : this.network;
-    const carried = candidates[index % candidates.length];
-    if (carried === undefined) return;
-    const at = this.network.indexOf(carried);
-    const isRepeatable = carried.kind === "acknowledgement" || carried.message.stamp !== undefined;
+    const packet = candidates[index % candidates.length];
+    if (packet === undefined) return;
+    const at = this.network.indexOf(packet);
+    const isRepeatable = packet.kind === "acknowledgement" || packet.message.stamp !== undefined;
     if (!again || !isRepeatable) this.network.splice(at, 1);
-    if (carried.kind === "acknowledgement") {
-      const part = this.#partOf(carried.acknowledgement.sender);
-      part.host.channels?.acknowledge(carried.acknowledgement);
-      this.#acknowledge(part);
+    if (packet.kind === "acknowledgement") {
+      const member = this.#memberOf(packet.acknowledgement.sender);
+      member.host.channels?.acknowledge(packet.acknowledgement);
+      this.#acknowledge(member);
       return;
     }
-    this.receive(carried.message.destination.number, carried.message);
+    this.receive(packet.message.destination.number, packet.message);
   }
 
-  #isSlow(carried: Carried): boolean {
-    if (carried.kind !== "message" || carried.message.stamp === undefined) return false;
-    const { component, partition } = carried.message.destination;
+  #isSlow(packet: Packet): boolean {
+    if (packet.kind !== "message" || packet.message.stamp === undefined) return false;
+    const { component, partition } = packet.message.destination;
     return component === "main" && partition === this.slow;
   }
 
   receive(to: number, incoming: Incoming): void {
-    const part = this.#partOf(to);
-    for (const message of part.host.channels?.accept(incoming) ?? [incoming]) this.#handle(part, message);
-    this.#acknowledge(part);
+    const member = this.#memberOf(to);
+    for (const message of member.host.channels?.accept(incoming) ?? [incoming]) this.#handle(member, message);
+    this.#acknowledge(member);
   }
 
   /** Delivers all messages in order, and syncs only the instances in `stable`. */
@@ -126,33 +126,33 @@ export class Cluster {
 
   /** Completes the sync of an instance. */
   sync(index: number): void {
-    const part = this.#parts[index % this.#parts.length];
-    if (part === undefined) return;
-    part.storage.endSync(part.storage.length);
-    this.#acknowledge(part);
+    const member = this.#members[index % this.#members.length];
+    if (member === undefined) return;
+    member.storage.endSync(member.storage.length);
+    this.#acknowledge(member);
   }
 
   /** Kills all processes of the node, and restarts them with their stable records and up to two more. */
-  crash(luck: number): void {
+  crash(unsynced: number): void {
     this.#incarnation++;
-    const node = this.#parts.filter(({ instance }) => instance.role === "Register");
+    const node = this.#members.filter(({ instance }) => instance.role === "Register");
     this.network = this.network.filter(
-      (carried) => carried.kind === "message" && (carried.message.stamp === undefined || !isFromNode(carried.message)),
+      (packet) => packet.kind === "message" && (packet.message.stamp === undefined || !isFromNode(packet.message)),
     );
-    for (const part of node) {
-      part.storage.crash(part.storage.stable + (luck % 3));
-      part.started = false;
-      Object.assign(part, this.#createHost(part.instance, part.storage));
-      part.storage.endSync(part.storage.length);
+    for (const member of node) {
+      member.storage.crash(member.storage.stable + (unsynced % 3));
+      member.started = false;
+      Object.assign(member, this.#createHost(member.instance, member.storage));
+      member.storage.endSync(member.storage.length);
     }
     this.#start(node);
   }
 
   /** Delivers and syncs without faults until the cluster is quiescent. */
   settle(): void {
-    for (let turn = 0; ; turn++) {
-      if (turn > 10_000) throw new Error("The cluster does not become quiescent.");
-      this.#parts.forEach((_, index) => {
+    for (let iteration = 0; ; iteration++) {
+      if (iteration > 10_000) throw new Error("The cluster does not become quiescent.");
+      this.#members.forEach((_, index) => {
         this.sync(index);
       });
       if (this.network.length === 0) return;
@@ -170,7 +170,7 @@ export class Cluster {
       (one) => one.role === "Register" && one.component === component && one.partition === partition,
     );
     const from = this.client.instance.node;
-    this.heard.set(payload.id, Math.max(0, ...this.answers.map(({ epoch }) => epoch)));
+    this.seenEpochs.set(payload.id, Math.max(0, ...this.answers.map(({ epoch }) => epoch)));
     if (destination === undefined) throw new Error(`There is no ${component}.${String(partition)}.`);
     this.network.push({
       kind: "message",
@@ -178,37 +178,37 @@ export class Cluster {
     });
   }
 
-  #start(parts: readonly Part[]): void {
-    for (const part of parts) {
-      part.storage.endSync(part.storage.length);
-      for (const round of part.host.coordination?.repeats ?? []) part.host.coordination?.repeat(round);
-      this.#ensureStarted(part);
+  #start(members: readonly Member[]): void {
+    for (const member of members) {
+      member.storage.endSync(member.storage.length);
+      for (const round of member.host.coordination?.repeats ?? []) member.host.coordination?.repeat(round);
+      this.#ensureStarted(member);
     }
   }
 
-  #ensureStarted(part: Part): void {
-    if (part.started || part.host.coordination?.isStopped === true) return;
-    part.started = true;
-    part.host.start();
+  #ensureStarted(member: Member): void {
+    if (member.started || member.host.coordination?.isStopped === true) return;
+    member.started = true;
+    member.host.start();
   }
 
-  #handle(part: Part, message: Incoming): void {
-    if (part.host === this.client) this.#answer(message);
-    else part.host.deliver(message);
-    this.#ensureStarted(part);
-    for (const woken of part.host.channels?.takeWoken() ?? []) this.#handle(part, woken);
+  #handle(member: Member, message: Incoming): void {
+    if (member.host === this.client) this.#answer(message);
+    else member.host.deliver(message);
+    this.#ensureStarted(member);
+    for (const woken of member.host.channels?.takeWoken() ?? []) this.#handle(member, woken);
   }
 
   #answer({ handler, payload }: Incoming): void {
     this.answers.push({ kind: handler, ...(decodePayload(payload) as object) } as Answer);
   }
 
-  #acknowledge({ host }: Part): void {
+  #acknowledge({ host }: Member): void {
     for (const acknowledgement of host.channels?.takeAcknowledgements() ?? [])
       this.network.push({ kind: "acknowledgement", acknowledgement });
   }
 
-  #createHost(instance: DeployedInstance, storage: SimulatedStorage<undefined>): Pick<Part, "host" | "object"> {
+  #createHost(instance: DeployedInstance, storage: SimulatedStorage<undefined>): Pick<Member, "host" | "object"> {
     this.#constructed = undefined;
     const host = new ComponentHost({
       deployment: this.deployment,
@@ -219,7 +219,8 @@ export class Cluster {
         for (const message of messages) {
           this.network.push({ kind: "message", message });
           const { internal, handler, fragment } = message;
-          if (!internal && fragment === undefined) this.left.set(handler, (this.left.get(handler) ?? 0) + 1);
+          if (!internal && fragment === undefined)
+            this.sentCounts.set(handler, (this.sentCounts.get(handler) ?? 0) + 1);
         }
       },
       onFailure: ({ error, handler }) => this.log.push(`${handler}: ${String(error)}`),
@@ -231,7 +232,7 @@ export class Cluster {
 
   /** Reads the fields of a partition as its handlers would. */
   #fieldsOf(instance: DeployedInstance): { readonly epoch: number; readonly entries: ReadonlyMap<string, number> } {
-    const { object } = this.#partOf(instance.number);
+    const { object } = this.#memberOf(instance.number);
     if (object === undefined) throw new Error("A partition was not constructed.");
     return { epoch: object.epoch, entries: new Map(object.entries) };
   }
@@ -250,15 +251,15 @@ export class Cluster {
   }
 
   #hostsOf(component: string): readonly ComponentHost[] {
-    return this.#parts
+    return this.#members
       .filter(({ instance }) => instance.role === "Register" && instance.component === component)
       .map(({ host }) => host);
   }
 
-  #partOf(number: number): Part {
-    const part = this.#parts.find(({ instance }) => instance.number === number);
-    if (part === undefined) throw new Error(`There is no instance ${String(number)}.`);
-    return part;
+  #memberOf(number: number): Member {
+    const member = this.#members.find(({ instance }) => instance.number === number);
+    if (member === undefined) throw new Error(`There is no instance ${String(number)}.`);
+    return member;
   }
 }
 

@@ -23,7 +23,7 @@ const options: LaunchOptions = {
   data,
   log: (line) => log.push(line),
 };
-const parts = ["main.0", "main.1", "main.2", "coordinator.0"].map((part) => `Register/register#${part}`);
+const processNames = ["main.0", "main.1", "main.2", "coordinator.0"].map((instance) => `Register/register#${instance}`);
 
 /** Replays the log of an instance. */
 function stored(component: string, partition: number): ReadonlyMap<unknown, unknown> {
@@ -59,11 +59,11 @@ describe("partitions and their coordinator, as processes", () => {
   it.each(["Register/register#coordinator.0", "Register/register#main.1"])(
     "restart as one node and make progress after %s is killed during rounds",
     async (name) => {
-      expect(running.processes).toEqual(parts);
+      expect(running.processes).toEqual(processNames);
       await expectProgress();
       await running.kill(name);
       await running.elapse(0.2);
-      expect(await running.restart(name)).toEqual(parts);
+      expect(await running.restart(name)).toEqual(processNames);
       await expectProgress();
       expect(log.filter((line) => !/is closed|belongs to another incarnation/.test(line))).toEqual([]);
     },
@@ -73,9 +73,9 @@ describe("partitions and their coordinator, as processes", () => {
     await running.stop();
     const rounds = stored("coordinator", 0).get("#round");
     expect(rounds).toBeGreaterThan(0);
-    const copies = [0, 1, 2].map((partition) => stored("main", partition));
-    expect(copies.map((copy) => copy.get("#round"))).toEqual([rounds, rounds, rounds]);
-    expect(new Set(copies.map((copy) => copy.get("epoch"))).size).toBe(1);
+    const replicas = [0, 1, 2].map((partition) => stored("main", partition));
+    expect(replicas.map((replica) => replica.get("#round"))).toEqual([rounds, rounds, rounds]);
+    expect(new Set(replicas.map((replica) => replica.get("epoch"))).size).toBe(1);
   });
 });
 

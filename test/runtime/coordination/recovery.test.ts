@@ -11,7 +11,7 @@ const keys = Array.from({ length: PARTITIONS }, (_, partition) => {
 });
 
 /** Crashes a cluster after only the first partition has stored the commit of round 1. */
-function afterHalfACommit(): Cluster {
+function afterPartialCommit(): Cluster {
   const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
   cluster.settle();
   cluster.open("o", 1);
@@ -22,7 +22,7 @@ function afterHalfACommit(): Cluster {
 
 describe("a restarted node", () => {
   it("retransmits a lost commit, and no partition applies it twice", () => {
-    const cluster = afterHalfACommit();
+    const cluster = afterPartialCommit();
     expect(cluster.state.epochs).toEqual([1, 0, 0]);
     expect(cluster.coordinator.coordination).toMatchObject({ repeats: [1], decided: 1 });
     cluster.settle();
@@ -38,14 +38,14 @@ describe("a restarted node", () => {
   });
 
   it("handles no message before the commit is retransmitted", () => {
-    const cluster = afterHalfACommit();
-    const under = [...cluster.network];
+    const cluster = afterPartialCommit();
+    const inFlight = [...cluster.network];
     cluster.network = [];
     for (const key of keys) cluster.write(`w${key}`, key, 0);
     cluster.deliverAll([0, 1, 2, COORDINATOR]);
     expect(cluster.answers).toEqual([]);
     expect(cluster.partitions.map(({ coordination }) => coordination?.isStopped)).toEqual([true, true, true]);
-    cluster.network = under;
+    cluster.network = inFlight;
     cluster.settle();
     expect(cluster.answers.map(({ kind, epoch }) => [kind, epoch])).toEqual(keys.map(() => ["rejected", 1]));
   });
@@ -167,9 +167,9 @@ describe("a partition", () => {
     const cluster = new Cluster();
     const [first] = cluster.partitions;
     cluster.open("o", 1);
-    const [carried] = cluster.network.splice(0);
-    if (carried?.kind !== "message" || first === undefined) throw new Error("Nothing was sent.");
-    cluster.receive(first.instance.number, carried.message);
+    const [packet] = cluster.network.splice(0);
+    if (packet?.kind !== "message" || first === undefined) throw new Error("Nothing was sent.");
+    cluster.receive(first.instance.number, packet.message);
     expect(cluster.log).toEqual(["Register/register#main.0 accepts it only from its coordinator"]);
     expect(cluster.state.epochs).toEqual([0, 0, 0]);
   });

@@ -8,7 +8,7 @@ type Step =
   /** Delays the coordinator's messages to one partition, which lets the others get far ahead of it. */
   | { readonly kind: "slow"; readonly partition: number }
   | { readonly kind: "sync"; readonly index: number }
-  | { readonly kind: "crash"; readonly luck: number };
+  | { readonly kind: "crash"; readonly unsynced: number };
 
 const write = fc.record({ kind: fc.constant("write" as const), key: fc.nat(5), epoch: fc.nat(4) });
 const open = fc.record({ kind: fc.constant("open" as const), epoch: fc.integer({ min: -1, max: 6 }) });
@@ -20,7 +20,7 @@ const deliver = fc.record({
 });
 const slow = fc.record({ kind: fc.constant("slow" as const), partition: fc.nat(3) });
 const sync = fc.record({ kind: fc.constant("sync" as const), index: fc.nat(5) });
-const crash = fc.record({ kind: fc.constant("crash" as const), luck: fc.nat(2) });
+const crash = fc.record({ kind: fc.constant("crash" as const), unsynced: fc.nat(2) });
 
 function stepsOf(...more: { readonly arbitrary: fc.Arbitrary<Step>; readonly weight: number }[]): fc.Arbitrary<Step[]> {
   return fc.array(
@@ -54,7 +54,7 @@ function perform(cluster: Cluster, steps: readonly Step[]): void {
         cluster.sync(step.index);
         break;
       case "crash":
-        cluster.crash(step.luck);
+        cluster.crash(step.unsynced);
     }
   }
   cluster.settle();
@@ -84,8 +84,8 @@ function expectOneOrder(answers: readonly Answer[], keyOf: (id: string) => strin
 }
 
 /** Checks that no partition answers from an epoch older than one that the client had seen. */
-function expectNoStepBack({ answers, heard }: Cluster): void {
-  for (const { id, epoch } of answers) expect(epoch).toBeGreaterThanOrEqual(heard.get(id) ?? 0);
+function expectNoStepBack({ answers, seenEpochs }: Cluster): void {
+  for (const { id, epoch } of answers) expect(epoch).toBeGreaterThanOrEqual(seenEpochs.get(id) ?? 0);
 }
 
 describe("a component whose partitions are coordinated", () => {
@@ -100,10 +100,10 @@ describe("a component whose partitions are coordinated", () => {
         };
         expectOneOrder(cluster.answers, keyOf, true);
         expectNoStepBack(cluster);
-        const asked = steps.filter(({ kind }) => kind === "write" || kind === "open").length;
+        const requests = steps.filter(({ kind }) => kind === "write" || kind === "open").length;
         const failed = steps.filter((step) => step.kind === "open" && step.epoch < 0).length;
-        expect(cluster.answers).toHaveLength(asked - failed);
-        expect(new Set(cluster.answers.map(({ id }) => id)).size).toBe(asked - failed);
+        expect(cluster.answers).toHaveLength(requests - failed);
+        expect(new Set(cluster.answers.map(({ id }) => id)).size).toBe(requests - failed);
         expect(cluster.log).toEqual(new Array(failed * partitions).fill("open: Error: negative"));
         expect(new Set(cluster.state.epochs).size).toBe(1);
         expect(cluster.coordinator.counters.rounds).toBe(steps.filter(({ kind }) => kind === "open").length);

@@ -52,22 +52,22 @@ class HeldStorage implements Storage {
 
 const deployment = deploy(saving, { clients: 2 });
 
-interface Stage {
+interface Harness {
   readonly host: ComponentHost;
   readonly storage: HeldStorage;
   readonly failures: ActivationFailure[];
   /** The sent messages, each as activation, receiver, handler and payload. */
-  readonly left: string[];
+  readonly sent: string[];
   /** The calls made to the clock. */
   readonly timers: string[];
 }
 
-function stage(durable: readonly Uint8Array[] = []): Stage {
+function createHarness(durable: readonly Uint8Array[] = []): Harness {
   const [instance] = deployment.instances;
   if (instance === undefined) throw new Error("The deployment has no vault.");
   const storage = new HeldStorage(durable);
   const failures: ActivationFailure[] = [];
-  const left: string[] = [];
+  const sent: string[] = [];
   const timers: string[] = [];
   const host = new ComponentHost({
     deployment,
@@ -79,22 +79,22 @@ function stage(durable: readonly Uint8Array[] = []): Stage {
     },
     emit: (messages, activation) => {
       for (const { destination, handler, payload } of messages)
-        left.push(`${String(activation)} ${destination.id} ${handler} ${JSON.stringify(decodePayload(payload))}`);
+        sent.push(`${String(activation)} ${destination.id} ${handler} ${JSON.stringify(decodePayload(payload))}`);
     },
     onFailure: (failure) => failures.push(failure),
     onDeadLetter: () => undefined,
   });
-  return { host, storage, failures, left, timers };
+  return { host, storage, failures, sent, timers };
 }
 
 /** Creates a vault whose first record is durable. */
-function started(): Stage {
-  const created = stage();
+function started(): Harness {
+  const created = createHarness();
   created.storage.release();
   return created;
 }
 
-function deliver({ host }: Stage, handler: string, payload: unknown, saver = "saver-1"): void {
+function deliver({ host }: Harness, handler: string, payload: unknown, saver = "saver-1"): void {
   host.deliver({ handler, from: { role: "Saver", id: saver }, payload: encodePayload(payload) });
 }
 
@@ -102,65 +102,65 @@ describe("messages of a component with durable state", () => {
   it("wait for the sync that covers their activation's writes", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
-    expect([vault.left, vault.host.held]).toEqual([[], 1]);
+    expect([vault.sent, vault.host.held]).toEqual([[], 1]);
     vault.storage.release();
-    expect([vault.left, vault.host.held]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
+    expect([vault.sent, vault.host.held]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
   });
 
   it("wait for the records that their activation read", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
-    deliver(vault, "ask", {}, "saver-2");
-    expect(vault.left).toEqual([]);
+    deliver(vault, "readTotal", {}, "saver-2");
+    expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.left).toEqual(['1 saver-1 saved {"id":"a","balance":1}', '2 saver-2 told {"what":"1"}']);
-    deliver(vault, "ask", {});
-    expect(vault.left.at(-1)).toBe('3 saver-1 told {"what":"1"}');
+    expect(vault.sent).toEqual(['1 saver-1 saved {"id":"a","balance":1}', '2 saver-2 notified {"text":"1"}']);
+    deliver(vault, "readTotal", {});
+    expect(vault.sent.at(-1)).toBe('3 saver-1 notified {"text":"1"}');
   });
 
   it("wait for records that their activation depends on through volatile state", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
-    deliver(vault, "look", {});
-    deliver(vault, "remember", { saver: "saver-2" });
-    expect(vault.left).toEqual([]);
+    deliver(vault, "cacheTotal", {});
+    deliver(vault, "readCache", { saver: "saver-2" });
+    expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.left.at(-1)).toBe('3 saver-2 told {"what":"1"}');
+    expect(vault.sent.at(-1)).toBe('3 saver-2 notified {"text":"1"}');
   });
 
   it("do not wait when their activation touched no unsynced state", () => {
     const vault = started();
-    deliver(vault, "remember", { saver: "saver-2" });
+    deliver(vault, "readCache", { saver: "saver-2" });
     deliver(vault, "save", { id: "a", amount: 1 });
     deliver(vault, "greet", { saver: "saver-2" });
-    deliver(vault, "remember", { saver: "saver-2" });
-    expect(vault.left.map((line) => line.slice(0, 11))).toEqual(["1 saver-2 t", "3 saver-2 t", "4 saver-2 t"]);
+    deliver(vault, "readCache", { saver: "saver-2" });
+    expect(vault.sent.map((line) => line.slice(0, 11))).toEqual(["1 saver-2 n", "3 saver-2 n", "4 saver-2 n"]);
   });
 
   it("leave in activation order for each receiver", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
     deliver(vault, "greet", { saver: "saver-1" });
-    expect(vault.left).toEqual([]);
+    expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.left.map((line) => line.split(" ")[2])).toEqual(["saved", "told"]);
+    expect(vault.sent.map((line) => line.split(" ")[2])).toEqual(["saved", "notified"]);
   });
 
   it("are released as far as each sync reaches, while activations continue", () => {
     const vault = started();
     for (const id of ["a", "b", "c"]) deliver(vault, "save", { id, amount: 1 });
     vault.storage.release(2);
-    expect(vault.left.map((line) => line.split(" ")[0])).toEqual(["1", "2"]);
+    expect(vault.sent.map((line) => line.split(" ")[0])).toEqual(["1", "2"]);
     vault.storage.release();
-    expect(vault.left).toHaveLength(3);
+    expect(vault.sent).toHaveLength(3);
   });
 
   it("wait for journal entries", () => {
     const vault = started();
     deliver(vault, "note", { id: "n", amount: 0 });
-    expect(vault.left).toEqual([]);
+    expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.left).toHaveLength(1);
+    expect(vault.sent).toHaveLength(1);
   });
 });
 
@@ -181,17 +181,17 @@ describe("an activation", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: -1 });
     vault.storage.release();
-    expect([vault.storage.durable.length, vault.left, vault.timers]).toEqual([1, [], []]);
-    deliver(vault, "ask", {});
-    expect(vault.left).toEqual(['2 saver-1 told {"what":"0"}']);
+    expect([vault.storage.durable.length, vault.sent, vault.timers]).toEqual([1, [], []]);
+    deliver(vault, "readTotal", {});
+    expect(vault.sent).toEqual(['2 saver-1 notified {"text":"0"}']);
   });
 
   it("fails when a value cannot be stored", () => {
     const vault = started();
     deliver(vault, "spoil", {});
     expect(vault.failures.map(({ error }) => String(error))).toEqual([expect.stringMatching(/would hold a function/)]);
-    deliver(vault, "ask", {});
-    expect(vault.left).toEqual(['2 saver-1 told {"what":"0"}']);
+    deliver(vault, "readTotal", {});
+    expect(vault.sent).toEqual(['2 saver-1 notified {"text":"0"}']);
   });
 
   it("has its records retained beyond snapshots when there is a journal", () => {
@@ -200,45 +200,45 @@ describe("an activation", () => {
 });
 
 describe("a restarted host", () => {
-  function crash(before: Stage): Stage {
-    return stage(before.storage.durable);
+  function crash(before: Harness): Harness {
+    return createHarness(before.storage.durable);
   }
 
   it("runs its start handler once, and holds its messages until the recovered state is stable", () => {
-    let vault = stage();
+    let vault = createHarness();
     vault.host.start();
-    expect([vault.host.recovered, vault.left]).toEqual([false, []]);
+    expect([vault.host.recovered, vault.sent]).toEqual([false, []]);
     vault = crash(vault); // the first record was not durable, so the next start is a first start
     expect([vault.host.recovered, vault.host.startHandlers]).toEqual([false, ["open"]]);
     vault.host.start();
     vault.storage.release();
-    expect(vault.left).toEqual(['1 saver-1 told {"what":"open"}', '1 saver-2 told {"what":"open"}']);
+    expect(vault.sent).toEqual(['1 saver-1 notified {"text":"open"}', '1 saver-2 notified {"text":"open"}']);
     for (let i = 0; i < 3; i++) {
       vault = crash(vault);
       expect([vault.host.recovered, vault.host.startHandlers]).toEqual([true, ["reopen"]]);
       vault.host.start();
-      expect(vault.left).toEqual([]);
+      expect(vault.sent).toEqual([]);
       vault.storage.release();
-      expect(vault.left).toHaveLength(2);
+      expect(vault.sent).toHaveLength(2);
     }
   });
 
   it("has only its durable state, and sets its timers again", () => {
     const before = started();
     deliver(before, "save", { id: "a", amount: 2 });
-    deliver(before, "look", {});
+    deliver(before, "cacheTotal", {});
     before.storage.release();
     deliver(before, "save", { id: "b", amount: 5 }, "saver-2");
     const after = crash(before);
     after.host.start();
     after.storage.release();
-    expect(after.left[0]).toBe('1 saver-1 told {"what":"reopen with 2"}');
+    expect(after.sent[0]).toBe('1 saver-1 notified {"text":"reopen with 2"}');
     expect(after.timers).toEqual(["set reminded saver-1 100"]);
-    deliver(after, "remember", { saver: "saver-1" });
-    expect(after.left.at(-1)).toBe('2 saver-1 told {"what":""}');
+    deliver(after, "readCache", { saver: "saver-1" });
+    expect(after.sent.at(-1)).toBe('2 saver-1 notified {"text":""}');
     deliver(after, "save", { id: "c", amount: 1 });
     after.storage.release();
-    expect(after.left.at(-1)).toBe('3 saver-1 saved {"id":"c","balance":3}');
+    expect(after.sent.at(-1)).toBe('3 saver-1 saved {"id":"c","balance":3}');
   });
 });
 
@@ -249,11 +249,11 @@ describe("one-shot timers", () => {
     deliver(vault, "plan", { id: "x" });
     expect(vault.timers.at(-1)).toBe("set reminded x 50");
     vault.host.expire("reminded", "x");
-    expect(vault.left).toEqual([]);
+    expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.left.at(-1)).toBe('3 saver-2 told {"what":"reminder of x"}');
+    expect(vault.sent.at(-1)).toBe('3 saver-2 notified {"text":"reminder of x"}');
     vault.host.expire("reminded", "x");
-    expect(vault.left.at(-1)).toBe('4 saver-2 told {"what":"reminder of x"}');
+    expect(vault.sent.at(-1)).toBe('4 saver-2 notified {"text":"reminder of x"}');
   });
 
   it("are set and cleared when the handler has returned, and fire with their key", () => {
@@ -264,11 +264,11 @@ describe("one-shot timers", () => {
     vault.storage.release();
     vault.host.expire("reminded", "saver-1");
     vault.host.expire("reminded", undefined);
-    expect(vault.left.slice(1).map((line) => line.slice(line.indexOf("{")))).toEqual([
-      '{"what":"reminder of saver-1"}',
-      '{"what":"reminder of saver-1"}',
-      '{"what":"reminder of all"}',
-      '{"what":"reminder of all"}',
+    expect(vault.sent.slice(1).map((line) => line.slice(line.indexOf("{")))).toEqual([
+      '{"text":"reminder of saver-1"}',
+      '{"text":"reminder of saver-1"}',
+      '{"text":"reminder of all"}',
+      '{"text":"reminder of all"}',
     ]);
   });
 });

@@ -8,14 +8,14 @@ import { activations, copyOf, dump, perform, Sample } from "../state/stateSteps.
 type Field = keyof Sample;
 const FIELDS: readonly Field[] = ["count", "map", "set", "list", "record", "bytes"];
 
-interface Life {
+interface Incarnation {
   readonly sample: Sample;
   readonly state: DurableState;
   readonly membrane: Membrane;
 }
 
 /** Restores a sample from a log, and starts a new log with a snapshot. */
-function begin(durable: readonly Field[], log: readonly Uint8Array[]): Life & { readonly log: Uint8Array[] } {
+function begin(durable: readonly Field[], log: readonly Uint8Array[]): Incarnation & { readonly log: Uint8Array[] } {
   const sample = new Sample();
   const state = new DurableState(durable);
   const membrane = createMembrane(sample, { durable: { state, dependencies: new FieldDependencies() } });
@@ -24,7 +24,7 @@ function begin(durable: readonly Field[], log: readonly Uint8Array[]): Life & { 
 }
 
 /** Prints fields for comparison, treating an array's holes as undefined elements. */
-function shown(fields: readonly Field[], view: object): unknown {
+function printFields(fields: readonly Field[], view: object): unknown {
   return fields.map((field) => [field, JSON.stringify(withoutHoles(dump(Reflect.get(view, field))))]);
 }
 
@@ -47,33 +47,36 @@ describe.each<readonly [string, readonly Field[]]>([
         activations,
         fc.array(fc.constantFrom("continue", "snapshot", "crash"), { maxLength: 6 }),
         (all, events) => {
-          let life = begin(durable, []);
+          let incarnation = begin(durable, []);
           let plain = new Sample();
           for (const [index, { steps, fails }] of all.entries()) {
             const before = copyOf(plain);
-            life.membrane.begin();
+            incarnation.membrane.begin();
             for (const step of steps) {
-              perform(life.membrane.view, step);
+              perform(incarnation.membrane.view, step);
               perform(plain, step);
             }
             if (fails) {
-              life.membrane.rollback();
+              incarnation.membrane.rollback();
               plain = before;
             } else {
-              life.membrane.conclude();
-              const record = life.state.encodeChanges([]);
-              life.membrane.commit();
-              if (record !== undefined) life.log.push(record);
+              incarnation.membrane.conclude();
+              const record = incarnation.state.encodeChanges([]);
+              incarnation.membrane.commit();
+              if (record !== undefined) incarnation.log.push(record);
             }
             const event = events[index];
-            if (event === "snapshot") life.log.splice(0, life.log.length, life.state.encodeSnapshot());
+            if (event === "snapshot")
+              incarnation.log.splice(0, incarnation.log.length, incarnation.state.encodeSnapshot());
             if (event === "crash") {
-              life = begin(durable, life.log);
+              incarnation = begin(durable, incarnation.log);
               const lost = new Sample();
               for (const field of durable) Reflect.set(lost, field, plain[field]);
               plain = copyOf(lost);
             }
-            expect(shown(durable, begin(durable, life.log).membrane.view)).toEqual(shown(durable, plain));
+            expect(printFields(durable, begin(durable, incarnation.log).membrane.view)).toEqual(
+              printFields(durable, plain),
+            );
           }
         },
       ),

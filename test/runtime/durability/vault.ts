@@ -18,7 +18,7 @@ import { instances, system, type RewrittenSystem } from "../../../runtime/system
 @Role({ external: true })
 export abstract class Saver {
   abstract saved(m: { id: string; balance: number }): void;
-  abstract told(m: { what: string }): void;
+  abstract notified(m: { text: string }): void;
 }
 
 @Role()
@@ -31,11 +31,11 @@ export class Vault {
   private readonly savers = peers(() => Saver);
 
   @OnStart() open(): void {
-    this.tell("open");
+    this.notifyAll("open");
   }
 
   @OnRecover() reopen(): void {
-    this.tell(`reopen with ${String(this.total)}`);
+    this.notifyAll(`reopen with ${String(this.total)}`);
     for (const [id] of this.balances) this.timers.reminder.set(100, id);
   }
 
@@ -50,23 +50,23 @@ export class Vault {
   }
 
   /** Reads durable state. */
-  @On() ask(_m: unknown, from: Ref<Saver>): void {
-    from.told({ what: String(this.total) });
+  @On() readTotal(_m: unknown, from: Ref<Saver>): void {
+    from.notified({ text: String(this.total) });
   }
 
   /** Touches no state. */
   @On() greet(m: { saver: string }): void {
-    this.savers.at(m.saver).told({ what: "hello" });
+    this.savers.at(m.saver).notified({ text: "hello" });
   }
 
   /** Writes volatile state that depends on durable state. */
-  @On() look(): void {
+  @On() cacheTotal(): void {
     this.lastSeen = String(this.total);
   }
 
   /** Reads volatile state. */
-  @On() remember(m: { saver: string }): void {
-    this.savers.at(m.saver).told({ what: this.lastSeen });
+  @On() readCache(m: { saver: string }): void {
+    this.savers.at(m.saver).notified({ text: this.lastSeen });
   }
 
   /** Sets a timer depending on durable state. */
@@ -81,7 +81,7 @@ export class Vault {
   /** Writes only to the journal. */
   @On() note(m: { id: string; amount: number }, from: Ref<Saver>): void {
     this.ledger.append(m);
-    from.told({ what: "noted" });
+    from.notified({ text: "noted" });
   }
 
   @On() spoil(): void {
@@ -89,11 +89,11 @@ export class Vault {
   }
 
   @After("reminder") reminded(id?: string): void {
-    this.tell(`reminder of ${id ?? "all"}`);
+    this.notifyAll(`reminder of ${id ?? "all"}`);
   }
 
-  private tell(what: string): void {
-    for (const saver of this.savers) saver.told({ what });
+  private notifyAll(text: string): void {
+    for (const saver of this.savers) saver.notified({ text });
   }
 }
 
@@ -115,7 +115,7 @@ export class Depositor extends Saver {
     return m.id;
   }
 
-  told(): undefined {
+  notified(): undefined {
     return undefined;
   }
 }

@@ -299,8 +299,10 @@ function sizes(directory: string): Map<string, number> {
   return new Map(segmentsIn(directory).map((name) => [name, readFileSync(join(directory, name)).length]));
 }
 
-function isPrefix(part: readonly Uint8Array[], whole: readonly Uint8Array[]): boolean {
-  return part.length <= whole.length && part.every((record, i) => Buffer.compare(record, whole[i] ?? bytes("?")) === 0);
+function isPrefix(prefix: readonly Uint8Array[], whole: readonly Uint8Array[]): boolean {
+  return (
+    prefix.length <= whole.length && prefix.every((record, i) => Buffer.compare(record, whole[i] ?? bytes("?")) === 0)
+  );
 }
 
 describe("after a crash at any byte", () => {
@@ -315,15 +317,15 @@ describe("after a crash at any byte", () => {
         withoutSnapshots,
         fc.nat(),
         fc.constantFrom<number | undefined>(undefined, 0, 0xa5),
-        async (one, cut, garbage) => {
+        async (one, tear, garbage) => {
           const { directory, all, last, before, crash } = await play(one);
           crash();
           // The last batch was not synced, so any prefix of its bytes may survive, possibly followed by garbage.
           const name = [...sizes(directory)].sort().at(-1)?.[0] ?? "";
           const path = join(directory, name);
           const whole = readFileSync(path);
-          const kept = before.get(name) ?? 0;
-          const end = kept + (cut % (whole.length - kept + 1));
+          const syncedBytes = before.get(name) ?? 0;
+          const end = syncedBytes + (tear % (whole.length - syncedBytes + 1));
           truncateSync(path, end);
           if (garbage !== undefined)
             writeFileSync(path, Buffer.concat([whole.subarray(0, end), Buffer.alloc(whole.length - end, garbage)]));
@@ -342,7 +344,7 @@ describe("after a crash at any byte", () => {
 
   it("recovery ignores a torn snapshot", async () => {
     await fc.assert(
-      fc.asyncProperty(withoutSnapshots, fc.nat(), async (one, cut) => {
+      fc.asyncProperty(withoutSnapshots, fc.nat(), async (one, tear) => {
         const { directory, all } = await play(one);
         const log = open(directory);
         log.recover();
@@ -351,7 +353,7 @@ describe("after a crash at any byte", () => {
         await log.close();
         crash();
         const path = join(directory, segmentsIn(directory).sort().at(-1) ?? "");
-        truncateSync(path, cut % readFileSync(path).length);
+        truncateSync(path, tear % readFileSync(path).length);
         expect(await recovered(directory)).toEqual(texts(all));
         // Every start takes a snapshot, which needs the name of the torn segment.
         const next = open(directory);

@@ -3,7 +3,7 @@ import { instances, runInMemory, system } from "riven/runtime";
 
 @Role({ external: true })
 abstract class Asker {
-  abstract told(m: { id: string; limit: number }): void;
+  abstract answered(m: { id: string; limit: number }): void;
 }
 
 @Role()
@@ -13,7 +13,7 @@ class Limiter {
   constructor(private readonly limit: number) {}
 
   @On() ask(m: { id: string }, from: Ref<Asker>): void {
-    this.askers.at(from.id).told({ id: m.id, limit: this.limit });
+    this.askers.at(from.id).answered({ id: m.id, limit: this.limit });
   }
 }
 
@@ -28,7 +28,7 @@ describe("the constructor arguments of a role", () => {
         this.limiter.ask({ id });
         return id;
       }
-      told(m: { id: string; limit: number }): string {
+      answered(m: { id: string; limit: number }): string {
         seen.add(m.limit);
         return m.id;
       }

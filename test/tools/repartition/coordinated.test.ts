@@ -21,14 +21,14 @@ const id = role?.ids[0] ?? "";
 
 @Role()
 class Archive extends Register {
-  @Durable() readonly lives: string[] = [];
+  @Durable() readonly starts: string[] = [];
 
   @OnStart() begin(): void {
-    this.lives.push("start");
+    this.starts.push("start");
   }
 
-  @OnRecover() comeBack(): void {
-    this.lives.push("recover");
+  @OnRecover() recover(): void {
+    this.starts.push("recover");
   }
 }
 
@@ -53,24 +53,24 @@ it("does not rerun the start handler after repartitioning", async () => {
   });
   const routes: RoleRoutes = {
     components: {
-      main: { ...main, durable: ["epoch", "entries", "lives"], replicates: ["epoch", "lives"] },
+      main: { ...main, durable: ["epoch", "entries", "starts"], replicates: ["epoch", "starts"] },
       coordinator,
     },
     handlers: { write: { component: "main" }, open: { component: "main", replicated: {} } },
-    timers: { begin: { component: "main", replicated: {} }, comeBack: { component: "main", replicated: {} } },
+    timers: { begin: { component: "main", replicated: {} }, recover: { component: "main", replicated: {} } },
   };
   const both = { components: { Archive: { main: Archive } }, routing: { roles: { Archive: routes } } };
-  const live = async (partitions: number): Promise<void> => {
+  const runOnce = async (partitions: number): Promise<void> => {
     await runInMemory(archive, { rewritten: both, partitions, data, seconds: 0, warmUpSeconds: 0.05, inflight: 0 });
   };
-  await live(2);
-  await live(2);
+  await runOnce(2);
+  await runOnce(2);
   await repartition({ deployment: deploy(archive, { rewritten: both, partitions: 3 }), data });
-  await live(3);
+  await runOnce(3);
   for (const partition of [0, 1, 2]) {
     const address = { role: "Archive", id: "archive", component: "main", partition };
-    const lives = readPartitionState(instanceDirectory(data, address))?.fields.get("lives");
-    expect(lives).toEqual(["start", "recover", "recover"]);
+    const starts = readPartitionState(instanceDirectory(data, address))?.fields.get("starts");
+    expect(starts).toEqual(["start", "recover", "recover"]);
   }
   rmSync(data, { recursive: true });
 });
@@ -97,13 +97,13 @@ it("retains every entry across repartitioning", async () => {
       >;
     });
   await run(2);
-  const before = new Map(entries(2).flatMap((part) => [...part]));
+  const before = new Map(entries(2).flatMap((stored) => [...stored]));
   expect(before.size).toBeGreaterThan(0);
   await repartition({ deployment: deploy(register, { rewritten, partitions: 3 }), data });
   const after = entries(3);
-  expect(new Map(after.flatMap((part) => [...part]))).toEqual(before);
-  for (const [partition, part] of after.entries()) {
-    for (const key of part.keys()) expect(partitionOf(key, 3)).toBe(partition);
+  expect(new Map(after.flatMap((stored) => [...stored]))).toEqual(before);
+  for (const [partition, stored] of after.entries()) {
+    for (const key of stored.keys()) expect(partitionOf(key, 3)).toBe(partition);
   }
   await run(3);
   rmSync(data, { recursive: true });

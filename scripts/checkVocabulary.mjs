@@ -42,8 +42,17 @@ const EXEMPT = [
 
 /** Text in which a retired word has another sense, with the files where that sense occurs. */
 const ALLOWED = [
-  { files: /^(tools\/viz|test\/tools\/viz|docs\/\.vitepress)\/|\.(css|svg)$/, text: /dark/gi }, // The colour scheme.
-  { files: /./, text: /color-scheme: ?(light )?dark|\btravel\.ts\b/g },
+  // The colour scheme.
+  {
+    files: /^(test\/)?tools\/(viz|verify\/counterexample\/render)\/|^docs\/\.vitepress\/|\.(css|svg)$/,
+    text: /dark/gi,
+  },
+  { files: /./, text: /color-scheme: ?(light )?dark/g },
+  // Some fixtures model the door of a building.
+  { files: /^test\/(fixtures\/|verdicts\/caught\.json)|^docs\/internals\/fixture-results\.md$/, text: /doors?/gi },
+  // References to an exempt file.
+  { files: /./, text: /\btravel\.ts\b/g },
+  // The table of retired words.
   { files: /^docs\/concepts\/glossary\.md$/, text: /^\|.*/gm },
 ];
 

@@ -1,4 +1,4 @@
-/** docs/internals/dependencies.md names exactly what package.json names, with a reason each. */
+/** Checks that docs/internals/dependencies.md justifies every dependency in package.json. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -7,28 +7,29 @@ const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   readonly dependencies: { readonly [name: string]: string };
   readonly devDependencies: { readonly [name: string]: string };
 };
-const [, needed = "", working = ""] = readFileSync(join(root, "docs", "internals", "dependencies.md"), "utf8").split(
-  /^## /m,
-);
+const [, production = "", development = ""] = readFileSync(
+  join(root, "docs", "internals", "dependencies.md"),
+  "utf8",
+).split(/^## /m);
 
-/** The rows of the table in a section: the package in the first column, its reason in the last. */
+/** Parses a section's table, which has the package in its first column and the reason in its last. */
 function rows(section: string): readonly { readonly name: string; readonly why: string }[] {
   return [...section.matchAll(/^\| `([^`]+)` .*\| +(.*?) +\|$/gm)].map(([, name = "", why = ""]) => ({ name, why }));
 }
 
 test.each([
-  ["dependencies", needed, packageJson.dependencies],
-  ["devDependencies", working, packageJson.devDependencies],
-])("%s are all listed, and nothing else is", (_, section, declared) => {
+  ["dependencies", production, packageJson.dependencies],
+  ["devDependencies", development, packageJson.devDependencies],
+])("lists exactly the %s of package.json", (_, section, declared) => {
   expect(rows(section).map(({ name }) => name)).toEqual(Object.keys(declared).sort());
 });
 
-test("every dependency has a reason", () => {
-  const unexplained = [...rows(needed), ...rows(working)].filter(({ why }) => why.length < 15);
+test("gives a reason for every dependency", () => {
+  const unexplained = [...rows(production), ...rows(development)].filter(({ why }) => why.length < 15);
   expect(unexplained).toEqual([]);
 });
 
-test("versions are exact", () => {
+test("pins every version", () => {
   const versions = Object.values({ ...packageJson.dependencies, ...packageJson.devDependencies });
   expect(versions.filter((version) => !/^(npm:[a-z]+@)?\d+\.\d+\.\d+$/.test(version))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Ends `npm run generate -- vscode`: the server that the extension brings has to find the problem of the demo. */
+/** Smoke test of the packaged VS Code extension: its language server must report the error in the demo. */
 import { cpSync } from "node:fs";
 import { resolve } from "node:path";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
@@ -13,9 +13,7 @@ try {
   await editor.until(() => editor.codes("demo/protocol.ts").length + editor.log.length > 0);
   const codes = editor.codes("demo/protocol.ts");
   if (!codes.includes("RVN301")) {
-    throw new Error(
-      `The extension's server does not refuse the demo's partitions: ${[...codes, ...editor.log].join("\n")}`,
-    );
+    throw new Error(`The extension's server did not report RVN301: ${[...codes, ...editor.log].join("\n")}`);
   }
   process.stdout.write(`The extension's server finds ${codes.join(", ")} in the demo.\n`);
 } finally {

@@ -1,8 +1,8 @@
-/** Projects as people have them. Each combines several traits, because each costs four processes. */
+/** Typical project configurations. Each combines several features, because testing a project takes four processes. */
 import { NORMAL, storeProtocol } from "../support/storeProtocol.ts";
 import type { Files } from "../support/writeFiles.ts";
 
-/** The options that `tsc --init` of TypeScript 5.9 writes, without those about output. */
+/** The options that `tsc --init` writes in TypeScript 5.9, except the output options. */
 const TSC_INIT = {
   ...{ module: "nodenext", target: "esnext", types: [], strict: true, skipLibCheck: true, noEmit: true },
   ...{ noUncheckedIndexedAccess: true, exactOptionalPropertyTypes: true, verbatimModuleSyntax: true },

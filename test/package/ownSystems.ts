@@ -1,4 +1,4 @@
-/** An application that imports a role, and makes systems of its own with it. */
+/** An application that imports a role and builds its own systems from it. */
 import { Role } from "riven";
 import { instances, runInMemory, system as systemOf, type NodeClass } from "riven/runtime";
 import { Server } from "./echo/protocol.ts";
@@ -13,7 +13,7 @@ class Stranger {
   readonly isStrange = true;
 }
 
-/** How a system of these classes has run, or why it has not. */
+/** Runs a system of these classes. Returns the version that ran, or the error message. */
 async function run(...classes: readonly NodeClass[]): Promise<string> {
   try {
     const own = systemOf({ name: "own", roles: classes.map((role) => instances(role, 1)), clients: echo.clients });

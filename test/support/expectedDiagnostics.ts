@@ -1,30 +1,33 @@
-/** What the static judge found, held against what was expected of it. Knows no TypeScript. */
+/**
+ * Compares diagnostics with a fixture's expectations. The mutation tests use this module, so it must not load
+ * TypeScript.
+ */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { textAt } from "./textAt.ts";
 
 export interface ExpectedDiagnostic {
   readonly code: string;
-  /** How the text at the diagnostic's place begins, with its white space as single blanks. */
+  /** A prefix of the text at the diagnostic's span, with whitespace collapsed to single spaces. */
   readonly at: string;
 }
 
-/** `RVN301 at "this.seq++"` */
+/** Formats a diagnostic as in a fixture's header: `RVN301 at "this.seq++"`. */
 export function describeDiagnostic(protocol: Protocol, { code, span }: Diagnostic): string {
   return `${code} at "${textAt(protocol, span).replace(/\s+/g, " ")}"`;
 }
 
-/** The errors that were not expected, and the expected ones that are missing. */
+/** Lists the unexpected errors and the missing ones. */
 export function findMismatches(
   { protocol, errors }: { readonly protocol: Protocol; readonly errors: readonly Diagnostic[] },
   expected: readonly ExpectedDiagnostic[],
 ): readonly string[] {
   const found = errors.map((diagnostic) => describeDiagnostic(protocol, diagnostic));
-  const isMeant = (text: string, { code, at }: ExpectedDiagnostic): boolean => text.startsWith(`${code} at "${at}`);
+  const matches = (text: string, { code, at }: ExpectedDiagnostic): boolean => text.startsWith(`${code} at "${at}`);
   return [
-    ...found.filter((text) => !expected.some((one) => isMeant(text, one))).map((text) => `not expected: ${text}`),
+    ...found.filter((text) => !expected.some((one) => matches(text, one))).map((text) => `not expected: ${text}`),
     ...expected
-      .filter((one) => !found.some((text) => isMeant(text, one)))
+      .filter((one) => !found.some((text) => matches(text, one)))
       .map(({ code, at }) => `missing: ${code} at "${at}"`),
   ];
 }

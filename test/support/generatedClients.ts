@@ -12,11 +12,11 @@ type Sources = Pick<Fixture, "name" | "files">;
 /** Loads the generated workloads of a compiled fixture, and its rewritten system. */
 export async function loadGenerated(
   fixture: Sources,
-  judged: CheckedFixture,
+  checked: CheckedFixture,
 ): Promise<{ readonly workloads: readonly Workload[]; readonly rewritten: RewrittenSystem }> {
-  const { protocol, schema } = judged;
-  if (schema === undefined) throw new Error(judged.errors.map(({ message }) => message).join("\n"));
-  const folder = writeToScratchFolder(fixture, judged);
+  const { protocol, schema } = checked;
+  if (schema === undefined) throw new Error(checked.errors.map(({ message }) => message).join("\n"));
+  const folder = writeToScratchFolder(fixture, checked);
   const files = [...new Set(protocol.roles.map(({ file }) => file))];
   const modules = await Promise.all(files.map((file) => import(join(folder, file)) as Promise<object>));
   const output = (await import(join(folder, "rewritten/index.ts"))) as { readonly default: RewrittenSystem };
@@ -28,9 +28,9 @@ export async function loadGenerated(
 
 export async function verifyGenerated(
   fixture: Sources,
-  judged: CheckedFixture,
+  checked: CheckedFixture,
   budget: number,
 ): Promise<Omit<VerificationReport, "inputs">> {
-  const { workloads, rewritten } = await loadGenerated(fixture, judged);
+  const { workloads, rewritten } = await loadGenerated(fixture, checked);
   return verifyWithinBudget(workloads, rewritten, { budget, shrink: 0 });
 }

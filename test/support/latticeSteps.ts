@@ -1,4 +1,4 @@
-/** A class with one of each lattice, and random activations on it. */
+/** A class with one field of each lattice type, and generators of random activations on it. */
 import fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../decorators/index.ts";
 
@@ -25,7 +25,7 @@ const step: fc.Arbitrary<Step> = fc.tuple(fc.constantFrom(...operations), key, k
 export const latticeSteps = fc.array(step, { maxLength: 12 });
 export const latticeActivations = fc.array(fc.record({ steps: latticeSteps, fails: fc.boolean() }), { maxLength: 8 });
 
-/** Everything but `fired` only grows, in any order. */
+/** Applies a step. Every field except `fired` is monotone, and steps commute. */
 export function applyStep(ledger: Ledger, [operation, key, other, amount]: Step): void {
   switch (operation) {
     case "seen":
@@ -60,7 +60,7 @@ export function applyStep(ledger: Ledger, [operation, key, other, amount]: Step)
   }
 }
 
-/** What the lattices of a ledger (or of a view of one) hold, as comparable data; the order of arrival is not part of it. */
+/** Returns the lattice values of a ledger or of its view, as plain data that is independent of arrival order. */
 export function contentsOf(ledger: Ledger): unknown {
   const sorted = (members: Iterable<string>): readonly string[] => [...members].sort();
   const keys = ["a", "b", "c"];

@@ -1,16 +1,16 @@
-/** Small builders for model values, for tests that need no source text. Every expression gets a place of its own. */
+/** Builds model values for tests that need no source text. */
 import type { Access, Effect, HandlerBody, Region, WriteOperation } from "../../plugin/model/effect.ts";
 import type { Column, Field, Handler, HandlerTrigger, Protocol, Role, Shape } from "../../plugin/model/protocol.ts";
 import type { Span } from "../../plugin/model/span.ts";
 import type { Aspect, Cell, Term } from "../../plugin/model/term.ts";
 
-let places = 0;
+let spans = 0;
 
-/** A place that no other value has. */
+/** Returns a span that overlaps no earlier one. */
 export function freshSpan(): Span {
-  places += 1;
-  const start = places * 10;
-  return { file: "protocol.ts", start, end: start + 9, line: places, column: 1, endLine: places, endColumn: 10 };
+  spans += 1;
+  const start = spans * 10;
+  return { file: "protocol.ts", start, end: start + 9, line: spans, column: 1, endLine: spans, endColumn: 10 };
 }
 
 export function column(...path: readonly string[]): Term {
@@ -39,7 +39,7 @@ export function write(field: string, ...keys: readonly Term[]): Write {
 export interface HandlerSketch {
   readonly reads?: readonly Access[];
   readonly writes?: readonly Write[];
-  /** Columns of the message, all of them required strings unless given whole. */
+  /** The message's columns. A bare name stands for a required string column. */
   readonly columns?: readonly (string | Column)[];
   readonly trigger?: HandlerTrigger;
   readonly opaque?: string;
@@ -105,7 +105,7 @@ export function region(kind: Region["kind"], effects: readonly number[], more: P
   };
 }
 
-/** A field of nested maps from strings to strings, as deep as `depth` keys. */
+/** Builds a field of `depth` nested maps with string keys and number values. */
 export function mapField(name: string, depth: number): Field {
   let shape: Shape = { kind: "scalar" };
   let type = "number";

@@ -1,4 +1,4 @@
-/** Protocols in real TypeScript, read by the frontend, for tests of what comes after it. */
+/** Reads protocols from source text and applies plans, for tests of the passes after the frontend. */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../../plugin/model/component.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../plugin/model/protocol.ts";
@@ -42,7 +42,7 @@ export function componentOf({ rewrite }: { readonly rewrite: Rewrite }, role: st
   return found;
 }
 
-/** A diagnostic as a reader sees it, with the texts of its places. */
+/** Formats a diagnostic with the source text of its spans. */
 export function printDiagnostic(protocol: Protocol, diagnostic: Diagnostic): string {
   const related = diagnostic.related.map(
     ({ message, span }) => `  also: ${message}  [${textAt(protocol, span).split("\n")[0] ?? ""}]`,

@@ -1,4 +1,7 @@
-/** What the frontend makes of protocols in the text of a test. The only thing in those tests that needs TypeScript. */
+/**
+ * Runs the frontend on source text. The mutation tests replace this module with recorded results, to avoid loading
+ * TypeScript.
+ */
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { readPlans } from "../../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../../plugin/frontend/read/readProtocol.ts";
@@ -13,7 +16,7 @@ export interface SourceModel {
   readonly plans: readonly RequestedPlan[];
 }
 
-/** Reads the classes of a protocol; the imports from "riven" are added. `plan` is the array of a plan file. */
+/** Reads a protocol's classes, adding the imports from "riven". `plan` lists the elements of the plan file's array. */
 export function readSource(source: string, plan?: string): SourceModel {
   const imported = [...source.matchAll(/export (?:abstract )?class (\w+)/g)].map(([, name]) => name).join(", ");
   const open = openInMemory({

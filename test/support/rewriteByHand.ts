@@ -1,4 +1,4 @@
-/** A rewrite as a planner would make it, for tests of emission: pieces of handlers are named by their text. */
+/** Builds a rewrite without the planner, for tests of emission. Slices are identified by their source text. */
 import { joinRegions } from "../../plugin/analysis/slicing/sliceStatements.ts";
 import type { Component, Forward, Partitioning, Proof, Rewrite } from "../../plugin/model/component.ts";
 import type { Region } from "../../plugin/model/effect.ts";
@@ -8,9 +8,9 @@ export interface ForwardByHand {
   readonly name: string;
   readonly handler: string;
   readonly from?: string;
-  /** How the text of the statement begins. */
+  /** A prefix of the slice's first statement. */
   readonly region: string;
-  /** How the text of the last statement begins, when there are several. */
+  /** A prefix of the slice's last statement, if it has several. */
   readonly last?: string;
   /** Expressions that are evaluated before the move, by their text. */
   readonly hoisted?: { readonly [text: string]: { readonly name: string; readonly type: string } };
@@ -29,7 +29,7 @@ export interface ComponentByHand {
   readonly parks?: Component["parks"];
 }
 
-/** @param plans Components by role. The other roles stay as they are. */
+/** @param plans The components of each rewritten role. Other roles are unchanged. */
 export function rewriteByHand(
   protocol: Protocol,
   plans: { readonly [role: string]: readonly ComponentByHand[] },
@@ -95,7 +95,7 @@ function readForward(protocol: Protocol, role: Role, plan: ForwardByHand): Forwa
   };
 }
 
-/** The statements from one to another in its block; without another, the one alone. */
+/** Joins the statements from `first` to the one in the same block that begins with `last`. */
 function findRun(region: Region, text: string, first: Region, last: string | undefined): Region | undefined {
   if (last === undefined) return first;
   const at = region.children.indexOf(first);

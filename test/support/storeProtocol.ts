@@ -1,10 +1,10 @@
-/** A small protocol with a plan and a system, for tests of the project around it. */
+/** A small protocol with a plan and a system, for tests of project configurations. */
 import type { Files } from "./writeFiles.ts";
 
 interface Variant {
-  /** Of the three files. */
+  /** The extension of the three files. */
   readonly extension?: string;
-  /** Of their imports of each other. */
+  /** The extension with which the files import each other. */
   readonly ending?: string;
   /** Code that defines or imports `normal`, the key function. */
   readonly keys?: string;

@@ -1,7 +1,8 @@
 /** Projects on disk, outside the repository, in which `riven` resolves to the repository's sources. */
-import { mkdirSync, mkdtempSync, realpathSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { writeFiles } from "./writeFiles.ts";
 
 /** Writes the files into a new folder, and returns its path. `options` override those of the repository. The caller removes it. */
 export function writeTemporaryProject(files: { readonly [path: string]: string }, options: object = {}): string {
@@ -11,10 +12,6 @@ export function writeTemporaryProject(files: { readonly [path: string]: string }
     compilerOptions: { types: [], ...options },
     include: ["."],
   };
-  const all = { "tsconfig.json": JSON.stringify(config), "package.json": '{ "type": "module" }', ...files };
-  for (const [path, text] of Object.entries(all)) {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text);
-  }
+  writeFiles(root, { "tsconfig.json": config, "package.json": { type: "module" }, ...files });
   return root;
 }

@@ -1,7 +1,6 @@
 /**
- * Runs roles in one queue, first in first out, for tests of emission: enough of a runtime to see that generated classes
- * and their routing table do what the author's classes do. Every routing key has an instance of its own, so that state
- * that is not where its key leads is missed at once.
+ * A minimal runtime with one FIFO queue, for testing that generated classes and their routing table behave like the
+ * author's classes. Every routing key gets its own instance, so misrouted state shows immediately.
  */
 import { withBinding, type NodeBinding, type RoleClass } from "../../decorators/binding.ts";
 import type { RoutingTable } from "../../runtime/routing/routingTable.ts";
@@ -28,7 +27,7 @@ export interface TinySystem {
   readonly configuration?: { readonly [role: string]: readonly unknown[] };
 }
 
-/** The table and the classes of a system as written. */
+/** Returns the components and the routing table of a system that is not rewritten. */
 export function asWritten(roles: readonly NodeClass[]): Pick<TinySystem, "components" | "routing"> {
   return {
     components: Object.fromEntries(roles.map((role) => [role.name, { main: role }])),
@@ -36,11 +35,11 @@ export function asWritten(roles: readonly NodeClass[]): Pick<TinySystem, "compon
   };
 }
 
-/** What external nodes were sent while these messages, and all that follows from them, were handled. */
+/** Delivers each input and all messages that it causes. Returns the messages that external nodes received. */
 export function run(system: TinySystem, inputs: readonly Delivery[]): readonly string[] {
   const seen: string[] = [];
   const queue: Delivery[] = [];
-  /** Who sent the message that is being handled: what a forward carries along. */
+  /** The sender of the current message, which a forward preserves. */
   let origin: Address = { role: "", id: "" };
   const instances = new Map<string, object>();
   for (const input of inputs) {
@@ -58,7 +57,7 @@ export function run(system: TinySystem, inputs: readonly Delivery[]): readonly s
     const route = system.routing.roles[to.role]?.handlers[handler] ?? { component: "main" };
     const component = classes[route.component];
     if (component === undefined) throw new Error(`${to.role} has no component ${route.component}.`);
-    // The table types payloads as never, because each key function has its own; here the message is the right one.
+    // The table types payloads as `never`, because each key function takes a different type.
     const key = route.key === undefined ? "" : JSON.stringify(route.key(payload as never, from));
     const instance = `${to.role} ${to.id} ${route.component} ${key}`;
     origin = from;
@@ -81,8 +80,8 @@ export function run(system: TinySystem, inputs: readonly Delivery[]): readonly s
       journal: () => ({ append: () => undefined }),
       timers: () => new Proxy({}, { get: () => ({ set: () => undefined, clear: () => undefined }) }),
     };
-    const make = component as new (...args: readonly unknown[]) => object;
-    return withBinding(binding, () => new make(...(system.configuration?.[owner.role] ?? [])));
+    const Class = component as new (...args: readonly unknown[]) => object;
+    return withBinding(binding, () => new Class(...(system.configuration?.[owner.role] ?? [])));
   }
 
   function peersOf(role: string, owner: Address): unknown {

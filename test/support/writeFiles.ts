@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Texts by relative path. An object stands for its JSON. */
+/** File contents by relative path. An object is written as JSON. */
 export type Files = { readonly [path: string]: string | object };
 
 export function writeFiles(folder: string, files: Files): void {

@@ -7,11 +7,11 @@ export abstract class Client {
 
 @Role()
 export class Server {
-  private readonly heard = new Map<string, number>();
+  private readonly counts = new Map<string, number>();
 
   @On() say(m: { id: string }, from: Ref<Client>): void {
-    const times = (this.heard.get(m.id) ?? 0) + 1;
-    this.heard.set(m.id, times);
+    const times = (this.counts.get(m.id) ?? 0) + 1;
+    this.counts.set(m.id, times);
     from.echoed({ id: m.id, times });
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Loads the TypeScript of this repository as ES modules. What a file compiles to is kept, by what stands in it, for all
- * processes and for the next run; tsx keeps it too, but brings much along that only projects of other people need.
+ * Loads this repository's TypeScript as ES modules. Compiled files are cached on disk by content hash and shared
+ * between processes.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 const root = new URL("../../../", import.meta.url);
-const kept = new URL("node_modules/.cache/riven-tests/", root);
+const cache = new URL("node_modules/.cache/riven-tests/", root);
 const require = createRequire(import.meta.url);
 
 const { paths } = JSON.parse(readFileSync(new URL("tsconfig.json", root), "utf8")).compilerOptions;
@@ -28,21 +28,21 @@ function locate(specifier, parent) {
 }
 
 export function load(url, context, next) {
-  return url.endsWith(".ts") ? { format: "module", source: compiled(url), shortCircuit: true } : next(url, context);
+  return url.endsWith(".ts") ? { format: "module", source: compile(url), shortCircuit: true } : next(url, context);
 }
 
-function compiled(url) {
+function compile(url) {
   const text = readFileSync(fileURLToPath(url), "utf8");
-  const file = new URL(`${createHash("sha1").update(SETTINGS).update(text).digest("hex")}.js`, kept);
+  const file = new URL(`${createHash("sha1").update(SETTINGS).update(text).digest("hex")}.js`, cache);
   try {
     return readFileSync(file, "utf8");
   } catch {
     const { code } = require("esbuild").transformSync(text, OPTIONS);
-    mkdirSync(kept, { recursive: true });
-    // Processes that start together compile the same files: none may read what another has half written.
-    const draft = new URL(`${file.href}.${process.pid}`);
-    writeFileSync(draft, code);
-    renameSync(draft, file);
+    mkdirSync(cache, { recursive: true });
+    // Concurrent processes compile the same files, so the write must be atomic.
+    const temporary = new URL(`${file.href}.${process.pid}`);
+    writeFileSync(temporary, code);
+    renameSync(temporary, file);
     return code;
   }
 }

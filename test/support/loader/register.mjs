@@ -1,4 +1,4 @@
-/** To `--import`: the process understands TypeScript, like with tsx, at a third of what that costs each process. */
+/** With `--import`, lets a process load TypeScript at a third of the start-up cost of tsx. */
 import { register } from "node:module";
 
 register("./hooks.mjs", import.meta.url);

@@ -1,4 +1,4 @@
-/** The URL to `--import` so that a process of a test understands TypeScript. */
+/** Provides the `--import` argument with which a test's child process can load TypeScript. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 

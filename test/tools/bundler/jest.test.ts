@@ -48,7 +48,7 @@ test("a test gets the rewritten protocol, in modules of both kinds, and failures
   expect(results.map(({ isModule }) => isModule).sort()).toEqual([false, true]);
   for (const result of results) {
     expect(result).toMatchObject({ rewritten: true, own: OWN_SYSTEMS });
-    expect(lineAt(folder, result.failsAt)).toContain("this.heard.get(m.id)");
+    expect(lineAt(folder, result.failsAt)).toContain("this.counts.get(m.id)");
   }
 });
 

@@ -33,6 +33,6 @@ test("an application gets the protocol rewritten, or as written; what is wrong w
     const rewritten = bundle.endsWith("rewritten");
     const own = rewritten ? OWN_SYSTEMS : { same: "as written", changed: "as written", mixed: "as written" };
     expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten, own, validated: true });
-    expect(lineAt(folder, ran.failsAt)).toContain("this.heard.get(m.id)");
+    expect(lineAt(folder, ran.failsAt)).toContain("this.counts.get(m.id)");
   }
 });

@@ -27,11 +27,11 @@ export class ClusterSnapshot implements Snapshot {
     const { name } = roleOf(role);
     const deployed = this.#deployment.roles.get(name);
     if (deployed === undefined) throw new Error(`The system has no role ${name}.`);
-    if (deployed.external) throw new Error(`${name} is external: what its nodes do and see is the history.`);
+    if (deployed.external) throw new Error(`${name} is external, so it has no node state. Read the history instead.`);
     return deployed.nodes.map(({ id }) => {
       const [[only, ...partitions] = [], ...components] = deployed.instances.get(id) ?? [];
       if (only === undefined || partitions.length > 0 || components.length > 0)
-        throw new Error(`${name} is rewritten here, and invariants are about the protocol as written.`);
+        throw new Error(`${name} is rewritten here, but invariants apply to the original protocol.`);
       // The class of the instance is that of the role.
       return this.#viewOf(only) as NodeSnapshot<Role>;
     });

@@ -1,6 +1,5 @@
 /** What becomes of messages when they leave an instance. */
 import {
-  type Acknowledgement,
   type DeployedInstance,
   type Deployment,
   mergePayloads,
@@ -9,14 +8,12 @@ import {
   type SealedColumn,
 } from "../../runtime/index.ts";
 import type { Activations } from "./activations.ts";
-import { acknowledgementOf } from "./arrivals.ts";
-import { misroute, nameAfterPartition } from "./faults/flawedRouting.ts";
 import type { Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { Network, Packet } from "./network.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import { SealedSends } from "./trace/sealedSends.ts";
-import type { Flaws } from "./options.ts";
+import type { Interceptor } from "./interceptor.ts";
 import type { Trace } from "./trace/trace.ts";
 
 export interface DeparturesOptions {
@@ -26,9 +23,7 @@ export interface DeparturesOptions {
   readonly incarnations: Incarnations;
   readonly activations: Activations;
   readonly trace: Trace;
-  readonly flaws: Flaws;
-  /** An instance hears, from a flawed machinery, of what has not been applied. */
-  readonly hear: (instance: DeployedInstance, acknowledgement: Acknowledgement) => void;
+  readonly interceptor: Interceptor;
   readonly onProblem: (problem: string) => void;
 }
 
@@ -48,17 +43,17 @@ export class Departures {
     now: number,
   ): readonly LogicalMessage[] {
     const messages: LogicalMessage[] = [];
+    const dispatch = (outgoing: Outgoing): void => {
+      if (outgoing.internal) return this.#forward(outgoing, origin, sender);
+      const message =
+        outgoing.fragment === undefined
+          ? this.#sendWhole(outgoing, origin, sender, now)
+          : this.#sendFragment(outgoing, origin, sender, now);
+      if (message !== undefined) messages.push(message);
+    };
     for (const outgoing of sent) {
       this.#options.trace.sent(outgoing);
-      if (outgoing.internal) {
-        this.#forward(outgoing, origin, sender);
-        continue;
-      }
-      const isWhole = outgoing.fragment === undefined || this.#options.flaws.mergesNothing === true;
-      const message = isWhole
-        ? this.#sendWhole(outgoing, origin, sender, now)
-        : this.#sendFragment(outgoing, origin, sender, now);
-      if (message !== undefined) messages.push(message);
+      this.#options.interceptor.send(outgoing, origin, dispatch);
     }
     return messages;
   }
@@ -75,12 +70,7 @@ export class Departures {
     now: number,
   ): LogicalMessage {
     const message = this.#createMessage(outgoing, outgoing.payload, origin, sender, now);
-    const { flaws, deployment } = this.#options;
-    let flawed = outgoing;
-    if (flaws.misroutes?.(origin) === true) flawed = misroute(deployment, flawed);
-    if (flaws.mergesNothing === true) flawed = { ...flawed, fragment: undefined };
-    if (flaws.physicalNames === true) flawed = nameAfterPartition(flawed, origin);
-    this.#transmit(flawed, origin, { kind: "message", outgoing: flawed, message });
+    this.#transmit(outgoing, origin, { kind: "message", outgoing, message });
     return message;
   }
 
@@ -137,12 +127,11 @@ export class Departures {
   }
 
   #transmit(outgoing: Outgoing, origin: DeployedInstance, content: Packet["content"]): void {
-    const { forwards, network, incarnations, flaws, hear } = this.#options;
-    const { destination, stamp } = outgoing;
-    const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), carries: content };
+    const { forwards, network, incarnations } = this.#options;
+    const { destination } = outgoing;
+    const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), content };
     forwards.noteSent(packet);
     network.send(packet);
-    if (stamp !== undefined && flaws.holdsNothing === true) hear(origin, acknowledgementOf(stamp, destination));
   }
 }
 

@@ -15,7 +15,6 @@ export class Forwards {
   readonly #scheduler: Scheduler;
   readonly #incarnations: Incarnations;
   readonly #duplication: number;
-  readonly #neverResends: boolean;
   /** By what was sent, for what has arrived and comes out of a host again later. */
   readonly #contents = new Map<Incoming, PacketContent>();
   /** Forwards on stateful channels that have not been applied. */
@@ -24,9 +23,7 @@ export class Forwards {
   #lost: Packet[] = [];
   readonly #counts = { once: 0, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0 };
 
-  /** @param neverResends whether a flawed machinery sends nothing again */
-  constructor(deployment: Deployment, scheduler: Scheduler, incarnations: Incarnations, neverResends: boolean) {
-    this.#neverResends = neverResends;
+  constructor(deployment: Deployment, scheduler: Scheduler, incarnations: Incarnations) {
     this.#scheduler = scheduler;
     this.#incarnations = incarnations;
     this.#duplication = hasChannels(deployment) ? pick(DUPLICATION_RATES, scheduler) : 0;
@@ -49,26 +46,23 @@ export class Forwards {
 
   /** What a host was given, and has given out to be handled: as what it travelled, or the first of its fragments did. */
   contentOf(incoming: Incoming): PacketContent {
-    const contentOf = this.#contents.get(incoming.fragmentsOf?.[0] ?? incoming);
-    if (contentOf === undefined) throw new Error(`Nobody has sent the ${incoming.handler} that a host gives out.`);
-    return contentOf;
+    const content = this.#contents.get(incoming.fragmentsOf?.[0] ?? incoming);
+    if (content === undefined) throw new Error(`A host accepted a ${incoming.handler} message that was never sent.`);
+    return content;
   }
 
-  /** A flawed machinery handles something in place of what a host gives out. */
-  noteReplaced(incoming: Incoming, by: Incoming): void {
-    this.#contents.set(by, this.contentOf(incoming));
+  /** Returns a modified copy of a sent message, which counts as the same send. */
+  derive<Message extends Incoming>(message: Message, changes: Partial<Message>): Message {
+    const copy = { ...message, ...changes };
+    this.#contents.set(copy, this.contentOf(message));
+    return copy;
   }
 
   /** A host has handled something. */
   noteHandled(incoming: Incoming): void {
-    const contentOf = this.#contents.get(incoming);
-    if (contentOf?.kind !== "forward" || contentOf.outgoing.stamp === undefined) return;
-    if (!this.#outstanding.delete(contentOf.outgoing)) this.#counts.repeated++;
-  }
-
-  /** Whether a forward on a stateful channel has not been handled yet. */
-  isOutstanding(outgoing: Outgoing): boolean {
-    return this.#outstanding.has(outgoing);
+    const content = this.#contents.get(incoming);
+    if (content?.kind !== "forward" || content.outgoing.stamp === undefined) return;
+    if (!this.#outstanding.delete(content.outgoing)) this.#counts.repeated++;
   }
 
   /** A host was given a forward, and it waits there for an earlier one. */
@@ -87,7 +81,7 @@ export class Forwards {
     const { content } = packet;
     if (!isReliable(content)) {
       if (content.kind === "forward") content.activation.lostForwards++;
-    } else if (this.#isOfCurrentIncarnation(packet) && !this.#neverResends) this.#lost.push(packet);
+    } else if (this.#isOfCurrentIncarnation(packet)) this.#lost.push(packet);
   }
 
   /** What can be sent again now: both ends have to be there. */

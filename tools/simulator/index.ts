@@ -1,6 +1,14 @@
 /** The deterministic simulator: `riven/simulator`. */
-export { simulate } from "./simulate.ts";
-export { type FaultOptions, type Flaws, type SimulationOptions, type Watch } from "./options.ts";
+export { simulate } from "./simulation.ts";
+export type { FaultOptions, SimulationOptions, Watch } from "./options.ts";
+export type {
+  BootingProcess,
+  Interceptor,
+  InterceptorContext,
+  InterceptorFactory,
+  SimulatedProcess,
+} from "./interceptor.ts";
+export { PASS_THROUGH } from "./interceptor.ts";
 export type { Alternative, Scheduler, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
 export { bytesScheduler, drawBytes } from "./schedulers/bytesScheduler.ts";
 export { exhaust, type ExhaustResult, type ExhaustOptions } from "./schedulers/exhaust.ts";

@@ -71,7 +71,7 @@ export class Moves {
     const moves = this.#enabled();
     if (moves.length === 0) return undefined;
     const chosen = moves[scheduler.choose(moves.length, "schedule", moves)];
-    if (chosen === undefined) throw new Error("What was chosen is not there.");
+    if (chosen === undefined) throw new Error("The scheduler's choice is out of range.");
     ids.retire(chosen.id);
     return chosen;
   }
@@ -128,7 +128,15 @@ export class Moves {
       for (const timer of pending) {
         if (!oneShots.mayFire(instance, timer, atQuiescence)) continue;
         const { handler } = timer;
-        moves.push({ id: ids.of(timer), kind: "oneShot", place: instance.number, handler, instance, timer, atQuiescence });
+        moves.push({
+          id: ids.of(timer),
+          kind: "oneShot",
+          place: instance.number,
+          handler,
+          instance,
+          timer,
+          atQuiescence,
+        });
       }
     }
   }

@@ -19,8 +19,6 @@ export interface Packet {
   /** The incarnation of the node that sent it. */
   readonly incarnation: number;
   readonly content: PacketContent;
-  /** Only of a flawed machinery: it has arrived before, and nobody shall notice. */
-  readonly isCopy?: boolean;
 }
 
 export type PacketContent =
@@ -61,7 +59,10 @@ export interface Arrival extends Alternative {
 /** The step before which a message that is sent now does not arrive. */
 type Delay = (link: Link, now: number) => number;
 
+type TransmitHook = (arrival: Arrival, next: (arrival: Arrival) => void) => void;
+
 export class Network {
+  readonly #intercept: TransmitHook;
   readonly #ids: EventIds;
   readonly #fifo: (packet: Packet) => boolean;
   #clogs: readonly Clog[] = [];
@@ -71,10 +72,10 @@ export class Network {
   #delay: Delay | undefined;
   #now = 0;
 
-  /** @param overtakes whether a flawed network keeps no order */
-  constructor(deployment: Deployment, ids: EventIds, overtakes = false) {
+  constructor(deployment: Deployment, ids: EventIds, intercept: TransmitHook) {
     this.#ids = ids;
-    this.#fifo = overtakes ? () => false : fifoHandlers(deployment);
+    this.#fifo = fifoHandlers(deployment);
+    this.#intercept = intercept;
   }
 
   /** Changes which messages are held up. */
@@ -110,9 +111,7 @@ export class Network {
 
   send(packet: Packet): void {
     const { origin, destination, content } = packet;
-    const fifo = this.#fifo(packet);
-    this.#hasFifoTraffic ||= fifo;
-    this.#inFlight.push({
+    const arrival: Arrival = {
       id: this.#ids.next(),
       kind: "arrival",
       place: destination.number,
@@ -120,8 +119,12 @@ export class Network {
       isForward: content.kind !== "message" && origin.node === destination.node,
       handler: content.kind === "acknowledgement" ? undefined : content.outgoing.handler,
       packet,
-      fifo,
+      fifo: this.#fifo(packet),
       due: this.#delay?.(packet, this.#now) ?? 0,
+    };
+    this.#intercept(arrival, (queued) => {
+      this.#hasFifoTraffic ||= queued.fifo;
+      this.#inFlight.push(queued);
     });
   }
 

@@ -57,7 +57,7 @@ export class Rounds {
   /** The activation that a round belongs to, which a coordinator repeats after its node came back. */
   repeated(coordinator: DeployedInstance, round: number): Activation {
     const activation = this.#coordinators.get(coordinator)?.activations.get(round);
-    if (activation === undefined) throw new Error(`Nobody has decided round ${String(round)}.`);
+    if (activation === undefined) throw new Error(`Round ${String(round)} was never decided.`);
     this.#counts.repeated++;
     return activation;
   }

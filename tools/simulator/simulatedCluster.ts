@@ -15,7 +15,7 @@ import {
 } from "../../runtime/index.ts";
 import { changesOf, type Access } from "./trace/access.ts";
 import { Recorder } from "./trace/recorder.ts";
-import type { Flaws } from "./options.ts";
+import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
 import { HostCallError } from "./host/hostCalls.ts";
 import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
@@ -40,7 +40,16 @@ export interface Release<Owner> {
 /** An activation that the watchdog ended may have made millions of accesses; the first ones place it in the run. */
 const RUNAWAY_ACCESSES = 1000;
 
-type StageFlaws = Pick<Flaws, "hasty" | "hastyWhenSlow" | "keepsTimers">;
+export interface SimulatedClusterOptions {
+  /**
+   * Holds a step's messages until its log records are stable. A replay turns this off, because it compares the messages
+   * of each step immediately and checks durability separately.
+   *
+   * @defaultValue true
+   */
+  readonly waitsForSync?: boolean;
+  readonly interceptor?: Interceptor;
+}
 
 interface Slot<Owner> {
   readonly storage: SimulatedStorage<Owner | undefined>;
@@ -70,18 +79,15 @@ export class SimulatedCluster<Owner> {
   #deadLetters: DeadLetter[] = [];
   #failure: { readonly error: unknown } | undefined;
 
-  readonly #flaws: StageFlaws;
+  readonly #interceptor: Interceptor;
+  readonly #waitsForSync: boolean;
   /** By processes that are no more. */
   readonly #countedBefore = { held: 0, parked: 0 };
 
-  /**
-   * Constructs the chosen instances of a deployment.
-   *
-   * @param flaws what the processes do wrong
-   */
-  constructor(deployment: Deployment, instances: readonly DeployedInstance[], flaws: StageFlaws = {}) {
+  constructor(deployment: Deployment, instances: readonly DeployedInstance[], options: SimulatedClusterOptions = {}) {
     this.#deployment = deployment;
-    this.#flaws = flaws;
+    this.#interceptor = options.interceptor ?? PASS_THROUGH;
+    this.#waitsForSync = options.waitsForSync ?? true;
     this.#slots = new Map(instances.map((instance) => [instance, this.#createSlot(instance)]));
     this.#recorder.take();
   }
@@ -94,17 +100,18 @@ export class SimulatedCluster<Owner> {
     this.#failure = undefined;
     storage.owner = owner;
     const before = storage.length;
-    const others = storage.isAwaited;
     const sentBefore = current.host.counters.sent;
     if (command.kind === "expire") this.#expire(instance, current.clock, command.timer);
     const firing = this.#recorder.take();
-    this.#command = command;
-    const returned = execute(current.host, command);
-    this.#command = undefined;
-    current.owners.set(current.host.counters.activations, owner);
+    const returned = this.#interceptor.execute({ instance, storage }, () => {
+      this.#command = command;
+      const result = execute(current.host, command);
+      this.#command = undefined;
+      current.owners.set(current.host.counters.activations, owner);
+      return result;
+    });
     this.#running = undefined;
-    const { hasty, hastyWhenSlow } = this.#flaws;
-    if (hasty === true || (hastyWhenSlow === true && storage.isBusy && !others)) storage.notifyWaiters(storage.length);
+    if (!this.#waitsForSync) storage.notifyWaiters(storage.length);
     const accesses = this.#recorder.take();
     const failure = this.#failure as { readonly error: unknown } | undefined;
     if (isRunaway(failure?.error)) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
@@ -234,9 +241,7 @@ export class SimulatedCluster<Owner> {
     this.#countedBefore.parked += slot.current.host.counters.parked;
     slot.storage.owner = undefined;
     for (const field of slot.durable.keys()) slot.durable.set(field, 0);
-    const { pending } = slot.current.clock;
     slot.current = this.#boot(instance, slot.storage, incarnation);
-    if (this.#flaws.keepsTimers === true) for (const { handler, key } of pending) slot.current.clock.set(handler, key);
     // A process is up when the first thing that it writes down is stable.
     slot.storage.endSync(slot.storage.length);
     this.#recorder.take();
@@ -252,7 +257,7 @@ export class SimulatedCluster<Owner> {
 
   #slotOf(instance: DeployedInstance): Slot<Owner> {
     const slot = this.#slots.get(instance);
-    if (slot === undefined) throw new Error(`Instance ${String(instance.number)} is not on this stage.`);
+    if (slot === undefined) throw new Error(`Instance ${String(instance.number)} is not in this cluster.`);
     return slot;
   }
 
@@ -279,24 +284,28 @@ export class SimulatedCluster<Owner> {
   ): RunningProcess<Owner> {
     const owners = new Map<number, Owner>();
     const clock = new SimulatedClock((timer, change) => this.#recorder.timer(instance, timer, "write", change));
-    const host = new ComponentHost({
-      deployment: this.#deployment,
-      instance,
-      observer: this.#recorder.observerFor(instance),
-      storage: () => storage,
-      clock,
-      incarnation,
-      guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
-      emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
-      onFailure: ({ error }) => (this.#failure = { error }),
-      onDeadLetter: (letter) => this.#deadLetters.push(letter),
-      onRejected: (rejection) => this.rejections.push(rejection),
-    });
+    const host = this.#interceptor.boot(
+      { instance, incarnation, storage, clock },
+      () =>
+        new ComponentHost({
+          deployment: this.#deployment,
+          instance,
+          observer: this.#recorder.observerFor(instance),
+          storage: () => storage,
+          clock,
+          incarnation,
+          guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
+          emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
+          onFailure: ({ error }) => (this.#failure = { error }),
+          onDeadLetter: (letter) => this.#deadLetters.push(letter),
+          onRejected: (rejection) => this.rejections.push(rejection),
+        }),
+    );
     return { host, clock, owners };
   }
 
   #release(owner: Owner | undefined, sent: readonly Outgoing[]): void {
-    if (owner === undefined) throw new Error("Messages leave, and nobody knows whose they are.");
+    if (owner === undefined) throw new Error("Messages were released without an owner.");
     this.#released.push({ owner, sent });
   }
 }
@@ -336,8 +345,15 @@ function handlerOf(command: Command): string {
 }
 
 /** Identifies an activation in a way that is the same when a verification is repeated in another process. */
-function identify({ rewritten }: Deployment, { role }: DeployedInstance, command: Command): [string, Uint8Array | string] {
-  return [`${String(rewritten)} ${role}.${handlerOf(command)}`, command.kind === "deliver" ? command.incoming.payload : ""];
+function identify(
+  { rewritten }: Deployment,
+  { role }: DeployedInstance,
+  command: Command,
+): [string, Uint8Array | string] {
+  return [
+    `${String(rewritten)} ${role}.${handlerOf(command)}`,
+    command.kind === "deliver" ? command.incoming.payload : "",
+  ];
 }
 
 function execute(host: ComponentHost, command: Command): unknown {

@@ -34,7 +34,9 @@ import {
   type SimulatedRun,
   type Step,
 } from "./trace/run.ts";
-import type { Flaws, SimulationOptions, Watch } from "./options.ts";
+import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
+import { withoutHostCalls } from "./host/hostCalls.ts";
+import type { SimulationOptions, Watch } from "./options.ts";
 import { SimulatedClient } from "./simulatedClient.ts";
 import type { PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedCluster, type Command, type Release } from "./simulatedCluster.ts";
@@ -51,13 +53,31 @@ const EXTERNAL_WORK: Work = { activation: undefined, fragment: undefined };
 /** Faults are over after so many steps, for who never chooses to repair anything may keep a run from ending. */
 const FAULTY_STEPS = 5_000;
 
-export class Simulation {
+/**
+ * Runs a system in this process until it is quiescent or has taken `maxSteps` steps.
+ *
+ * The scheduler resolves all nondeterminism: which message arrives next, when a timer fires, when a client issues an
+ * operation, when a sync completes, and which faults occur. Hosts and routing are those of the real runtime, and payloads
+ * pass through the real codec.
+ *
+ * @throws HostCallError if a handler reads the clock, draws a random number or performs I/O.
+ * @throws Error if a class cannot be constructed.
+ * @example
+ * const deployment = deploy(system, { clients: 2 });
+ * const run = simulate({ deployment, operations: 4, scheduler: randomScheduler(1), faults: true });
+ * console.log(run.operations.completed, run.hash);
+ */
+export function simulate(options: SimulationOptions): SimulatedRun {
+  return withoutHostCalls(() => new Simulation(options).run());
+}
+
+class Simulation {
   readonly #deployment: Deployment;
   readonly #scheduler: Scheduler;
   readonly #ids = new EventIds();
   readonly #maxSteps: number;
   readonly #watch: Watch | undefined;
-  readonly #flaws: Flaws;
+  readonly #interceptor: Interceptor;
   readonly #cluster: SimulatedCluster<Work>;
   readonly #network: Network;
   readonly #incarnations: Incarnations;
@@ -76,16 +96,33 @@ export class Simulation {
   readonly #problems: string[] = [];
   #now = 0;
 
-  constructor({ deployment, operations, scheduler, maxSteps, faults, flaws, watch }: SimulationOptions) {
+  constructor({
+    deployment,
+    operations,
+    scheduler,
+    maxSteps,
+    faults,
+    interceptor: createHooks,
+    watch,
+  }: SimulationOptions) {
     this.#deployment = deployment;
     this.#scheduler = scheduler;
     this.#maxSteps = maxSteps ?? 100_000;
     this.#watch = watch;
-    this.#flaws = flaws ?? {};
-    this.#cluster = new SimulatedCluster(deployment, deployment.instances, this.#flaws);
-    this.#network = new Network(deployment, this.#ids, this.#flaws.overtakes);
-    this.#incarnations = new Incarnations(deployment, this.#cluster, this.#flaws);
-    this.#forwards = new Forwards(deployment, scheduler, this.#incarnations, this.#flaws.neverResends === true);
+    const hooks = createHooks?.({
+      deployment,
+      scheduler,
+      incarnationOf: (node) => this.#incarnations.incarnationOf(node),
+      transmit: (packet) => this.#network.send(packet),
+      acknowledge: (instance, acknowledgement) => this.#acknowledge(instance, acknowledgement),
+      derive: (message, changes) => this.#forwards.derive(message, changes),
+    });
+    const interceptor = { ...PASS_THROUGH, ...hooks };
+    this.#interceptor = interceptor;
+    this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor });
+    this.#network = new Network(deployment, this.#ids, (arrival, next) => interceptor.transmit(arrival, next));
+    this.#incarnations = new Incarnations(deployment, this.#cluster);
+    this.#forwards = new Forwards(deployment, scheduler, this.#incarnations);
     const profile = faults === undefined || faults === false ? undefined : new FaultProfile(scheduler, faults);
     const clients = deployment.instances
       .filter(({ role }) => deployment.roles.get(role)?.external === true)
@@ -94,23 +131,26 @@ export class Simulation {
         const window = 1 + scheduler.choose(2, "workload");
         return new SimulatedClient(instance, operations, profile?.hasOpenLoopClients === true ? operations : window);
       });
-    const [cluster, network, incarnations, forwards] = [this.#cluster, this.#network, this.#incarnations, this.#forwards];
+    const [cluster, network, incarnations, forwards] = [
+      this.#cluster,
+      this.#network,
+      this.#incarnations,
+      this.#forwards,
+    ];
     const [trace, ledger, rounds] = [this.#trace, this.#ledger, new Rounds(deployment, cluster)];
     const activations = new Activations(deployment, incarnations);
     [this.#rounds, this.#activations] = [rounds, activations];
-    const shared = { deployment, network, forwards, incarnations, trace, flaws: this.#flaws };
-    this.#arrivals = new Arrivals({ ...shared, scheduler, cluster, rounds });
+    const shared = { deployment, network, forwards, incarnations, trace, interceptor };
+    this.#arrivals = new Arrivals({ ...shared, cluster, rounds });
     this.#departures = new Departures({
       ...shared,
       activations,
-      hear: (instance, acknowledgement) => this.#acknowledge(instance, acknowledgement),
       onProblem: (problem) => this.#problems.push(problem),
     });
     if (profile !== undefined) {
       const onRestart = (node: DeployedNode): void => {
         forwards.noteRestart(node);
         rounds.noteRestart(node);
-        for (const instance of incarnations.instancesOf(node)) this.#arrivals.forget(instance);
       };
       this.#injector = new FaultInjector({
         faults: profile,
@@ -119,7 +159,7 @@ export class Simulation {
         network,
         incarnations,
         ledger,
-        flaws: this.#flaws,
+        interceptor,
         onRestart,
       });
     }
@@ -198,7 +238,7 @@ export class Simulation {
   /** Messages that wait to the end, for an entry or for a stopped partition, as activations that have not begun. */
   #parked(): readonly Activation[] {
     return this.#deployment.instances.flatMap((instance) =>
-      [...this.#arrivals.parked(instance), ...this.#cluster.deferred(instance)].flatMap((incoming) => {
+      [...this.#cluster.parked(instance), ...this.#cluster.deferred(instance)].flatMap((incoming) => {
         const message = this.#messageOf(incoming);
         if (message === undefined) return [];
         return [this.#activations.create(message.id, instance, message.handler, { kind: "message", message })];
@@ -209,7 +249,7 @@ export class Simulation {
   #applyMove(move: Move): void {
     switch (move.kind) {
       case "arrival":
-        return this.#arrive(this.#network.take(move));
+        return this.#interceptor.arrive(this.#network.take(move), (packet) => this.#arrive(packet));
       case "resend":
         return this.#resend();
       case "heal":
@@ -234,7 +274,7 @@ export class Simulation {
     const { content, destination } = packet;
     if (this.#injector?.losesMessage(packet, this.#isStale(packet)) === true) {
       this.#trace.note(`lost ${content.kind === "acknowledgement" ? content.kind : content.outgoing.handler}`);
-      this.#forwards.noteLost(packet);
+      this.#interceptor.lose(packet, () => this.#forwards.noteLost(packet));
       return;
     }
     if (content.kind === "acknowledgement") return this.#acknowledge(destination, content.acknowledgement);
@@ -245,13 +285,8 @@ export class Simulation {
 
   /** Whether it comes from an earlier life of the node, and has to be refused. */
   #isStale({ content, origin, incarnation }: Packet): boolean {
-    if (
-      content.kind === "message" ||
-      content.kind === "fragment" ||
-      incarnation === this.#incarnations.incarnationOf(origin.node)
-    )
-      return false;
-    return content.kind === "acknowledgement" || this.#flaws.staleForwards !== true;
+    const isInternal = content.kind === "forward" || content.kind === "acknowledgement";
+    return isInternal && incarnation !== this.#incarnations.incarnationOf(origin.node);
   }
 
   /** An instance handles what it was given, and then what has waited for that. */
@@ -267,7 +302,7 @@ export class Simulation {
       this.#deliver(this.#begin(message.id, instance, message.handler, cause), instance, incoming);
     }
     this.#ensureStarted(instance); // it may have been stopped until now
-    for (const woken of this.#arrivals.takeWoken(instance)) this.#handle(instance, woken);
+    for (const woken of this.#cluster.takeWoken(instance)) this.#handle(instance, woken);
   }
 
   #deliver(activation: Activation, instance: DeployedInstance, incoming: Incoming): void {
@@ -281,7 +316,8 @@ export class Simulation {
     if (content.kind === "message") return content.message;
     if (content.kind !== "fragment") return undefined;
     const { message } = content.send;
-    if (message === undefined) this.#problems.push(`${content.outgoing.handler} was put together too early.`);
+    if (message === undefined)
+      this.#problems.push(`${content.outgoing.handler} was merged before all of its fragments were sent.`);
     else if (message.payload !== incoming.payload) message.payload = incoming.payload;
     return message;
   }
@@ -397,7 +433,7 @@ export class Simulation {
     const step = this.#cluster.perform(instance, command, work);
     for (const { to, reason } of step.deadLetters) {
       // A message to an id that nobody has is lost in every run of the original as well.
-      if (to === instance.node) this.#problems.push(`Nobody handled ${printLogical(to)}.${handler}: ${reason}.`);
+      if (to === instance.node) this.#problems.push(`No instance handled ${printLogical(to)}.${handler}: ${reason}.`);
     }
     return step;
   }

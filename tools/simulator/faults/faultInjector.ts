@@ -14,7 +14,7 @@ import type { Link, Network } from "../network.ts";
 import { NetworkFaults, type NetworkFault } from "./networkFaults.ts";
 import type { Restart, FaultCounts } from "../trace/run.ts";
 import type { SimulatedStorage } from "../host/simulatedStorage.ts";
-import type { Flaws } from "../options.ts";
+import type { Interceptor } from "../interceptor.ts";
 import { SlowDisks } from "./slowDisks.ts";
 
 /** The processes, as far as they die and are replaced. */
@@ -31,7 +31,7 @@ export interface FaultInjectorOptions {
   readonly network: Network;
   readonly incarnations: Incarnations;
   readonly ledger: Ledger;
-  readonly flaws: Flaws;
+  readonly interceptor: Interceptor;
   /** A node has begun its next incarnation. */
   readonly onRestart: (node: DeployedNode) => void;
 }
@@ -47,8 +47,6 @@ export class FaultInjector {
   readonly #delays: Delays;
   /** Who has sent something in the last step, and from which handler. */
   #lastSender: { readonly instance: DeployedInstance; readonly handler: string } | undefined;
-  /** How many whole records there were where a flawed reader may have found more. */
-  readonly #whole = new Map<DeployedInstance, number>();
   #crashes = 0;
   #replacements = 0;
   #losses = 0;
@@ -98,7 +96,11 @@ export class FaultInjector {
     this.#slowDisks.advance(now);
     const events: string[] = [];
     const { crashable } = incarnations;
-    if (lastSender !== undefined && crashable.includes(lastSender.instance.node) && faults.crashesAfter(lastSender.handler)) {
+    if (
+      lastSender !== undefined &&
+      crashable.includes(lastSender.instance.node) &&
+      faults.crashesAfter(lastSender.handler)
+    ) {
       const instances = this.#selectVictims(faults.pick(["node", "instance"]), this.#alive(lastSender.instance.node));
       for (const instance of instances) events.push(this.#crash(instance, now));
     } else if (crashable.length > 0 && faults.happens("crashes")) {
@@ -140,15 +142,20 @@ export class FaultInjector {
 
   #victims(crashable: readonly DeployedNode[]): readonly DeployedInstance[] {
     const { faults } = this.#options;
-    const strike = faults.crashScope();
-    if (strike === "everything") return crashable.flatMap((node) => this.#alive(node));
-    const exposed = faults.targetsUnsynced ? crashable.filter((node) => this.#alive(node).some((one) => this.#hasUnsynced(one))) : [];
-    return this.#selectVictims(strike, this.#alive(faults.pick(exposed.length > 0 ? exposed : crashable)));
+    const scope = faults.crashScope();
+    if (scope === "everything") return crashable.flatMap((node) => this.#alive(node));
+    const exposed = faults.targetsUnsynced
+      ? crashable.filter((node) => this.#alive(node).some((one) => this.#hasUnsynced(one)))
+      : [];
+    return this.#selectVictims(scope, this.#alive(faults.pick(exposed.length > 0 ? exposed : crashable)));
   }
 
-  #selectVictims(strike: Exclude<CrashScope, "everything">, instances: readonly DeployedInstance[]): readonly DeployedInstance[] {
+  #selectVictims(
+    scope: Exclude<CrashScope, "everything">,
+    instances: readonly DeployedInstance[],
+  ): readonly DeployedInstance[] {
     const { faults } = this.#options;
-    switch (strike) {
+    switch (scope) {
       case "node":
         return instances;
       case "instance":
@@ -169,10 +176,9 @@ export class FaultInjector {
   }
 
   #crash(instance: DeployedInstance, now: number): string {
-    const { incarnations, ledger, flaws } = this.#options;
-    const storage = this.#tear(instance);
-    if (flaws.forgetful?.(instance) === true) storage.truncate(0);
-    if (flaws.losesStable === true) storage.truncate(Math.max(1, storage.length - 1));
+    const { cluster, incarnations, ledger, interceptor } = this.#options;
+    const storage = cluster.storageOf(instance);
+    interceptor.crash({ instance, storage }, () => this.#tear(storage));
     const undoesLostWork = incarnations.restartsAlone(instance) || incarnations.isFullyLogged(instance);
     ledger.close(instance, storage.length, now, undoesLostWork);
     incarnations.markDown(instance);
@@ -182,15 +188,12 @@ export class FaultInjector {
   }
 
   /** A process dies, and with it what its disk has not taken. */
-  #tear(instance: DeployedInstance): SimulatedStorage<unknown> {
-    const { faults, cluster, flaws } = this.#options;
-    const storage = cluster.storageOf(instance);
+  #tear(storage: SimulatedStorage<unknown>): void {
+    const { faults } = this.#options;
     const survivors = storage.stable + faults.upTo(storage.length - storage.stable);
     const tear = faults.tear(storage.bytesAfter(survivors));
     if (tear !== undefined) this.#tornWrites++;
-    storage.crash(survivors, tear, flaws.trustsTornRecords);
-    this.#whole.set(instance, survivors);
-    return storage;
+    storage.crash(survivors, tear);
   }
 
   #repair(broken: DeployedInstance | NetworkFault, now: number): string {
@@ -220,36 +223,19 @@ export class FaultInjector {
     this.restarts.push({ node, ended: incarnations.incarnationOf(node), at: now });
     incarnations.advance(node);
     onRestart(node);
-    if (this.#options.flaws.swapsLogs === true) this.#swapLogs(instances);
     for (const instance of instances) this.#replace(instance);
     for (const instance of instances) incarnations.noteStart(instance);
-  }
-
-  /** What a flawed machinery does that mistakes one partition for another. */
-  #swapLogs(instances: readonly DeployedInstance[]): void {
-    const { cluster } = this.#options;
-    const [first, second] = instances.filter(({ partition, component }, _, all) =>
-      all.some((other) => other.component === component && other.partition === partition + (partition === 0 ? 1 : -1)),
-    );
-    if (first !== undefined && second !== undefined) cluster.storageOf(first).exchange(cluster.storageOf(second));
   }
 
   #replace(instance: DeployedInstance): void {
     const { cluster, incarnations, faults } = this.#options;
     const incarnation = incarnations.incarnationOf(instance.node);
-    try {
-      for (let attempts = 0; attempts < MAX_RECOVERY_CRASHES && faults.crashesInRecovery(); attempts++) {
-        cluster.beginRestart(instance, incarnation);
-        this.#tear(instance);
-        this.#crashes++;
-      }
-      cluster.restart(instance, incarnation);
-    } catch (error) {
-      // A flawed reader has taken a part of a record for the record, and it makes no sense.
-      if (this.#options.flaws.trustsTornRecords !== true) throw error;
-      cluster.storageOf(instance).truncate(this.#whole.get(instance) ?? 0);
-      cluster.restart(instance, incarnation);
+    for (let attempts = 0; attempts < MAX_RECOVERY_CRASHES && faults.crashesInRecovery(); attempts++) {
+      cluster.beginRestart(instance, incarnation);
+      this.#tear(cluster.storageOf(instance));
+      this.#crashes++;
     }
+    cluster.restart(instance, incarnation);
     incarnations.markUp(instance);
   }
 }

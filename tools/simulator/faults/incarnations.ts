@@ -1,6 +1,5 @@
 /** Which instances are up, how often each node has come back, and what runs before anything else. */
 import type { DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
-import type { Flaws } from "../options.ts";
 
 /** What the processes of a run say of themselves. */
 export interface Processes {
@@ -12,7 +11,6 @@ export interface Processes {
 export class Incarnations {
   readonly #deployment: Deployment;
   readonly #processes: Processes;
-  readonly #flaws: Pick<Flaws, "startsTwice" | "recoversNothing">;
   readonly #dead = new Set<DeployedInstance>();
   readonly #incarnations = new Map<DeployedNode, number>();
   /** Start and recovery handlers that have not run. */
@@ -20,17 +18,11 @@ export class Incarnations {
   readonly #restartingNode: ReadonlySet<DeployedInstance>;
   readonly #fullyLogged: ReadonlySet<DeployedInstance>;
 
-  constructor(
-    deployment: Deployment,
-    processes: Processes,
-    flaws: Pick<Flaws, "alone" | "startsTwice" | "recoversNothing">,
-  ) {
-    const alone = flaws.alone ?? (() => false);
-    this.#flaws = flaws;
+  constructor(deployment: Deployment, processes: Processes) {
     this.#deployment = deployment;
     this.#processes = processes;
     this.#restartingNode = new Set(
-      deployment.instances.filter((instance) => !alone(instance) && requiresNodeRestart(deployment, processes, instance)),
+      deployment.instances.filter((instance) => requiresNodeRestart(deployment, processes, instance)),
     );
     this.#fullyLogged = new Set(deployment.instances.filter((instance) => logsEverything(deployment, instance)));
     for (const instance of deployment.instances) this.noteStart(instance);
@@ -107,16 +99,9 @@ export class Incarnations {
     return handlers;
   }
 
-  /** What a flawed machinery runs in place of these start handlers. */
-  #flawed({ node }: DeployedInstance, handlers: readonly string[]): readonly string[] {
-    const { startsTwice, recoversNothing } = this.#flaws;
-    if (recoversNothing === true && this.incarnationOf(node) > 0) return [];
-    return startsTwice === true ? [...handlers, ...handlers] : handlers;
-  }
-
   /** A new process has start or recovery handlers to run. */
   noteStart(instance: DeployedInstance): void {
-    const handlers = this.#flawed(instance, this.#processes.startHandlers(instance));
+    const handlers = this.#processes.startHandlers(instance);
     if (handlers.length > 0) this.#unstarted.set(instance, handlers);
   }
 }

@@ -12,7 +12,7 @@ export class HostCallError extends Error {
   site: { readonly role: string; readonly handler: string } | undefined;
 
   constructor(readonly call: string) {
-    super(`${call} was called by a handler. Handlers are deterministic: time and chance reach them as inputs.`);
+    super(`${call} was called by a handler. Handlers must be deterministic: pass time and randomness in as inputs.`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The stable storage of one instance, in memory. Syncs end when somebody says so, crashes lose what no sync covered. */
 import type { Storage } from "../../../runtime/index.ts";
-import { layOutTorn, readSegments, readTrustingly, sizeOnDisk, type RecoveredLog, type Tear } from "./tornLog.ts";
+import { layOutTorn, readSegments, sizeOnDisk, type RecoveredLog, type Tear } from "./tornLog.ts";
 
 interface Entry<Owner> {
   readonly record: Uint8Array;
@@ -101,14 +101,12 @@ export class SimulatedStorage<Owner> implements Storage {
    * The process dies, and so many records are left: those that are stable, and some more that happen to have reached the
    * disk. Of the next one a part may have, which recovery takes for none: it is the reader of the runtime who says what
    * is there. Nobody who waits will be called. What is left is stable, for who recovers it writes it down afresh.
-   *
-   * @param trusting whether a flawed reader takes a part of a record for the record
    */
-  crash(survivors: number, tear?: Tear, trusting = false): void {
+  crash(survivors: number, tear?: Tear): void {
     const whole = Math.max(this.#stable, Math.min(this.length, survivors));
     if (whole > this.#stable || tear !== undefined) {
       const segments = layOutTorn(this.#entries, this.#stable, whole, tear);
-      this.#keep(trusting ? readTrustingly(segments) : readSegments(segments));
+      this.#adopt(readSegments(segments));
     } else {
       this.#entries.length = whole; // a log that ends where it was synced
     }
@@ -116,7 +114,7 @@ export class SimulatedStorage<Owner> implements Storage {
     this.#waiters = [];
   }
 
-  #keep({ before, records }: RecoveredLog): void {
+  #adopt({ before, records }: RecoveredLog): void {
     this.#entries.length = before + records.length;
     for (const [index, record] of records.entries()) {
       const entry = this.#entries[before + index];
@@ -124,16 +122,14 @@ export class SimulatedStorage<Owner> implements Storage {
     }
   }
 
-  /** All but the first so many records are gone, stable or not: what no storage does. */
-  truncate(length: number): void {
-    this.#entries.length = Math.min(this.length, length);
-    this.#stable = Math.min(this.#stable, this.length);
+  get entries(): readonly Entry<Owner>[] {
+    return this.#entries;
   }
 
-  /** Two logs change places. Both processes are dead. */
-  exchange(other: SimulatedStorage<Owner>): void {
-    [this.#entries, other.#entries] = [other.#entries, this.#entries];
-    [this.#stable, other.#stable] = [other.#stable, this.#stable];
+  /** Replaces the log with stable entries. The process must be down. */
+  load(entries: readonly Entry<Owner>[]): void {
+    this.#entries = [...entries];
+    this.#stable = entries.length;
   }
 
   /** Who caused the records from a position on, in order. */

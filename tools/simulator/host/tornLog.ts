@@ -85,23 +85,6 @@ export function readSegments(segments: readonly Segment[]): RecoveredLog {
   return { before: (records[0]?.sequence ?? 1) - 1, records: records.map(({ payload }) => payload) };
 }
 
-/** What a flawed reader finds: it looks at the number of a record, and trusts the rest. */
-export function readTrustingly(segments: readonly Segment[]): RecoveredLog {
-  const [oldest] = segments;
-  let expected = oldest?.first ?? 1;
-  const records: Uint8Array[] = [];
-  for (const { bytes } of segments) {
-    let start = SEGMENT_HEAD.length;
-    while (bytes.length - start >= HEADER_BYTES && bytes.readUIntBE(start + 9, 6) === expected) {
-      const end = start + HEADER_BYTES + bytes.readUInt32BE(start + 4);
-      records.push(bytes.subarray(start + HEADER_BYTES, end));
-      expected++;
-      start = end;
-    }
-  }
-  return { before: (oldest?.first ?? 1) - 1, records };
-}
-
 /** What is not stable is all being written at once, by a write that began when the last sync had ended. */
 function encodeEntry({ record, snapshot }: StoredRecord, sequence: number, stable: number, begins: boolean): Buffer {
   const written: LogRecord = {

@@ -243,10 +243,10 @@ export class Automaton {
 
 function hiddenStateError(instance: DeployedInstance): Error {
   return new Error(
-    `${printInstance(instance)} is not in the same state after the same inputs. Its class keeps something where nobody can see it: in a variable of the module, in a static, in a #private field or in a function.`,
+    `${printInstance(instance)} is not in the same state after the same inputs. Its class has state that the model checker cannot read: a module variable, a static field, a #private field or a closure.`,
   );
 }
 
 function throwUnknownInstance(number: number): never {
-  throw new Error(`Nobody is number ${String(number)}.`);
+  throw new Error(`There is no instance ${String(number)}.`);
 }

@@ -28,7 +28,7 @@ function print(value: unknown, seen: Map<object, number>): string {
       return value === null ? "0n0" : printContainer(value, seen);
     case "function":
     case "symbol":
-      throw new TypeError(`A ${typeof value} is no plain data.`);
+      throw new TypeError(`A ${typeof value} is not plain data.`);
   }
 }
 
@@ -66,6 +66,6 @@ function printContainer(container: object, seen: Map<object, number>): string {
     case "other":
       // Those of components never change: the membrane takes no others. Those of drivers may remember where they were.
       if (container instanceof RegExp) return `${String(container)}${String(container.lastIndex)}`;
-      throw new TypeError(`An instance of ${container.constructor.name} is no plain data.`);
+      throw new TypeError(`An instance of ${container.constructor.name} is not plain data.`);
   }
 }

@@ -50,7 +50,7 @@ export class OmittedHistories implements Histories {
   }
 
   eventsOf(): readonly ExternalEvent[] {
-    throw new HistoryError('The history is not part of explored states. To have it: history: "recorded".');
+    throw new HistoryError('The history is omitted from states. Set history: "recorded" to read it.');
   }
 }
 
@@ -142,7 +142,7 @@ export class SummarisedHistories<History> implements Histories {
   }
 
   eventsOf(): readonly ExternalEvent[] {
-    throw new HistoryError("Of the history only a summary is part of explored states.");
+    throw new HistoryError("States contain only a summary of the history.");
   }
 
   #numberOf(history: History): number {

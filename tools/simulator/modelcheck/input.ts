@@ -31,7 +31,7 @@ export function printInput(input: Input, at: DeployedInstance): string {
       return `${name} handles ${handler}(${printPayload(decodePayload(payload))}) from ${from.role}/${from.id}`;
     }
     case "acknowledgement":
-      return `${name} hears that its forwards up to ${String(input.acknowledgement.sequence)} were applied`;
+      return `${name} receives an acknowledgement of its forwards up to ${String(input.acknowledgement.sequence)}`;
     case "request":
       return `${name} issues its next operation`;
     case "fire":
@@ -41,7 +41,7 @@ export function printInput(input: Input, at: DeployedInstance): string {
     case "sync":
       return `${name} has ${String(input.records)} more records on stable storage`;
     case "crash":
-      return `${name} crashes and comes back; ${String(input.survivors)} records that were not synced survive`;
+      return `${name} crashes and restarts; ${String(input.survivors)} unsynced records survive`;
   }
 }
 
@@ -50,7 +50,7 @@ export function identifyMove(input: Input): string {
   switch (input.kind) {
     case "arrival":
     case "acknowledgement":
-      throw new Error("What arrives is no move of the instance itself.");
+      throw new Error("An arrival is not a local move.");
     case "request":
       return input.kind;
     case "fire":

@@ -194,7 +194,7 @@ export class LocalHost {
       onRejected: (rejection) => this.#failures.push(rejection),
       onDeadLetter: ({ to, handler, reason }) => {
         // A message to an id that nobody has is lost in every system.
-        if (to === this.instance.node) this.#failures.push(`Nobody handles ${handler}: ${reason}`);
+        if (to === this.instance.node) this.#failures.push(`No instance handles ${handler}: ${reason}`);
       },
     });
     // A process is up when the first thing that it writes down is stable.

@@ -87,7 +87,7 @@ export interface ModelCheckResult {
   readonly seconds: number;
 }
 
-const SLICE_MILLISECONDS = 1_000;
+const PROGRESS_INTERVAL_MS = 1_000;
 const TWO_TO_64 = 2 ** 64;
 
 /**
@@ -118,7 +118,7 @@ export function modelCheck(system: SystemDefinition, options: ModelCheckOptions 
     return seconds;
   };
   withoutHostCalls(() => search.begin());
-  while (!withoutHostCalls(() => search.run(SLICE_MILLISECONDS))) report();
+  while (!withoutHostCalls(() => search.run(PROGRESS_INTERVAL_MS))) report();
   const seconds = report();
   return { ...withoutHostCalls(() => summarise(world, search, exact)), seconds };
 }
@@ -165,7 +165,10 @@ function retrace(world: World, path: Path): readonly TraceStep[] {
 }
 
 /** @throws Error when an invariant cannot be asked. */
-function invariantsFor(system: SystemDefinition, options: ModelCheckOptions): readonly (Invariant | SnapshotInvariant)[] {
+function invariantsFor(
+  system: SystemDefinition,
+  options: ModelCheckOptions,
+): readonly (Invariant | SnapshotInvariant)[] {
   const { rewritten, invariants, history = "recorded" } = options;
   if (invariants === undefined) {
     return [
@@ -176,11 +179,9 @@ function invariantsFor(system: SystemDefinition, options: ModelCheckOptions): re
   for (const invariant of invariants) {
     if (isOverNodes(invariant)) {
       if (rewritten !== undefined)
-        throw new Error(`${invariant.name} is about the nodes of the system as written, and this one is rewritten.`);
+        throw new Error(`${invariant.name} reads node state, so it cannot be checked on a rewritten system.`);
     } else if (history !== "recorded")
-      throw new Error(
-        `${invariant.name} is about histories, and these are not part of the states: history: "recorded".`,
-      );
+      throw new Error(`${invariant.name} reads the history, so it requires history: "recorded".`);
   }
   return invariants;
 }
@@ -224,9 +225,9 @@ class InvariantChecker {
   #checkHistory(history: number): string | undefined {
     if (this.#overHistories.length === 0 || this.#validHistories.has(history)) return undefined;
     const events = this.#world.histories.eventsOf(history);
-    const broken = this.#overHistories.find(({ holds }) => !holds(events));
-    if (broken === undefined) this.#validHistories.add(history);
-    return broken?.name;
+    const violated = this.#overHistories.find(({ holds }) => !holds(events));
+    if (violated === undefined) this.#validHistories.add(history);
+    return violated?.name;
   }
 
   #checkNodes(words: Uint32Array): string | undefined {

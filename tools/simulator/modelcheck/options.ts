@@ -1,6 +1,12 @@
 /** What is explored, and by which rules. */
 import type { Deployment } from "../../../runtime/index.ts";
-import { OmittedHistories, RecordedHistories, SummarisedHistories, type Histories, type HistorySummary } from "./histories.ts";
+import {
+  OmittedHistories,
+  RecordedHistories,
+  SummarisedHistories,
+  type Histories,
+  type HistorySummary,
+} from "./histories.ts";
 import { World, type FaultBudget } from "./world.ts";
 
 /** What the states and transitions of a system are. */
@@ -13,14 +19,14 @@ export interface StateSpaceOptions {
    * Clients issue whenever they may: to issue is a transition of its own. Or at once: when the system starts, and together with
    * the answer that they have waited for, as clients of published models do. `whenever` unless said.
    */
-  readonly issue?: "whenever" | "at once" | undefined;
+  readonly issue?: "lazy" | "eager" | undefined;
   /**
    * Every delivery is a transition, also one that changes nothing but that the message is gone: that is how wake-ups get
    * lost. Or only those that are effective, that is, change a node or send something: what counts in Stateright. Then
    * histories lack what a client receives and makes nothing of, so that invariants over them are not asked of everything.
    * `every` unless said.
    */
-  readonly deliveries?: "every" | "effective" | undefined;
+  readonly deliveries?: "all" | "effective" | undefined;
   /**
    * What of the history of external nodes is part of states: all of it in real-time order, nothing, or a summary. `recorded`
    * unless said.
@@ -37,15 +43,15 @@ export interface StateSpaceOptions {
  * @throws RangeError for limits with which nothing would happen, or that are no whole numbers.
  */
 export function createWorld(deployment: Deployment, options: StateSpaceOptions, needsViews: boolean): World {
-  const { operations = 1, window = 1, issue = "whenever", firings = 1, faults = {}, deliveries = "every" } = options;
-  assertWhole("operations", operations, 0);
-  assertWhole("window", window, 1);
+  const { operations = 1, window = 1, issue = "lazy", firings = 1, faults = {}, deliveries = "all" } = options;
+  assertInteger("operations", operations, 0);
+  assertInteger("window", window, 1);
   const mayCrash = (faults.crashes ?? 0) > 0;
   return new World(deployment, {
-    limits: { operations, window, issuesEagerly: issue === "at once", firings, mayCrash },
+    limits: { operations, window, issuesEagerly: issue === "eager", firings, mayCrash },
     histories: createHistories(options.history ?? "recorded"),
     faults,
-    idleDeliveries: deliveries === "every",
+    idleDeliveries: deliveries === "all",
     needsViews,
   });
 }
@@ -55,7 +61,7 @@ function createHistories(history: NonNullable<StateSpaceOptions["history"]>): Hi
   return history === "omitted" ? new OmittedHistories() : new SummarisedHistories(history);
 }
 
-function assertWhole(name: string, value: number, least: number): void {
+function assertInteger(name: string, value: number, least: number): void {
   if (Number.isInteger(value) && value >= least) return;
-  throw new RangeError(`${name} is a whole number, ${String(least)} or more, not ${String(value)}.`);
+  throw new RangeError(`${name} must be an integer of at least ${String(least)}, not ${String(value)}.`);
 }

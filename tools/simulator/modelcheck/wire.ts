@@ -55,7 +55,7 @@ export class Wire {
 
   parcel(number: number): Parcel {
     const parcel = this.#parcels[number];
-    if (parcel === undefined) throw new Error(`Nothing under way is number ${String(number)}.`);
+    if (parcel === undefined) throw new Error(`There is no parcel ${String(number)}.`);
     return parcel;
   }
 

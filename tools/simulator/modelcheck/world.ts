@@ -92,7 +92,7 @@ export class World {
     this.#next[this.#history + 1] = this.#budget;
     const reactions = this.#deployment.instances.map((instance) => this.automaton.start(instance));
     for (const [instance, reaction] of reactions.entries()) this.#apply(instance, reaction);
-    visit(this.#next, this.#length, { describe: () => "all start", reactions, isIncidental: false });
+    visit(this.#next, this.#length, { describe: () => "all instances start", reactions, isIncidental: false });
   }
 
   /** Shows all states that a state leads to, in an order that depends on nothing else. */
@@ -142,18 +142,18 @@ export class World {
     return false;
   }
 
-  #deliver(words: Uint32Array, at: number, again: boolean, visit: Visitor): void {
+  #deliver(words: Uint32Array, at: number, duplicates: boolean, visit: Visitor): void {
     const number = words[at] ?? 0;
     const { destination, head, rest, input } = this.wire.parcel(number);
     const reaction = this.automaton.react(words[destination] ?? 0, head, input);
     if (reaction.isIdle && !this.#idleDeliveries) return;
     this.#copy(words);
-    if (again) this.#spend(DUPLICATE);
+    if (duplicates) this.#spend(DUPLICATE);
     else this.#remove(at);
-    if (rest !== undefined && !again) this.#insert(rest);
+    if (rest !== undefined && !duplicates) this.#insert(rest);
     this.#apply(destination, reaction);
-    const suffix = again ? ", and it will arrive once more" : "";
-    this.#emit([reaction], () => this.#print(input, destination) + suffix, again, visit);
+    const suffix = duplicates ? ", and a duplicate stays in flight" : "";
+    this.#emit([reaction], () => this.#print(input, destination) + suffix, duplicates, visit);
   }
 
   #lose(words: Uint32Array, at: number, visit: Visitor): void {
@@ -162,7 +162,7 @@ export class World {
     this.#spend(LOSS);
     this.#remove(at);
     if (rest !== undefined) this.#insert(rest);
-    this.#emit([], () => `never: ${this.#print(input, destination)}`, true, visit);
+    this.#emit([], () => `lost: ${this.#print(input, destination)}`, true, visit);
   }
 
   /** A node dies, whatever of what its instances have not synced survives. */
@@ -171,8 +171,8 @@ export class World {
     for (const instance of instances) {
       const { unsynced } = this.localState(words, instance);
       if (unsynced === undefined) return;
-      const choices = Array.from({ length: unsynced + 1 }, (_, left) => left);
-      survivals = survivals.flatMap((earlier) => choices.map((left) => [...earlier, left]));
+      const choices = Array.from({ length: unsynced + 1 }, (_, count) => count);
+      survivals = survivals.flatMap((earlier) => choices.map((count) => [...earlier, count]));
     }
     const node = instances[0]?.node;
     if (node === undefined) return;
@@ -183,10 +183,10 @@ export class World {
       });
       this.#copy(words);
       this.#spend(CRASH);
-      this.#removeInside(node);
+      this.#dropLocalParcels(node);
       for (const [index, reaction] of reactions.entries()) this.#apply(instances[index]?.number ?? 0, reaction);
       const describe = (): string =>
-        `${node.role}/${node.id} crashes, and comes back with ${surviving.join(" + ")} records that were not synced`;
+        `${node.role}/${node.id} crashes and restarts with ${surviving.join(" + ")} unsynced records`;
       this.#emit(reactions, describe, true, visit);
     }
   }
@@ -243,7 +243,7 @@ export class World {
   }
 
   /** What was under way inside of a node is lost with it. */
-  #removeInside(node: DeployedNode): void {
+  #dropLocalParcels(node: DeployedNode): void {
     for (let at = this.#length - 1; at >= this.width; at--)
       if (this.wire.parcel(this.#next[at] ?? 0).localTo === node.number) this.#remove(at);
   }
@@ -257,7 +257,7 @@ export function eventsOf({ reactions }: Step): readonly ExternalEvent[] {
 function packBudget({ losses = 0, crashes = 0, duplicates = 0 }: FaultBudget): number {
   for (const [name, limit] of Object.entries({ losses, crashes, duplicates })) {
     if (!Number.isInteger(limit) || limit < 0 || limit > MAX_FAULTS)
-      throw new RangeError(`The number of ${name} is from 0 to ${String(MAX_FAULTS)}, not ${String(limit)}.`);
+      throw new RangeError(`The number of ${name} must be from 0 to ${String(MAX_FAULTS)}, not ${String(limit)}.`);
   }
   return losses * LOSS + crashes * CRASH + duplicates * DUPLICATE;
 }

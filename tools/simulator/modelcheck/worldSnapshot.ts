@@ -23,11 +23,11 @@ export class WorldSnapshot implements Snapshot {
     const { name } = roleOf(role);
     const deployed = this.#deployment.roles.get(name);
     if (deployed === undefined) throw new Error(`The system has no role ${name}.`);
-    if (deployed.external) throw new Error(`${name} is external: what its nodes do and see is the history.`);
+    if (deployed.external) throw new Error(`${name} is external, so it has no node state. Read the history instead.`);
     return deployed.nodes.map(({ id }) => {
       const only = deployed.instances.get(id)?.[0]?.[0];
       const view = only && this.#world.localState(this.#words, only).view;
-      if (view === undefined) throw new Error(`Nobody looks at ${name}/${id}.`);
+      if (view === undefined) throw new Error(`No view of ${name}/${id} was recorded.`);
       return view as NodeSnapshot<Role>; // the class of the instance is that of the role
     });
   }

@@ -31,7 +31,7 @@ interface Decision {
   readonly n: number;
 }
 
-class SeenBefore extends Error {}
+class RevisitedState extends Error {}
 
 /**
  * Calls `run` with one scheduler after another until each sequence of choices has been made. The run has to be a function
@@ -50,11 +50,13 @@ export function exhaust(run: (scheduler: Scheduler) => void, options: ExhaustOpt
       if (n === 1 || !concerns.includes(concern)) return 0;
       const decision = path[depth];
       if (decision === undefined) {
-        if (wasSeen?.() === true) throw new SeenBefore();
+        if (wasSeen?.() === true) throw new RevisitedState();
         if (depth >= choices) return 0;
         path.push({ chosen: 0, n });
       } else if (decision.n !== n) {
-        throw new Error(`The same choices lead to ${String(decision.n)} alternatives, and then to ${String(n)}.`);
+        throw new Error(
+          `The run is not deterministic: the same choices led to ${String(decision.n)} alternatives, then to ${String(n)}.`,
+        );
       }
       depth++;
       return decision?.chosen ?? 0;
@@ -70,7 +72,7 @@ function completes(run: (scheduler: Scheduler) => void, scheduler: Scheduler): b
     run(scheduler);
     return true;
   } catch (error) {
-    if (error instanceof SeenBefore) return false;
+    if (error instanceof RevisitedState) return false;
     throw error;
   }
 }

@@ -16,7 +16,7 @@ import { planRuns, type PlannedRuns } from "../campaign/plannedRun.ts";
 import type { Problem } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifySystem.ts";
 
-/** The parameters of a run, apart from the scheduler's choices. */
+/** The parameters of a run, other than the scheduler's choices. */
 export interface RunSetup {
   /** Selects the routing salt, and seeds the scheduler if no choices are given. */
   readonly seed: number;

@@ -1,11 +1,12 @@
 import fc from "fast-check";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
+import { skipChecksums } from "../../../support/runtimeMutants.ts";
 
 const record = (n: number): Uint8Array => new Uint8Array([n]);
 const content = (storage: SimulatedStorage<string>): number[] => storage.recover().map((bytes) => bytes[0] ?? -1);
 
 it("calls back when a sync ends that covers what was asked for, in order, and not before", () => {
-  const storage = new SimulatedStorage("somebody");
+  const storage = new SimulatedStorage("owner");
   const called: string[] = [];
   storage.append(record(1));
   storage.sync(() => called.push("first"));
@@ -22,7 +23,7 @@ it("calls back when a sync ends that covers what was asked for, in order, and no
 });
 
 it("shares a sync among all who asked meanwhile", () => {
-  const storage = new SimulatedStorage("somebody");
+  const storage = new SimulatedStorage("owner");
   const called: number[] = [];
   for (let n = 0; n < 3; n++) {
     storage.append(record(n));
@@ -33,7 +34,7 @@ it("shares a sync among all who asked meanwhile", () => {
 });
 
 it("forgets in a crash who was waiting", () => {
-  const storage = new SimulatedStorage("somebody");
+  const storage = new SimulatedStorage("owner");
   let called = false;
   storage.append(record(1));
   storage.sync(() => (called = true));
@@ -43,7 +44,7 @@ it("forgets in a crash who was waiting", () => {
 });
 
 it("recovers from the last snapshot that is left", () => {
-  const storage = new SimulatedStorage("somebody");
+  const storage = new SimulatedStorage("owner");
   storage.append(record(1));
   storage.snapshot(record(2));
   storage.append(record(3));
@@ -57,7 +58,7 @@ it("recovers from the last snapshot that is left", () => {
 it("keeps in a crash what is stable, and of the rest a prefix", () => {
   fc.assert(
     fc.property(fc.nat({ max: 8 }), fc.nat({ max: 8 }), fc.nat({ max: 12 }), (length, stable, survivors) => {
-      const storage = new SimulatedStorage("somebody");
+      const storage = new SimulatedStorage("owner");
       for (let n = 0; n < length; n++) storage.append(record(n));
       storage.endSync(Math.min(stable, length));
       storage.crash(survivors);
@@ -95,7 +96,7 @@ const torn = fc.record({
 it("has, after a crash that tore a record at any byte, what was whole before that, and nothing else", () => {
   fc.assert(
     fc.property(torn, ({ entries, stable, survivors, offset, tail }) => {
-      const storage = new SimulatedStorage("somebody");
+      const storage = new SimulatedStorage("owner");
       storage.snapshot(record(0)); // as processes begin
       storage.endSync(1);
       for (const { snapshot, bytes } of entries) {
@@ -114,16 +115,17 @@ it("has, after a crash that tore a record at any byte, what was whole before tha
 });
 
 it("has what a flawed reader makes of a torn record, if the reader trusts it", () => {
-  const storage = new SimulatedStorage("somebody");
+  const storage = new SimulatedStorage("owner");
   storage.snapshot(record(0));
   storage.endSync(1);
   storage.append(new Uint8Array([1, 2, 3, 4]));
-  storage.crash(1, { bytes: storage.bytesAfter(1) - 2, tail: "zeros" }, true);
+  skipChecksums(storage);
+  storage.crash(1, { bytes: storage.bytesAfter(1) - 2, tail: "zeros" });
   expect(storage.recordsFrom(1)).toEqual([Buffer.from([1, 2, 0, 0])]);
 });
 
 it("ends no sync while it is busy", () => {
-  const storage = new SimulatedStorage("somebody");
+  const storage = new SimulatedStorage("owner");
   storage.append(record(1));
   storage.isBusy = true;
   expect(storage.syncPoints).toEqual([]);

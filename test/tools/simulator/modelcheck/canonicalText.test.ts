@@ -48,8 +48,8 @@ describe("the text of a state", () => {
   });
 
   it("is refused to what may do anything", () => {
-    expect(() => canonicalText({ call: () => 1 })).toThrow("A function is no plain data.");
-    expect(() => canonicalText([new Date(0)])).toThrow("An instance of Date is no plain data.");
-    expect(() => canonicalText(Symbol("s"))).toThrow("A symbol is no plain data.");
+    expect(() => canonicalText({ call: () => 1 })).toThrow("A function is not plain data.");
+    expect(() => canonicalText([new Date(0)])).toThrow("An instance of Date is not plain data.");
+    expect(() => canonicalText(Symbol("s"))).toThrow("A symbol is not plain data.");
   });
 });

@@ -22,7 +22,7 @@ function counts({ verdict, distinct, generated, depth }: ModelCheckResult): Coun
 const STATERIGHT: ModelCheckOptions = {
   clients: 2,
   operations: 2,
-  issue: "at once",
+  issue: "eager",
   deliveries: "effective",
   history: linearizabilityTester,
 };
@@ -53,7 +53,11 @@ describe("TLC counts as many states", () => {
   });
 
   it("in TwoPhase with 3 resource managers: 288 distinct, depth 11; Stateright's 2pc as well", () => {
-    expect(counts(modelCheck(twoPhaseCommit(3), TLA))).toMatchObject({ verdict: "exhausted", distinct: 288, depth: 10 });
+    expect(counts(modelCheck(twoPhaseCommit(3), TLA))).toMatchObject({
+      verdict: "exhausted",
+      distinct: 288,
+      depth: 10,
+    });
   });
 });
 
@@ -68,7 +72,7 @@ describe("Stateright's increment", () => {
     expect(verdict).toBe("violated");
     expect(violation?.invariant).toBe(fin.name);
     expect(violation?.trace.map(({ description }) => description.replace(/^.* expires /, ""))).toEqual([
-      "all start",
+      "all instances start",
       'step["0"]',
       'step["1"]',
       'step["0"]',

@@ -77,7 +77,7 @@ function checkWith(driver: Driver, invariants: readonly Invariant[] = []): Model
 
 test.each(["left", "right"])("what clients keep in the open is explored: they hear %s first", (word) => {
   const never: Invariant = {
-    name: "never says so",
+    name: "never reports the word",
     holds: (history) => history.every(({ payload }) => (payload as { readonly first?: string }).first !== word),
   };
   expect(checkWith(Open, [never]).verdict).toBe("violated");

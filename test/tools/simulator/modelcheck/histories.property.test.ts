@@ -33,7 +33,7 @@ interface Case {
 const OPTIONS: StateSpaceOptions = { window: 2, firings: 7 };
 const CASES: readonly (readonly [string, Case])[] = [
   ["voting", { system: voting, rewritten: rewrittenVoting }],
-  ["a replica behind proxies, which keep no order", { system: replica, rewritten: throughProxies }],
+  ["a replica behind unordered proxies", { system: replica, rewritten: throughProxies }],
   ["a bank that acknowledges", { system: bank, rewritten: askedDirectlyAndHeld }],
   ["ballots that are held back", { system: ballots, rewritten: heldBackAbove, clients: 1, seeds: 1 }],
   ["batches, with timers", { system: batcher, rewritten: flushedInOnePartition, clients: 1 }],
@@ -45,7 +45,7 @@ const CASES: readonly (readonly [string, Case])[] = [
 
 describe.each(CASES)("%s", (_, { system, rewritten, operations = 1, clients = 2, seeds = 4 }) => {
   it.each([
-    ["as written", deploy(system, { clients })],
+    ["original", deploy(system, { clients })],
     ["rewritten", deploy(system, { rewritten, clients })],
   ])("is explored with all that is simulated, %s", (_variant, deployment) => {
     const space = createStateSpace(deployment, { ...OPTIONS, operations });
@@ -59,7 +59,7 @@ function expectInStateSpace(space: StateSpace, deployment: Deployment, operation
   const possible = withoutHostCalls(() => follow(space, events));
   if (possible < events.length)
     throw new Error(
-      `Seed ${String(seed)}: nothing explored goes on with ${String(events[possible])} after ${events.slice(0, possible).join("; ")}`,
+      `Seed ${String(seed)}: the state space has no transition ${String(events[possible])} after ${events.slice(0, possible).join("; ")}`,
     );
 }
 

@@ -58,7 +58,7 @@ class Counter {
   };
 
   static readonly alwaysThrows: SnapshotInvariant = {
-    name: "is amazing",
+    name: "always throws",
     always: (nodes) => {
       throw new Error(`${String(nodes.all(Counter).length)} counters, ${String(nodes.history.length)} events`);
     },
@@ -140,8 +140,11 @@ describe("exploring", () => {
   });
 
   it("counts a delivery that has no effect as a transition, unless it is told otherwise", () => {
-    const options: ModelCheckOptions = { clients: 1, issue: "at once", firings: 0 };
-    const [all, effective] = [modelCheck(counting, options), modelCheck(counting, { ...options, deliveries: "effective" })];
+    const options: ModelCheckOptions = { clients: 1, issue: "eager", firings: 0 };
+    const [all, effective] = [
+      modelCheck(counting, options),
+      modelCheck(counting, { ...options, deliveries: "effective" }),
+    ];
     // The operation, and its answer; at the end the client takes that, and is another.
     expect([all.distinct, all.generated]).toEqual([3, 3]);
     expect([effective.distinct, effective.generated]).toEqual([3, 3]);
@@ -169,7 +172,7 @@ describe("bounds", () => {
   it.each([{ operations: -1 }, { operations: 1.5 }, { window: 0 }])(
     "are no bounds when nothing could happen within them: %j",
     (limits) => {
-      expect(() => modelCheck(voting, limits)).toThrow("is a whole number");
+      expect(() => modelCheck(voting, limits)).toThrow("must be an integer");
     },
   );
 
@@ -188,7 +191,7 @@ describe("invariants", () => {
     const { violation } = modelCheck(counting, { ...FEW, firings: 1, invariants: [Counter.losesNothing] });
     expect(violation?.invariant).toBe("nothing volatile is lost");
     expect(violation?.trace.map(({ description }) => description)).toEqual([
-      "all start",
+      "all instances start",
       "Client/client-1#main.0 issues its next operation",
       'Counter/counter-1#main.0 handles increment({ id: "client-1/0" }) from Client/client-1',
       "Counter/counter-1#main.0 fires forgetHalf",
@@ -198,18 +201,18 @@ describe("invariants", () => {
 
   it("do not hold when they throw, and see the history", () => {
     const { violation } = modelCheck(counting, { ...FEW, invariants: [Counter.alwaysThrows] });
-    expect(violation?.invariant).toBe("is amazing: Error: 1 counters, 0 events");
+    expect(violation?.invariant).toBe("always throws: Error: 1 counters, 0 events");
   });
 
   it("are refused where they cannot be asked", () => {
     expect(() => modelCheck(voting, { rewritten: rewrittenVoting, invariants: [Counter.losesNothing] })).toThrow(
-      "nothing volatile is lost is about the nodes of the system as written, and this one is rewritten.",
+      "nothing volatile is lost reads node state, so it cannot be checked on a rewritten system.",
     );
     expect(() => modelCheck(voting, { history: "omitted", invariants: [countsOnce] })).toThrow(
-      "no count is given twice is about histories, and these are not part of the states",
+      "no count is given twice reads the history",
     );
     expect(() => modelCheck(counting, { ...FEW, history: "omitted", invariants: [Counter.alwaysThrows] })).toThrow(
-      "The history is not part of explored states.",
+      "The history is omitted from states.",
     );
   });
 });
@@ -241,7 +244,7 @@ describe("the network", () => {
 
   it("keeps it between instances, so two proxies have no order", () => {
     const inOrder: Invariant = {
-      name: "the log grows",
+      name: "the log has no gaps",
       holds: (history) =>
         history.every(({ kind, payload }) => {
           const { log } = payload as { readonly log: readonly number[] };
@@ -250,7 +253,9 @@ describe("the network", () => {
     };
     const options: ModelCheckOptions = { ...FEW, invariants: [inOrder] };
     expect(modelCheck(replica, options).verdict).toBe("exhausted");
-    expect(modelCheck(replica, { ...options, rewritten: throughProxies }).violation?.invariant).toBe("the log grows");
+    expect(modelCheck(replica, { ...options, rewritten: throughProxies }).violation?.invariant).toBe(
+      "the log has no gaps",
+    );
   });
 
   it("may bring forwards on channels twice, and nobody notices", () => {
@@ -265,7 +270,7 @@ describe("the network", () => {
   it("loses as many messages as it may", () => {
     expect(modelCheck(counting, { ...FEW, faults: { losses: 1 } }).deadlocks.count).toBeGreaterThan(0);
     expect(() => modelCheck(counting, { ...FEW, faults: { losses: -1 } })).toThrow(
-      "The number of losses is from 0 to 1023, not -1.",
+      "The number of losses must be from 0 to 1023, not -1.",
     );
   });
 });
@@ -351,10 +356,7 @@ describe("an explored system", () => {
   const space = withoutHostCalls(() => createStateSpace(deploy(counting, { clients: 1 }), { firings: 1 }));
 
   it("gives for a state the same successors whenever it is asked", () => {
-    const [first, second] = withoutHostCalls(() => [
-      space.successors(space.initial),
-      space.successors(space.initial),
-    ]);
+    const [first, second] = withoutHostCalls(() => [space.successors(space.initial), space.successors(space.initial)]);
     expect(first.map(({ to, event }) => [to, event])).toEqual(second.map(({ to, event }) => [to, event]));
     expect(first.map(({ event }) => event)).toEqual([
       undefined,

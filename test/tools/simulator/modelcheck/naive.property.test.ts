@@ -59,7 +59,7 @@ class Machine {
     if (rule === undefined) return;
     this.state = (this.state + rule.writes) % MODULUS;
     if (rule.remembers) this.seen.add(id);
-    if (rule.throws) throw new Error("made up");
+    if (rule.throws) throw new Error("generated failure");
     if (this.hops < 2)
       for (const other of [...this.others.others].slice(0, rule.fanOut)) other.notify({ id, state: this.state });
     if (rule.fanOut > 0) this.hops++;
@@ -86,7 +86,7 @@ class Asker extends Client {
 
 function createSystem(rules: Rules, starts: boolean, machines: number): SystemDefinition {
   return system({
-    name: "made up",
+    name: "generated",
     roles: [instances(Machine, machines, rules, starts)],
     clients: { driver: Asker },
   });
@@ -112,14 +112,14 @@ describe("the explorer", () => {
     });
     fc.assert(
       fc.property(systems, ({ rules, starts, clients, operations, window, firings }) => {
-        const made = createSystem(rules, starts, 2);
+        const subject = createSystem(rules, starts, 2);
         const bounds = { operations: clients === 2 ? 1 : operations, window, firings: clients === 2 ? 0 : firings };
         const options = { clients, ...bounds, failures: "tolerated" } as const;
-        const { verdict, distinct, generated, depth } = modelCheck(made, options);
+        const { verdict, distinct, generated, depth } = modelCheck(subject, options);
         expect(verdict).toBe("exhausted");
         if (distinct > 400) return; // too many to run everything anew
-        expect({ distinct, generated, depth }).toEqual(checkNaively(deploy(made, { clients }), bounds));
-        expect(modelCheck(made, { ...options, exact: true })).toMatchObject({ distinct, generated, depth });
+        expect({ distinct, generated, depth }).toEqual(checkNaively(deploy(subject, { clients }), bounds));
+        expect(modelCheck(subject, { ...options, exact: true })).toMatchObject({ distinct, generated, depth });
       }),
       { numRuns: 30 },
     );

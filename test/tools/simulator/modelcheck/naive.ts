@@ -56,7 +56,7 @@ function replay(
   choices: Choices,
 ): { readonly key: string; readonly alternatives: number } {
   const run = new Run(deployment, options);
-  for (const choice of choices) run.go(choice);
+  for (const choice of choices) run.advance(choice);
   return { key: run.key, alternatives: run.alternatives.length };
 }
 
@@ -112,7 +112,7 @@ class Run {
     return alternatives;
   }
 
-  go(choice: number): void {
+  advance(choice: number): void {
     this.alternatives[choice]?.();
   }
 

@@ -67,11 +67,11 @@ describe.each(SCHEDULERS)("%s", (name) => {
     fc.assert(
       fc.property(fc.nat(), QUERIES, fc.constantFrom(...CONCERNS), (seed, queries, concern) => {
         // Which message of several is slow is drawn from the network's; what happens next is no matter of the others.
-        const isMine = (query: Query): boolean => !isEvents(query) && query.concern === concern;
-        const mine = queries.filter(isMine);
-        const others = queries.filter((query) => isMine(query) || (!isEvents(query) && query.concern !== concern));
-        const interleaved = answers(create(seed), others).filter((_, index) => isMine(others[index] ?? []));
-        expect(interleaved).toEqual(answers(create(seed), mine));
+        const isSelected = (query: Query): boolean => !isEvents(query) && query.concern === concern;
+        const selected = queries.filter(isSelected);
+        const others = queries.filter((query) => isSelected(query) || (!isEvents(query) && query.concern !== concern));
+        const interleaved = answers(create(seed), others).filter((_, index) => isSelected(others[index] ?? []));
+        expect(interleaved).toEqual(answers(create(seed), selected));
       }),
     );
   });
@@ -80,9 +80,9 @@ describe.each(SCHEDULERS)("%s", (name) => {
     fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
         for (const concern of ["workload", "faults"] as const) {
-          const isMine = (query: Query): boolean => !isEvents(query) && query.concern === concern;
-          const interleaved = answers(create(seed), queries).filter((_, index) => isMine(queries[index] ?? []));
-          expect(interleaved).toEqual(answers(create(seed), queries.filter(isMine)));
+          const isSelected = (query: Query): boolean => !isEvents(query) && query.concern === concern;
+          const interleaved = answers(create(seed), queries).filter((_, index) => isSelected(queries[index] ?? []));
+          expect(interleaved).toEqual(answers(create(seed), queries.filter(isSelected)));
         }
       }),
     );
@@ -298,7 +298,7 @@ describe("exhaustion", () => {
   it("notices a run that is no function of its choices", () => {
     let n = 3;
     expect(() => exhaust((scheduler) => [scheduler.choose(2, "schedule"), scheduler.choose(n++, "schedule")])).toThrow(
-      "The same choices lead to",
+      "The run is not deterministic",
     );
   });
 });

@@ -5,7 +5,7 @@ import type { Context } from "../context.ts";
 import { hasGaps, renderReach } from "./renderReach.ts";
 
 /**
- * Returns the text and JSON that `riven build` prints about its verification, apart from diagnostics.
+ * Returns the text and JSON that `riven build` prints about its verification, except for diagnostics.
  *
  * @param verified Undefined when `--no-verify` skipped the verification.
  */

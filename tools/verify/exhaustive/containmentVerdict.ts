@@ -3,7 +3,7 @@
 /**
  * - `refines`: in this configuration, every history of the rewritten system is a history of the original.
  * - `counterexample`: some history is not.
- * - `bound reached`: the search reached a bound without finding a violation.
+ * - `bound reached`: the search reached a bound without a violation.
  * - `nothing exercised`: no external event occurred, so the check proves nothing.
  */
 export type ContainmentVerdict = "refines" | "counterexample" | "bound reached" | "nothing exercised";

@@ -47,6 +47,8 @@ import {
   type LogicalAddress,
 } from "../../../runtime/index.ts";
 import {
+  PASS_THROUGH,
+  type Interceptor,
   changesOf,
   SimulatedCluster,
   withoutHostCalls,
@@ -106,13 +108,21 @@ export interface QuiescentOriginal {
   readonly starts: StartHandlers;
 }
 
+/** Releases outputs without waiting for the log, so that each step can be compared. `DurableHistory` checks the waiting. */
+const RELEASE_AT_ONCE: Interceptor = {
+  ...PASS_THROUGH,
+  execute({ storage }, next) {
+    const result = next();
+    storage.notifyWaiters(storage.length);
+    return result;
+  },
+};
+
 /** Performs the actions in order on fresh nodes of the original, until the observer stops the replay. */
 export function replayOriginal(original: Deployment, actions: readonly ReplayAction[], observer: ReplayObserver): void {
   withoutHostCalls(() => {
     const internal = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
-    // Release outputs without waiting for the log, so that each step can be compared. `DurableHistory` checks the
-    // waiting.
-    const cluster = new SimulatedCluster<Activation>(original, internal, { hasty: true });
+    const cluster = new SimulatedCluster<Activation>(original, internal, RELEASE_AT_ONCE);
     const initially = new Map(internal.map((instance) => [instance, cluster.durableFields(instance)]));
     const starts = new StartHandlers();
     for (const instance of internal) starts.begin(instance, cluster.startHandlers(instance));

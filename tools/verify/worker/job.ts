@@ -40,7 +40,7 @@ export interface VerificationReport {
   readonly skipped: readonly string[];
   readonly counterexample?: FoundCounterexample;
   readonly unstableRoute?: UnstableRoute;
-  /** The error that kept the rewritten system from loading or starting, although the original did. */
+  /** The error that prevented the rewritten system from loading or starting, although the original did. */
   readonly brokenOutput?: string;
   /** The files that the verdict depends on, besides the job. */
   readonly inputs: readonly string[];

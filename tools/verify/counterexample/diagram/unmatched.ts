@@ -16,7 +16,7 @@ export const NOTHING_UNMATCHED: Unmatched = { rewritten: new Set(), original: ne
 export function findUnmatched(run: SimulatedRun, steps: ReadonlyMap<Activation, Step>): Unmatched {
   const sent = run.activations.flatMap(({ fragments }) => fragments.flatMap((fragment) => fragment.sent));
   const expected = [...steps.values()].flatMap((step) => step.sent);
-  // A message that a fault kept from being sent counts as lost by the original's network.
+  // A message that a fault suppressed counts as lost by the original's network.
   const excused = new Set([...steps].flatMap(([activation, step]) => (mayHaveLostSends(activation) ? step.sent : [])));
   const contentOfSent = ({ from, to, handler, payload }: LogicalMessage): string => print(from, to, handler, payload);
   const contentOfExpected = ({ from, destination, handler, payload }: Outgoing): string =>

@@ -90,7 +90,7 @@ interface Columns {
 
 function columnsOf(lifelines: readonly Lifeline[]): Columns {
   const widths = lifelines.map(({ node, instance }) => {
-    const longest = Math.min(Math.max(node.length, part?.length ?? 0), LONGEST_LABEL);
+    const longest = Math.min(Math.max(node.length, instance?.length ?? 0), LONGEST_LABEL);
     return Math.max(longest * CHARACTER + 20, LEAST_COLUMN);
   });
   const starts = widths.map((_, i) => widths.slice(0, i).reduce((sum, one) => sum + one + 8, 0));

@@ -1,6 +1,6 @@
 /**
- * Type-checks what was emitted within the author's project, without writing it, and leads every error back to the line
- * that the author wrote. A component that lacks something shows here: TypeScript is one more judge of the split.
+ * Type-checks emitted files inside the author's project without writing them, and maps each error back to the author's
+ * source. The check is independent of the analysis: a component that lacks a member or a value fails here.
  */
 import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
@@ -12,16 +12,15 @@ import type { Span } from "../model/span.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface EmittedError {
-  /** TypeScript's number: 2339 for TS2339. */
+  /** TypeScript's error number: 2339 for TS2339. */
   readonly code: number;
   readonly message: string;
-  /** Where the error is in what was emitted. */
   readonly emitted: Span;
-  /** Where the text there comes from; undefined for text that the author did not write. */
+  /** The corresponding place in the author's source; undefined for generated text. */
   readonly original: Span | undefined;
 }
 
-/** @param open The author's project; it is the same afterwards as before. */
+/** Returns the type errors in `files`, and leaves the project unchanged. */
 export function checkEmitted(open: OpenProject, files: readonly EmittedFile[]): readonly EmittedError[] {
   const maps = new Map(
     files.filter(({ path }) => path.endsWith(".map")).map(({ path, text }) => [path, new TraceMap(text)]),
@@ -32,8 +31,8 @@ export function checkEmitted(open: OpenProject, files: readonly EmittedFile[]): 
     const program = project.getProgram().compilerObject;
     return sources.flatMap(({ path }) => {
       const file = program.getSourceFile(posix.join(open.root, path));
-      if (file === undefined) throw new Error(`${path} was to be checked, and is not there.`);
-      // Diagnostics without a file are about the options, which the project's own TypeScript judges.
+      if (file === undefined) throw new Error(`${path} is missing from the program.`);
+      // Diagnostics without a file concern the compiler options, which the project's own TypeScript checks.
       const errorsIn = (one: ts.Program): readonly ts.Diagnostic[] =>
         ts.getPreEmitDiagnostics(one, file).filter((error) => error.file === file);
       const errors = errorsIn(program).length === 0 ? [] : errorsIn(asDeclared(program));
@@ -58,7 +57,7 @@ function describe(
   };
 }
 
-/** The author's text behind a place in a component, as far as it begins with some. */
+/** Maps a span in a component to the author's source, provided that the span starts in copied text. */
 function originalSpan(emitted: Span, file: ts.SourceFile, map: TraceMap, program: ts.Program): Span | undefined {
   const found = originalPositionFor(map, { line: emitted.line, column: emitted.column - 1 });
   if (found.source === null) return undefined;

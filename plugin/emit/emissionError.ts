@@ -1,12 +1,14 @@
 import type { Span } from "../model/span.ts";
 
-/** A program that cannot be written out as components, although its plan is sound. The message says why; `span` says where. */
+/** Thrown when a plan is sound, but the source cannot be written out as components. */
 export class EmissionError extends Error {
   readonly span: Span;
+  readonly details: { readonly label?: string; readonly help?: string };
 
-  constructor(message: string, span: Span) {
+  constructor(message: string, span: Span, details: EmissionError["details"] = {}) {
     super(message);
     this.name = "EmissionError";
     this.span = span;
+    this.details = details;
   }
 }

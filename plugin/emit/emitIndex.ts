@@ -6,7 +6,7 @@ import { printPropertyName } from "./text/names.ts";
 import { filesOf, originalRole, outputExtension, type OutputClass } from "./outputClasses.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
-/** `index.ts`: the classes of every component, and the table that routes to them. */
+/** Emits `index.ts`, which exports the component classes together with the routing table. */
 export function emitIndex(
   protocol: Protocol,
   rewrite: Rewrite,
@@ -46,7 +46,9 @@ export function emitIndex(
     });
     return printRole(role.name, entries);
   });
-  const header = printHeader(`from ${filesOf(protocol)}: the classes of every component`, []);
+  const header = printHeader(filesOf(protocol), [
+    ["The entry point of the rewritten system: its component classes and its routing table."],
+  ]);
   const body = [
     "const rewritten: RewrittenSystem = {",
     "  components: {",

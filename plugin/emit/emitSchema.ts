@@ -5,7 +5,9 @@ import { filesOf, outputExtension } from "./outputClasses.ts";
 
 /** Emits `schema.ts`. Its initializer is JSON, because the runtime also reads the file as text. */
 export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: string): EmittedFile {
-  const header = printHeader(`from ${filesOf(protocol)}: the types with which input is validated`, []);
+  const header = printHeader(filesOf(protocol), [
+    ["The types against which the runtime validates messages, configuration and stored state."],
+  ]);
   const lines = [
     'import type { ProtocolSchema } from "riven/runtime";',
     "",

@@ -2,12 +2,12 @@
  * Decides which values a forward captures, so that the sender, the receiver and the routing table agree. A forward
  * captures the values that the moved statement uses, narrowed to the columns used, and the columns of its routing key.
  */
-import { columnsOf,type Component,type Forward,type RoutingKey } from "../model/component.ts";
-import { findColumn,findHandler,type Handler,type Role } from "../model/protocol.ts";
-import type { LocalUse,Region } from "../model/effect.ts";
+import { columnsOf, type Component, type Forward, type RoutingKey } from "../model/component.ts";
+import { findColumn, findHandler, type Handler, type Role } from "../model/protocol.ts";
+import type { LocalUse, Region } from "../model/effect.ts";
 import { contains } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
-import { printAccess,printPropertyName } from "./text/names.ts";
+import { printAccess, printPropertyName } from "./text/names.ts";
 import { propertiesOf } from "./text/typeLiteral.ts";
 
 /** A local variable or parameter that a forward captures. */
@@ -59,10 +59,10 @@ export function shapeForward(handler: Handler, forward: Forward, key: RoutingKey
     ...forward.hoisted.map(({ name, operand: { type } }) => ({ name, type })),
   ]) {
     if (!type.includes("import(")) continue;
-    throw new EmissionError(
-      `The type of ${name}, which has to be forwarded, is not imported here: ${type}. Import it.`,
-      forward.region,
-    );
+    throw new EmissionError(`cannot forward \`${name}\`, because its type is not imported`, forward.region, {
+      label: `this statement uses \`${name}\``,
+      help: `import the declarations that \`${type}\` refers to.`,
+    });
   }
   const nodes = captureNodes(handler, forward);
   const uses = forward.live.filter(
@@ -149,8 +149,12 @@ function withRoutingColumn(
   const [name] = path;
   if (payload === undefined || name === undefined || !isPayloadInScope(handler, forward)) {
     throw new EmissionError(
-      `${forward.name} is routed by ${path.join(".")}, which is out of reach of the statement that moves.`,
+      `cannot route \`${forward.name}\` by \`${path.join(".")}\`, which is not in scope`,
       forward.region,
+      {
+        label: "the payload is not in scope at this statement",
+        help: "give the payload parameter a name that nothing shadows, and keep the statement in the handler.",
+      },
     );
   }
   const columns = [{ name, optional: isOptional(handler, [], name), type: undefined }];
@@ -187,7 +191,7 @@ function beginsWith(path: readonly string[], prefix: readonly string[]): boolean
 export function pathInForward({ values, forward }: ForwardShape, path: readonly string[]): readonly string[] {
   const carrier = values.find((value) => carries(value, path));
   if (carrier?.path === undefined) {
-    throw new EmissionError(`${forward.name} does not carry ${path.join(".")}.`, forward.region);
+    throw new EmissionError(`forward \`${forward.name}\` does not capture \`${path.join(".")}\``, forward.region);
   }
   return [carrier.name, ...path.slice(carrier.path.length)];
 }
@@ -204,14 +208,15 @@ function printCapturedValue({ name, columns }: CapturedValue): string {
 }
 
 /** Prints the properties of the forwarded object's type, such as `m: Pick<Ballot, "id">` and `total: number`. */
-export function printForwardType({ values, nodes, forward }: ForwardShape): string {
+export function printForwardProperties({ values, nodes, forward }: ForwardShape): readonly string[] {
   const properties = new Map([
     ...values.map((value) => [value.name, printCapturedType(value)] as const),
     ...nodes.map(({ idName }) => [idName, "string"] as const),
     ...forward.hoisted.map(({ name, operand }) => [name, operand.type] as const),
   ]);
-  if (properties.size === 0) return "object";
-  return `{ ${[...properties].map(([name, type]) => `${name}: ${type}`).join("; ")} }`;
+  // TypeScript prints an inferred object type as `{ a: A; }`. A semicolon inside a string literal type must survive.
+  const tidy = (type: string): string => type.replace(/("(?:\\.|[^"\\])*"|`[^`]*`)|;(?= \})/g, "$1");
+  return [...properties].map(([name, type]) => `${name}: ${tidy(type)}`);
 }
 
 function printCapturedType({ type, columns }: CapturedValue): string {
@@ -237,7 +242,6 @@ function parenthesise(type: string): string {
   return /^[\p{ID_Continue}$.]+$/u.test(type) ? type : `(${type})`;
 }
 
-
 /** Lists the forwards that a component receives, each with the handler that it comes from. */
 export function shapesOf(
   role: Role,
@@ -247,7 +251,7 @@ export function shapesOf(
     const handler = findHandler(role, forward.handler);
     if (handler === undefined) {
       throw new EmissionError(
-        `${forward.name} is cut out of ${forward.handler}, and ${role.name} has no such handler.`,
+        `forward \`${forward.name}\` comes from \`${forward.handler}\`, which is not a handler of \`${role.name}\``,
         forward.region,
       );
     }

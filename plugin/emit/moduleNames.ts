@@ -129,10 +129,10 @@ function importOf(declaration: ModuleDeclaration, asValue: boolean, context: Nam
     return { specifier: specifierOf(file, folder, ending), name, local, typeOnly: kind === "type" || !asValue };
   }
   if (kind === "variable") {
-    throw new EmissionError(
-      `The components of a role cannot share the variable ${local}: make it a const, or a field of the role.`,
-      declaration.span,
-    );
+    throw new EmissionError(`components cannot share the module-level variable \`${local}\``, declaration.span, {
+      label: "each component would have its own variable",
+      help: `make \`${local}\` a \`const\`, or a field of the role.`,
+    });
   }
   return undefined;
 }

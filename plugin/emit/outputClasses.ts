@@ -52,7 +52,10 @@ function isOriginal({ forwards, partitioning, proofs }: Component): boolean {
  */
 export function originalRole(protocol: Protocol, role: Role, folder: string, ending: ImportEnding): ImportedName {
   if (!role.exported) {
-    throw new EmissionError(`Generated code has to import the role ${role.name}: export the class.`, role.nameSpan);
+    throw new EmissionError(`role \`${role.name}\` is not exported`, role.nameSpan, {
+      label: "generated code must import this class",
+      help: `export \`${role.name}\`.`,
+    });
   }
   const text = protocol.modules.find(({ file }) => file === role.file)?.text ?? "";
   const isDefault = /\bexport\s+default\s[^;{]*$/.test(text.slice(role.span.start, role.nameSpan.start));

@@ -1,6 +1,7 @@
 /**
- * The analysis knows a function by the file that declares it. If that file belongs to another package of a workspace, a
- * relative path to it breaks once the package is installed instead, so generated code uses the author's name for the package.
+ * The analysis identifies a function by the file that declares it. If that file belongs to another package of a
+ * workspace, a relative path to it breaks once the package is installed, so generated code imports it by the package
+ * name that the author uses.
  */
 import { ts } from "ts-morph";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
@@ -11,7 +12,7 @@ import { isRelative, specifierOf } from "./text/specifiers.ts";
 /** Returns the import of the same declaration through its package, or the given import if there is none. */
 export type ViaPackage = (imported: ImportedName) => ImportedName;
 
-/** @param folder The output folder, relative to the project's root. */
+/** @param folder The output folder, relative to the project root. */
 export function packageImports(open: OpenProject, folder: string): ViaPackage {
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const modules = modulesReached(open, isRelative);

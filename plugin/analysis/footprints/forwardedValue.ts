@@ -2,12 +2,12 @@ import type { Term } from "../../model/term.ts";
 
 export const FORWARDED = " that was forwarded";
 
-/** Whether a term is, or is computed from, what travels in a forward besides columns of the message and the sender. */
+/** Tests whether a term depends on a forwarded value other than the payload's columns and the sender. */
 export function isForwarded(term: Term): boolean {
   return term.kind === "pure" && (term.name.endsWith(FORWARDED) || term.args.some(isForwarded));
 }
 
-/** Whether a term stands for a value that was computed where the message entered. */
+/** Tests whether a term stands for a value that the upstream component computed and forwarded. */
 export function isForwardedValue(term: Term): boolean {
   return term.kind === "pure" && term.name.endsWith(FORWARDED);
 }

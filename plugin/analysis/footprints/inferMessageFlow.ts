@@ -1,9 +1,12 @@
-/** Who can send what to whom. External roles count as one node that can turn anything received into anything sent. */
+/**
+ * Infers the message-flow graph. External roles count as one node that can turn any received message into any sent
+ * message.
+ */
 import type { SendEffect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
-/** Something that can send a message. */
+/** The source of an edge in the message-flow graph. */
 export type Sender =
   | {
       readonly kind: "send";
@@ -12,12 +15,10 @@ export type Sender =
       readonly effect: number;
       readonly span: Span;
     }
-  /** The outside world, in one of its roles. */
   | { readonly kind: "external"; readonly role: string; readonly span: Span }
-  /** A handler that is not understood: it may send anything to anyone. */
+  /** An opaque handler, which may send any message to any role. */
   | { readonly kind: "unknown"; readonly role: string; readonly handler: string; readonly span: Span };
 
-/** A message on its way to a handler. */
 export interface FlowEdge {
   readonly from: Sender;
   readonly to: { readonly role: string; readonly handler: string };
@@ -25,11 +26,10 @@ export interface FlowEdge {
 
 export interface MessageFlow {
   readonly edges: readonly FlowEdge[];
-  /** The roles outside of the system: what one of them receives, any of them may know. */
+  /** The external roles, which may share any message that one of them receives. */
   readonly externals: readonly string[];
 }
 
-/** Every way in which a message can come to a handler. */
 export function inferMessageFlow(protocol: Protocol): MessageFlow {
   const inside = protocol.roles.filter((role) => !role.external);
   const targets = protocol.roles.flatMap((role) =>
@@ -60,14 +60,13 @@ export function inferMessageFlow(protocol: Protocol): MessageFlow {
   };
 }
 
-/** Everything that can send this message. */
 export function sendersOf(flow: MessageFlow, role: string, handler: string): readonly Sender[] {
   return flow.edges.filter(({ to }) => to.role === role && to.handler === handler).map(({ from }) => from);
 }
 
 /**
- * Whether something that `cause` sends can, through any other nodes, lead to `effect` being handled. A message to a
- * node can lead to any message that the node sends, since what it does may depend on all that it has received.
+ * Tests whether a message that `cause` sends can lead, through any nodes, to an activation of `effect`. Any input of a
+ * node can lead to any of its outputs, because its behaviour may depend on everything that it has received.
  */
 export function canLeadTo(
   flow: MessageFlow,
@@ -91,7 +90,7 @@ export function canLeadTo(
   return false;
 }
 
-/** The `@Fifo` handlers that a send may reach. */
+/** Lists the `@Fifo` handlers that a send may reach. */
 export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Handler[] {
   return protocol.roles
     .filter((role) => send.roles.includes(role.name))
@@ -119,7 +118,7 @@ function sendEdges(role: Role, handler: Handler): readonly FlowEdge[] {
     );
 }
 
-/** A handler that does not name its sender may be called by anyone. */
+/** Tests whether an external role may call a handler. A handler that declares no sender accepts every role. */
 function mayComeFrom(handler: Handler, external: Role): boolean {
   return handler.from === undefined || handler.from.roles.includes(external.name);
 }

@@ -1,19 +1,19 @@
 /**
- * Whether what some handlers send can lead to a message of certain other handlers: whoever learns of an activation by what
- * it sends may then send something that has to find the activation's effects. External roles are one node, which can turn
- * anything received into anything sent; and a node can turn any message into any other that its role sends.
+ * Finds the message paths that make stale reads possible. A node that learns of an activation from its output may then
+ * send a message whose handler must observe that activation's effects. External roles count as one node, and any input
+ * of a node can lead to any of its outputs.
  */
 import type { Role } from "../../model/protocol.ts";
 import type { FlowEdge, MessageFlow } from "./inferMessageFlow.ts";
 
-/** Effects of a handler, by id. */
+/** The sends of one handler from which a path may start. */
 export interface Causes {
   readonly handler: string;
-  /** Those that count; undefined: all of them. */
+  /** Effect ids; undefined selects all effects. */
   readonly effects: readonly number[] | undefined;
 }
 
-/** A way from one of the causes to one of these handlers of the same role: a shortest one, message by message. */
+/** Finds a shortest message path from one of `causes` to one of the handlers `inputs` of the same role. */
 export function findPath(
   flow: MessageFlow,
   role: Role,

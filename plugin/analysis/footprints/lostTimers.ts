@@ -11,7 +11,7 @@ export interface LostTimer {
 
 export function findLostTimers(role: Role): readonly LostTimer[] {
   const restored = new Set(role.handlers.filter(({ trigger }) => trigger.kind === "recover"));
-  // Iteration includes what is added meanwhile: a restored timer may set others.
+  // The loop also visits handlers that it adds, because a restored timer may set other timers.
   for (const { body } of restored) {
     for (const effect of body?.effects ?? []) {
       if (effect.kind !== "timer" || effect.operation !== "set") continue;

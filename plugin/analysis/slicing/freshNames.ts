@@ -1,6 +1,7 @@
-/** Names for what a rewrite introduces: readable, and taken by nothing that is visible at the place. */
-import type { Operand, Region } from "../../model/effect.ts";
+/** Chooses readable names for forwards and hoisted values that collide with no name in scope. */
+import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { Slice, SliceContext } from "./slice.ts";
 
 const RESERVED = new Set(
   (
@@ -11,16 +12,16 @@ const RESERVED = new Set(
   ).split(" "),
 );
 
-/** `wanted`, or `wanted2`, `wanted3` and so on. */
-export function freshName(wanted: string, taken: ReadonlySet<string>): string {
-  if (!taken.has(wanted) && !RESERVED.has(wanted)) return wanted;
-  for (let n = 2; ; n += 1) {
-    const candidate = `${wanted}${String(n)}`;
-    if (!taken.has(candidate)) return candidate;
-  }
+/** Returns the first free name among `candidates`. If all are taken, it appends a number to the last one. */
+export function freshName(candidates: string | readonly string[], taken: ReadonlySet<string>): string {
+  const names = [candidates].flat();
+  const isFree = (name: string): boolean => !taken.has(name) && !RESERVED.has(name);
+  let name = names.find(isFree);
+  for (let n = 2; name === undefined; n += 1) name = [`${names.at(-1) ?? "value"}${String(n)}`].find(isFree);
+  return name;
 }
 
-/** A name for the value of an expression that is computed ahead: that of the state that it reads. */
+/** Names an expression after the first field that it reads. */
 export function operandName(operand: Pick<Operand, "reads">): string {
   const field = operand.reads[0]?.cell.field;
   if (field === undefined) return "value";
@@ -28,7 +29,50 @@ export function operandName(operand: Pick<Operand, "reads">): string {
   return name === "" ? "value" : name.charAt(0).toLowerCase() + name.slice(1);
 }
 
-/** Every name that code of this handler may see: locals, parameters, and the top of its module. */
+/**
+ * Names the hoisted operands of a slice.
+ *
+ * @param captured The variables that the slice captures under their own names.
+ */
+export function nameOperands(
+  context: SliceContext,
+  region: Region,
+  operands: readonly Operand[],
+  captured: readonly LocalUse[],
+): Slice["hoisted"] {
+  const { handler, text } = context;
+  const taken = new Set(context.taken);
+  const forwarded = new Set([handler.payload?.name, handler.from?.name, ...captured.map(({ name }) => name)]);
+  return operands.map((operand) => {
+    const code = text(operand.span) ?? "";
+    const before = text({ ...region.span, end: operand.span.start }) ?? "";
+    const after = text({ ...region.span, start: operand.span.end }) ?? "";
+    const property = /^\s*[,}]/.test(after) ? /[{,]\s*([a-z]\w*)\s*:\s*$/.exec(before)?.[1] : undefined;
+    // An operand that is just a variable keeps its name, which the downstream code does not otherwise bind.
+    const keepsName = operand.uses.includes(code) && !forwarded.has(code);
+    const name = keepsName ? code : freshName(operandNames(operand, code, property), taken);
+    taken.add(name);
+    forwarded.add(name);
+    return { operand, name };
+  });
+}
+
+/**
+ * Lists the names that describe an operand, best first.
+ *
+ * @param property The key under which the operand appears in an object literal.
+ */
+function operandNames(operand: Operand, code: string, property: string | undefined): readonly string[] {
+  const field = operandName(operand);
+  const path = /^(?:\+\+|--)?this\.[\w$]+((?:\.\w+)*)(?:\+\+|--)?$/.exec(code)?.[1];
+  const names = path === "" ? [field] : [];
+  if (property !== undefined) names.push(property);
+  if (path !== undefined) names.push(field + capitalise(path));
+  if (/^this\.[\w$]+\.(?:has|includes)\([^()]*\)$/.test(code)) names.push(`isIn${capitalise(field)}`);
+  return [...names, field, `forwarded${capitalise(property ?? field)}`];
+}
+
+/** Collects the names that the code of a handler may see: locals, parameters and the top level of its module. */
 export function visibleNames(protocol: Protocol, role: Role, handler: Handler): ReadonlySet<string> {
   const taken = new Set<string>(role.members.flatMap(({ names }) => names));
   const source = protocol.modules.find(({ file }) => file === role.file);
@@ -44,8 +88,54 @@ export function visibleNames(protocol: Protocol, role: Role, handler: Handler): 
   return taken;
 }
 
-/** `propose` and `vote` make `proposeVote`; and `accepted`, which only keeps something in `_votes`, `acceptedVotes`. */
-export function forwardName(handler: string, messagesOrFields: readonly string[]): string {
-  const first = messagesOrFields[0]?.replace(/^[_$]+(?=.)/, "") ?? "";
-  return handler + first.charAt(0).toUpperCase() + first.slice(1);
+/**
+ * Names a forward after what it does, such as `updateVotes` or `sendCommit`. A change of state takes precedence over a
+ * send, which often depends on it. If several handlers of the role have that effect, the name includes the handler, as
+ * in `sendCommitOnVoted`. The name therefore rarely depends on the other forwards of a plan.
+ *
+ * @param effects Ids of the effects that the forward performs.
+ */
+export function forwardName(
+  role: Role,
+  handler: string,
+  effects: readonly number[],
+  taken: ReadonlySet<string>,
+): string {
+  const effectsOf = ({ body }: Handler): readonly Effect[] => body?.effects ?? [];
+  const own = role.handlers.filter(({ name }) => name === handler).flatMap(effectsOf);
+  const others = new Set(
+    role.handlers
+      .filter(({ name }) => name !== handler)
+      .flatMap(effectsOf)
+      .map(describeEffect),
+  );
+  const actions = EFFECT_PRECEDENCE.flatMap((kind) =>
+    own.filter((effect) => effect.kind === kind && effects.includes(effect.id)).map(describeEffect),
+  );
+  const qualify = (action: string): string => `${action}On${capitalise(handler)}`;
+  const names = actions.map((action) => (others.has(action) || taken.has(action) ? qualify(action) : action));
+  return freshName(names.length === 0 ? `continue${capitalise(handler)}` : names, taken);
+}
+
+const EFFECT_PRECEDENCE = ["write", "send", "append", "timer"] as const;
+
+function describeEffect(effect: Effect): string {
+  switch (effect.kind) {
+    case "write":
+      return `update${capitalise(effect.cell.field)}`;
+    case "send":
+      return `send${capitalise(effect.message)}`;
+    case "append":
+      return `appendTo${capitalise(effect.journal)}`;
+    case "timer":
+      return `${effect.operation}${capitalise(effect.timer)}Timer`;
+  }
+}
+
+/** Turns a name into the next word of a camelCase identifier. A timer's name may contain any characters. */
+function capitalise(name: string): string {
+  return name
+    .split(/[^\p{L}\p{N}]+/u)
+    .map((word) => word.charAt(0).toUpperCase() + word.slice(1))
+    .join("");
 }

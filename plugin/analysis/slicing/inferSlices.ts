@@ -118,7 +118,12 @@ function longestRun(
 }
 
 /** Finds the blocker of the statement at `first`, alone or together with the statements that use its declarations. */
-function blockerOf(context: SliceContext, sequence: Sequence, first: number, isBody: boolean): SliceBlocker | undefined {
+function blockerOf(
+  context: SliceContext,
+  sequence: Sequence,
+  first: number,
+  isBody: boolean,
+): SliceBlocker | undefined {
   const { regions } = sequence;
   const declared = regions.slice(first, first + 1).flatMap(namesDeclaredAt);
   const last = regions.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
@@ -166,7 +171,7 @@ function touchesOwned({ owned }: SliceContext, region: Region): boolean {
 
 function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): RefusedEffect {
   const effect = body.effects.find((one) => one.id === id);
-  if (effect === undefined) throw new Error("Only effects of the handler are cut out of it.");
+  if (effect === undefined) throw new Error("The effect does not belong to the handler.");
   return { effect, blocker };
 }
 

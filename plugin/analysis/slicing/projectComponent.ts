@@ -63,9 +63,12 @@ function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]
     body: {
       ...body,
       effects: body.effects.filter(({ id }) => !movedEffects.has(id)),
-      reads: body.reads.filter((read) => !movedReads.some(({ only }) => only.has(read)) && !isInForgetCondition(body, movedEffects, read)),
+      reads: body.reads.filter(
+        (read) => !movedReads.some(({ only }) => only.has(read)) && !isInForgetCondition(body, movedEffects, read),
+      ),
       throws: body.throws.filter(
-        (one) => !slices.some(({ region, hoisted }) => contains(region.span, one.span) && !isHoisted(one.span, hoisted)),
+        (one) =>
+          !slices.some(({ region, hoisted }) => contains(region.span, one.span) && !isHoisted(one.span, hoisted)),
       ),
       root: withoutRegions(body.root, slices, movedEffects),
     },
@@ -73,7 +76,11 @@ function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]
 }
 
 /** Replaces each slice in a region tree with a statement that evaluates its hoisted operands. */
-function withoutRegions(region: Region, slices: readonly PlacedSlice["slice"][], movedEffects: ReadonlySet<number>): Region {
+function withoutRegions(
+  region: Region,
+  slices: readonly PlacedSlice["slice"][],
+  movedEffects: ReadonlySet<number>,
+): Region {
   const placed = new Set<PlacedSlice["slice"]>();
   const children = region.children.flatMap((child): readonly Region[] => {
     const slice = slices.find((one) => one.region === child || contains(one.region.span, child.span));
@@ -114,7 +121,9 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
   const isInside = (span: Span): boolean => places.some((place) => contains(place, span));
   const effects = body.effects
     .filter(({ id }) => done.has(id))
-    .map((effect) => translateEffect(effect, view, (span) => isInside(span) || isInForgetCondition(body, done, { span })));
+    .map((effect) =>
+      translateEffect(effect, view, (span) => isInside(span) || isInForgetCondition(body, done, { span })),
+    );
   return {
     ...handler,
     name,
@@ -202,7 +211,7 @@ function memo<T>(known: Map<T, T>, key: T, make: () => T): T {
  */
 function forwardedTerm(name: string, number: number): Term {
   const args: readonly Term[] = [{ kind: "payload", path: [] }, { kind: "sender" }, { kind: "literal", value: number }];
-  return { kind: "pure", name: `the ${name}${FORWARDED}`, args, injective: false };
+  return { kind: "pure", name: `the ${name}${FORWARDED}`, args, display: name, injective: false };
 }
 
 function loopsIn(term: Term): readonly number[] {

@@ -44,7 +44,7 @@ export type SliceBlocker =
   /** The variable is bound to downstream state before the statement. */
   | { readonly kind: "owned-name"; readonly name: string; readonly field: string; readonly region: Region }
   /** The statement would store a captured object. The copy arrives frozen, whereas the original was mutable. */
-  | { readonly kind: "kept-copy"; readonly name: string; readonly effect: WriteEffect; readonly region: Region }
+  | { readonly kind: "stored-copy"; readonly name: string; readonly effect: WriteEffect; readonly region: Region }
   /** The value of an operand or variable is not serializable. */
   | { readonly kind: "no-data"; readonly what: Operand | LocalUse; readonly region: Region }
   /** The statement may compare objects by identity, which serialization does not preserve. */

@@ -4,7 +4,7 @@ import { contains } from "../../model/span.ts";
 import type { SliceContext } from "./slice.ts";
 
 /** How often an expression is evaluated when its statement runs. A loop may have zero iterations. */
-export type Frequency = "always" | "per turn" | "sometimes";
+export type Frequency = "always" | "per iteration" | "sometimes";
 
 export interface FoundOperand {
   readonly operand: Operand;
@@ -39,14 +39,14 @@ export function chooseOperands(
     .map((operand): FoundOperand => {
       // A loop header is evaluated on every iteration. Evaluating it once is equivalent for reads, but not for effects.
       const iterations = region.kind === "loop" && operand.effects !== undefined;
-      return { operand, evaluated: iterations && evaluated === "always" ? "per turn" : evaluated, helper };
+      return { operand, evaluated: iterations && evaluated === "always" ? "per iteration" : evaluated, helper };
     });
   const mixed = own.flatMap((one) => one.mixed);
   let reached = evaluatedInside(context, region, evaluated);
   for (const child of region.children) {
     const known = hoisted.map(({ operand }) => operand);
     if (!isValueOf(child, known)) {
-      const elsewhere = contains(region.span, child.span) ? undefined : "a function that stands elsewhere";
+      const elsewhere = contains(region.span, child.span) ? undefined : "a function defined elsewhere";
       const inside = chooseOperands(context, child, mayThrow, reached, child.helper?.name ?? helper ?? elsewhere);
       hoisted.push(...inside.hoisted);
       mixed.push(...inside.mixed);
@@ -81,7 +81,7 @@ function evaluatedInside({ text }: SliceContext, region: Region, evaluated: Freq
     case "call":
       return evaluated;
     case "loop":
-      return isLoopStatement(region, text) && evaluated !== "sometimes" ? "per turn" : "sometimes";
+      return isLoopStatement(region, text) && evaluated !== "sometimes" ? "per iteration" : "sometimes";
     case "statement": // it may or may not call its callbacks and functions
     case "branch":
       return "sometimes";

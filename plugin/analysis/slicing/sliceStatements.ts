@@ -6,7 +6,7 @@ import { cellsRead } from "../../model/term.ts";
 import { mayLoseAliasing } from "./aliasing.ts";
 import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
-import { freshName, operandName } from "./freshNames.ts";
+import { nameOperands } from "./freshNames.ts";
 import { findStoredCopy } from "./storedCopies.ts";
 import { occursOnlyIn } from "./occurrences.ts";
 import { spansOf } from "../footprints/regionReads.ts";
@@ -84,7 +84,7 @@ export function sliceStatements(
   const { body } = context;
   const region = joinRegions(run.regions);
   const mayThrow = run.isBody && context.owned.size > 0;
-  const { ahead: found, mixed } = chooseOperands(context, region, mayThrow);
+  const { hoisted: found, mixed } = chooseOperands(context, region, mayThrow);
   const operands = found.map(({ operand }) => operand).toSorted((a, b) => a.span.start - b.span.start);
 
   const certain = found.filter(({ operand, evaluated }) => evaluated === "always" && !operand.conditional);
@@ -136,7 +136,11 @@ function isUsedIn(regions: readonly Region[], name: string): boolean {
   return regions.some(({ uses }) => uses.some((use) => use.name === name));
 }
 
-function mixedReadBlocker({ owned }: SliceContext, [operand]: readonly Operand[], region: Region): SliceBlocker | undefined {
+function mixedReadBlocker(
+  { owned }: SliceContext,
+  [operand]: readonly Operand[],
+  region: Region,
+): SliceBlocker | undefined {
   const fields = operand?.reads.map(({ cell }) => cell.field) ?? [];
   const [own] = fields.filter((field) => owned.has(field));
   const [other] = fields.filter((field) => !owned.has(field));
@@ -155,7 +159,7 @@ function operandBlocker(
   const inner = operand.uses.find((name) => declared.has(name));
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
-  const isEarly = evaluated === "per turn" && (operand.throws !== undefined || operand.effects !== undefined);
+  const isEarly = evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined);
   if (evaluated === "sometimes" || isEarly || operand.conditional) return { kind: "conditional", operand, region };
   return operand.isUnencodable !== true && isSerializableType(operand.type)
     ? undefined
@@ -198,9 +202,9 @@ function findUnaccounted(
 }
 
 /** Finds a reason why the local variables of a region cannot be captured. */
-function nameBlocker(context: SliceContext, region: Region, ahead: readonly Operand[]): SliceBlocker | undefined {
+function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Operand[]): SliceBlocker | undefined {
   const { role, handler, owned } = context;
-  const uses = capturedUses(context, region, ahead);
+  const uses = capturedUses(context, region, hoisted);
   for (const { name, term } of uses) {
     const read = term === undefined ? undefined : cellsRead(term).find(({ field }) => owned.has(field));
     if (read !== undefined) return { kind: "owned-name", name, field: read.field, region };
@@ -209,18 +213,18 @@ function nameBlocker(context: SliceContext, region: Region, ahead: readonly Oper
   const uncapturable = secondSender ?? uses.find((use) => captureOf(role, use).kind === "none");
   if (uncapturable !== undefined) return { kind: "no-data", what: uncapturable, region };
   const copied = uses.filter((use) => captureOf(role, use).kind === "value");
-  const comparison = region.comparisons.find((span) => !ahead.some((operand) => contains(operand.span, span)));
-  if (comparison !== undefined && mayLoseAliasing(handler, copied, ahead))
+  const comparison = region.comparisons.find((span) => !hoisted.some((operand) => contains(operand.span, span)));
+  if (comparison !== undefined && mayLoseAliasing(handler, copied, hoisted))
     return { kind: "identity", span: comparison, region };
-  return findStoredCopy(context, region, copied, ahead);
+  return findStoredCopy(context, region, copied, hoisted);
 }
 
 /**
  * Lists the variables that the statement needs downstream, which excludes those that occur only in hoisted operands.
  */
-function capturedUses({ text }: SliceContext, region: Region, ahead: readonly Operand[]): readonly LocalUse[] {
+function capturedUses({ text }: SliceContext, region: Region, hoisted: readonly Operand[]): readonly LocalUse[] {
   const written = text(region.span);
-  const spans = ahead.map(({ span }) => span);
+  const spans = hoisted.map(({ span }) => span);
   return region.uses.filter(
     ({ binding, name }) =>
       binding !== "sender" && !(written !== undefined && occursOnlyIn(written, region.span, spans, name)),
@@ -228,13 +232,8 @@ function capturedUses({ text }: SliceContext, region: Region, ahead: readonly Op
 }
 
 function makeSlice(context: SliceContext, region: Region, whole: boolean, operands: readonly Operand[]): Slice {
-  const taken = new Set(context.taken);
-  const hoisted = operands.map((operand) => {
-    const name = freshName(operandName(operand), taken);
-    taken.add(name);
-    return { operand, name };
-  });
-  const captures = capturedUses(context, region, operands).map((use) => ({ use, capture: captureOf(context.role, use) }));
+  const uses = capturedUses(context, region, operands);
+  const captures = uses.map((use) => ({ use, capture: captureOf(context.role, use) }));
   return {
     region,
     whole,
@@ -243,6 +242,6 @@ function makeSlice(context: SliceContext, region: Region, whole: boolean, operan
     references: captures.flatMap(({ use, capture }) =>
       capture.kind === "reference" ? [{ name: use.name, field: capture.field }] : [],
     ),
-    hoisted,
+    hoisted: nameOperands(context, region, operands, uses),
   };
 }

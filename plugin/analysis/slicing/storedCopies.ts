@@ -41,7 +41,7 @@ export function findStoredCopy(
     const step = steps.find(({ effects }) => effects.includes(effect.id));
     if (effect.kind !== "write" || step === undefined || !mayStoreObject(context.role, effect)) continue;
     const name = mentions(step);
-    if (name !== undefined) return { kind: "kept-copy", name, effect, region };
+    if (name !== undefined) return { kind: "stored-copy", name, effect, region };
   }
   return undefined;
 }

@@ -28,7 +28,7 @@ export function readClassLayout(role: Role, module: ModuleSource, source: Source
   const close = code.findLast(({ text, end }) => text === "}" && end <= role.span.end);
   const open = close === undefined ? undefined : openerOf(code, close);
   if (module.file !== role.file || first === undefined || close === undefined || open === undefined) {
-    throw new EmissionError(`The class of the role ${role.name} is not complete.`, role.span);
+    throw new EmissionError(`the class of role \`${role.name}\` is incomplete`, role.span);
   }
   return {
     head: { start: startWithComments(source, first.start), end: open.end },

@@ -20,21 +20,25 @@ export interface EditedMember extends RetainedMember {
   readonly remaining: readonly Range[];
 }
 
+/** @param keepsDecorators True when Riven's decorators on the member apply in this component. */
 export function editMember(
   retained: RetainedMember,
+  keepsDecorators: boolean,
   selected: SelectedCode,
   neighbours: readonly Neighbour[],
   source: SourceText,
 ): EditedMember {
   const { classMember, outgoing } = retained;
-  const decorators = classMember.member.decorators.map((decorator) => removeWithSpace(decorator, source.text));
+  const modifiers = classMember.member.decorators
+    .filter(({ start }) => !(keepsDecorators && source.text.startsWith("@", start)))
+    .map((modifier) => removeWithSpace(modifier, source.text));
   const calls = forwardCallEdits(outgoing, neighbours, source);
-  const code = remainingRanges(classMember, outgoing).flatMap((range) => subtract(range, decorators));
+  const code = remainingRanges(classMember, outgoing).flatMap((range) => subtract(range, modifiers));
   const parameters = editsOfParameters(retained, selected, code, calls, source);
   const removed = parameters.filter(({ text }) => text === "");
   return {
     ...retained,
-    edits: [...decorators, ...calls, ...parameters],
+    edits: [...modifiers, ...calls, ...parameters],
     remaining: code.flatMap((range) => subtract(range, removed)),
   };
 }

@@ -1,12 +1,12 @@
 /** Emits one component: a class assembled from the author's text, and its source map. */
 import { posix } from "node:path";
-import type { Component, ReplicatedSend, Replication, RewrittenRole } from "../../model/component.ts";
-import type { Role } from "../../model/protocol.ts";
+import type { Component, RewrittenRole } from "../../model/component.ts";
+import type { Member, Role } from "../../model/protocol.ts";
 import { readClassLayout, type ClassMember, type ClassLayout } from "./classLayout.ts";
 import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
 import { editMember, forwardCallEdits, removeWithSpace, type EditedMember, type Neighbour } from "./editMember.ts";
 import { bodyEdits, needsSemicolon, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
-import { printForwardType } from "../forwardShape.ts";
+import { printForwardProperties } from "../forwardShape.ts";
 import { printImports, type ImportedName } from "../text/imports.ts";
 import { beginsLine, hasBlankLine, indentationAt } from "../text/layout.ts";
 import { resolveNames, type NamingContext } from "../moduleNames.ts";
@@ -34,7 +34,9 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   const layout = readClassLayout(role, module, source);
   const selected = selectCode(role, rewritten, component, layout, source);
   const neighbours = findNeighbours(input, selected);
-  const members = selected.members.map((retained) => editMember(retained, selected, neighbours, source));
+  const members = selected.members.map((retained) =>
+    editMember(retained, decoratorsApply(input, retained.classMember.member), selected, neighbours, source),
+  );
   const names = usedNames(input, layout, members, selected.incoming);
   const { imports, copied } = resolveNames(names, input);
 
@@ -45,6 +47,10 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   const writer = new PieceWriter(module.text, origins);
   writer.generated(printComponentHeader(role, component));
   writer.generated(printImports([...imports.map(input.viaPackage), ...importsOfNeighbours(input, neighbours)]));
+  if (copied.length > 0)
+    writer.generated(
+      `\n// Copied from the source, which does not export ${copied.length === 1 ? "this declaration" : "these declarations"}.\n`,
+    );
   for (const [i, range] of copied.entries()) {
     const gap = source.text.slice(copied[i - 1]?.end ?? 0, range.start);
     writer.generated(i > 0 && /^\r?\n$/.test(gap) ? "\n" : "\n\n".slice(i === 0 ? 1 : 0));
@@ -61,35 +67,23 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   ];
 }
 
-function printComponentHeader(role: Role, { name, proofs, partitioning }: Component): string {
-  const sections = proofs.map(({ rule, statement, facts }) => [
-    `${rule.charAt(0).toUpperCase()}${rule.slice(1)}: ${statement}`,
-    ...facts.map((fact) => `- ${fact}`),
-  ]);
-  const copies = partitioning?.replication === undefined ? [] : [describeCopies(partitioning.replication)];
-  return printHeader(`from ${role.file}: component ${name} of role ${role.name}`, [...sections, ...copies]);
+/**
+ * Tests whether a member's decorators are true of the component. They are not for a handler that the component only
+ * calls as a helper, or for a `@Durable()` field that no handler writes, which is configuration and is never stored.
+ */
+function decoratorsApply({ role, component }: ComponentToEmit, { kind, name }: Member): boolean {
+  if (kind === "handler") return component.handlers.includes(name);
+  return role.fields.some((field) => field.name === name && field.is.kind === "state");
 }
 
-/** What of a partitioned component is not spread. */
-function describeCopies({ coordinator, fields, handlers }: Replication): readonly string[] {
-  return [
-    `Every partition has a copy of ${fields.join(", ")}. These run on all partitions, in the order that ${coordinator} gives them:`,
-    ...Object.entries(handlers).map(([handler, { sends }]) => {
-      const sent = Object.entries(sends).map(([message, send]) => `${message} ${describeSend(send)}`);
-      return `- ${[handler, ...sent].join("; ")}`;
-    }),
-  ];
-}
-
-function describeSend(send: ReplicatedSend): string {
-  switch (send.kind) {
-    case "once":
-      return "is sent by the first partition";
-    case "each":
-      return "is sent by every partition";
-    case "sealed":
-      return `is put together from all partitions: ${send.columns.map(({ path }) => path.join(".")).join(", ")}`;
-  }
+function printComponentHeader(role: Role, { name, proofs }: Component): string {
+  const stated = new Set(proofs.map(({ statement }) => statement));
+  const sections = proofs.map(({ rule, statement, facts }) => {
+    const fresh = [...new Set(facts)].filter((fact) => !stated.has(fact));
+    for (const fact of fresh) stated.add(fact);
+    return [`${rule.charAt(0).toUpperCase()}${rule.slice(1)}: ${statement}`, ...fresh.map((fact) => `- ${fact}`)];
+  });
+  return printHeader(role.file, [[`Component \`${name}\` of role \`${role.name}\`.`], ...sections]);
 }
 
 function findNeighbours(input: ComponentToEmit, { members, incoming }: SelectedCode): readonly Neighbour[] {
@@ -149,7 +143,7 @@ function usedNames(
   for (const slice of incoming) {
     const owner = layout.members.find((classMember) => within(classMember, slice));
     note(freeNames(source, incomingRanges(slice)), owner?.member.names ?? []);
-    const types = `${printForwardType(slice.shape)}; ${slice.sender?.type ?? ""}`;
+    const types = `{ ${printForwardProperties(slice.shape).join("; ")} }; ${slice.sender?.type ?? ""}`;
     const inTypes = freeNames(readSourceText(types), [{ start: 0, end: types.length }]);
     note(new Map([...inTypes.keys()].map((name) => [name, { asValue: false }])), topLevel);
   }
@@ -200,7 +194,9 @@ function writeBody(writer: PieceWriter, body: Body): void {
     const isSeparate = previous === undefined ? false : hasBlankLineBetween(layout, previous, classMember, source);
     const followsSenders = senders.length > 0 && i === fields + 1;
     writer.generated(isSeparate || followsSenders ? "\n\n" : "\n");
-    writer.generated(beginsLine(source.text, classMember.start) ? indentationAt(source.text, classMember.start) : indentation);
+    writer.generated(
+      beginsLine(source.text, classMember.start) ? indentationAt(source.text, classMember.start) : indentation,
+    );
     writer.original(classMember, edits);
     if (i === fields) writer.generated(senders.join(""));
   }
@@ -219,12 +215,24 @@ function memberIndentation({ members }: ClassLayout, { text }: SourceText): stri
 }
 
 /** Tests whether the source has a blank line anywhere between two members. */
-function hasBlankLineBetween({ members }: ClassLayout, from: ClassMember, to: ClassMember, { text }: SourceText): boolean {
+function hasBlankLineBetween(
+  { members }: ClassLayout,
+  from: ClassMember,
+  to: ClassMember,
+  { text }: SourceText,
+): boolean {
   const between = members.slice(members.indexOf(from), members.indexOf(to) + 1);
-  return between.some((classMember, i) => hasBlankLine(text.slice(between[i - 1]?.end ?? classMember.start, classMember.start)));
+  return between.some((classMember, i) =>
+    hasBlankLine(text.slice(between[i - 1]?.end ?? classMember.start, classMember.start)),
+  );
 }
 
-function writeForwardMethod(writer: PieceWriter, slice: IncomingSlice, { input, neighbours }: Body, indentation: string): void {
+function writeForwardMethod(
+  writer: PieceWriter,
+  slice: IncomingSlice,
+  { input, neighbours }: Body,
+  indentation: string,
+): void {
   const { source } = input;
   const inside = indentation + indentation;
   writer.generated(printMethodHead(slice, classOf(input, slice.shape.forward.from).name, indentation));

@@ -1,10 +1,12 @@
 /** Prints both ends of a forward: the call that replaces a moved statement, and the method that receives the call. */
+import type { Operand } from "../../model/effect.ts";
 import { LINE_WIDTH } from "../text/emittedFile.ts";
-import { printForwardType, printCapturedValues, type ForwardShape } from "../forwardShape.ts";
+import { printForwardProperties, printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
 import type { Edit } from "../text/pieceWriter.ts";
 import type { IncomingSlice, OutgoingSlice } from "./selectCode.ts";
 import type { SourceText } from "../text/sourceText.ts";
+import { propertiesOf } from "../text/typeLiteral.ts";
 
 /**
  * Returns the edits that turn a moved statement into a call to its forward. Hoisted expressions stay in place, so that
@@ -16,10 +18,9 @@ export function callEdits(moved: OutgoingSlice, field: string, { text }: SourceT
   const { shape, start, end } = moved;
   const hoisted = hoistedOnce(shape);
   const values = printCapturedValues(shape);
-  const pieces = [
-    ...values,
-    ...hoisted.map(({ name, operand }) => `${name}: ${text.slice(operand.span.start, operand.span.end)}`),
-  ];
+  const codeOf = ({ span }: Operand): string => text.slice(span.start, span.end);
+  const labelOf = (name: string, operand: Operand): string => (codeOf(operand) === name ? "" : `${name}: `);
+  const pieces = [...values, ...hoisted.map(({ name, operand }) => labelOf(name, operand) + codeOf(operand))];
   const begin = `this.${field}.${shape.forward.name}(`;
   const finish = endsStatement(shape, text) ? ");" : ")";
   if (pieces.length === 0) return [{ start, end, text: `${begin}${shape.sender === undefined ? "" : "{}"}${finish}` }];
@@ -36,7 +37,7 @@ export function callEdits(moved: OutgoingSlice, field: string, { text }: SourceT
   if (hoisted.length === 0) before = before.slice(0, -between.length);
   let at = start;
   for (const { name, operand } of hoisted) {
-    edits.push({ start: at, end: operand.span.start, text: `${before}${name}: ` });
+    edits.push({ start: at, end: operand.span.start, text: before + labelOf(name, operand) });
     [at, before] = [operand.span.end, between];
   }
   edits.push({ start: at, end, text: `${hoisted.length === 0 ? before : ""}${close}${finish}` });
@@ -63,16 +64,35 @@ export function printMethodHead({ shape, sender }: IncomingSlice, forwarder: str
     ...nodes.map(({ idName }) => idName),
     ...hoistedOnce(shape).map(({ name }) => name),
   ];
-  const payload = `${used.length === 0 ? "_" : `{ ${used.join(", ")} }`}: ${printForwardType(shape)}`;
+  const properties = printForwardProperties(shape);
+  const pattern = used.length === 0 ? "_" : `{ ${used.join(", ")} }`;
+  const inner = `${indentation}  `;
+  const payload = printAnnotated(
+    `${pattern}: `,
+    properties.length === 0 ? "object" : `{ ${properties.join("; ")} }`,
+    inner,
+  );
   const from = sender === undefined ? [] : [`${sender.name}: ${sender.type}`];
-  const isEmpty = values.length + nodes.length + forward.hoisted.length === 0 && shape.sender === undefined;
+  const isEmpty = properties.length === 0 && shape.sender === undefined;
   const parameters = isEmpty ? [] : [payload, ...from];
   const line = `${indentation}${forward.name}(${parameters.join(", ")}): void {`;
-  const origin = sender === undefined ? "" : `; \`${sender.name}\` is who sent that`;
-  const comment = `${indentation}/** What ${forwarder} forwards of each \`${forward.handler}\`${origin}. */\n`;
+  const origin = sender === undefined ? "" : ` \`${sender.name}\` is the sender of the original message.`;
+  const comment = `${indentation}/** Continues \`${forwarder}.${forward.handler}\`.${origin} */\n`;
   if (line.length <= LINE_WIDTH) return comment + line;
-  const lines = parameters.map((parameter) => `${indentation}  ${parameter},\n`).join("");
+  const lines = parameters.map((parameter) => `${inner}${parameter},\n`).join("");
   return `${comment}${indentation}${forward.name}(\n${lines}${indentation}): void {`;
+}
+
+/** Prints `label` and a type. An object type that does not fit on the line gets one line per property. */
+function printAnnotated(label: string, type: string, indentation: string): string {
+  const properties = indentation.length + label.length + type.length < LINE_WIDTH ? undefined : propertiesOf(type);
+  if (properties === undefined) return label + type;
+  const inner = `${indentation}  `;
+  const lines = [...properties.values()].map((property) => {
+    const typeStart = property.search(/(?<=:\s*)\S/);
+    return `${inner}${printAnnotated(property.slice(0, typeStart), property.slice(typeStart), inner)};\n`;
+  });
+  return `${label}{\n${lines.join("")}${indentation}}`;
 }
 
 /** Prints the statements that resolve captured node ids to references. */
@@ -84,11 +104,13 @@ export function printMethodPrologue({ nodes }: ForwardShape, indentation: string
 
 /** Returns the edits that turn a moved statement into a method body: they substitute hoisted values and reindent. */
 export function bodyEdits(slice: IncomingSlice, source: SourceText, indentation: string): readonly Edit[] {
-  const names = slice.shape.forward.hoisted.map(({ name, operand: { span } }) => ({
-    start: span.start,
-    end: span.end,
-    text: name,
-  }));
+  const { text } = source;
+  const names = slice.shape.forward.hoisted.map(({ name, operand: { span } }) => {
+    // Write `{ slot }` rather than `{ slot: slot }`.
+    const key = /(?<=[{,]\s*)([\w$]+): $/.exec(text.slice(slice.start, span.start));
+    const isShorthand = key?.[1] === name && /^\s*[,}]/.test(text.slice(span.end));
+    return { start: span.start - (isShorthand ? key[0].length : 0), end: span.end, text: name };
+  });
   return [...names, ...indentEdits(slice, source, indentation)];
 }
 
@@ -97,7 +119,11 @@ export function needsSemicolon({ shape: { forward }, start, end }: IncomingSlice
 }
 
 /** Reindents every line after the first. */
-function indentEdits({ start, end }: IncomingSlice, { text, tokens }: SourceText, indentation: string): readonly Edit[] {
+function indentEdits(
+  { start, end }: IncomingSlice,
+  { text, tokens }: SourceText,
+  indentation: string,
+): readonly Edit[] {
   const old = indentationAt(text, start);
   const edits: Edit[] = [];
   for (let line = text.indexOf("\n", start) + 1; line > 0 && line < end; line = text.indexOf("\n", line) + 1) {

@@ -95,7 +95,7 @@ function joinDeclarations(role: Role, own: ModuleSource, bases: readonly ModuleS
       const namesakes = joined.filter(({ name }) => name === declaration.name);
       const same = namesakes.find((namesake) => targetOf(namesake) === targetOf(declaration));
       if (namesakes.length === 0) added.push(declaration);
-      else if (same === undefined && used.has(declaration.name)) throw ambiguous(role, declaration, inherited[0]?.name);
+      else if (same === undefined && used.has(declaration.name)) throw ambiguous(role, declaration);
       else if (same?.imported?.typeOnly === true && declaration.imported?.typeOnly !== true) {
         joined = joined.map((namesake) => (namesake === same ? declaration : namesake));
       }
@@ -105,13 +105,12 @@ function joinDeclarations(role: Role, own: ModuleSource, bases: readonly ModuleS
   return joined;
 }
 
-function ambiguous({ name, file }: Role, declaration: ModuleDeclaration, member = ""): EmissionError {
+function ambiguous({ name, file }: Role, declaration: ModuleDeclaration): EmissionError {
   const { span } = declaration;
-  return new EmissionError(
-    `${name} inherits ${member} from ${span.file}, where ${declaration.name} is not what it is in ${file}. ` +
-      "A component has both in one file: give one of the two another name.",
-    span,
-  );
+  return new EmissionError(`\`${declaration.name}\` has different meanings in \`${name}\` and its base class`, span, {
+    label: `\`${declaration.name}\` means something else in ${file}`,
+    help: "rename one of the two declarations, because a component combines both classes in one file.",
+  });
 }
 
 /** Returns a string that identifies the declaration to which a name resolves. */

@@ -2,20 +2,20 @@
  * Selects the code that runs in one component: the members that it retains, the statements that move in, the statements
  * that move out of either, and the members that this code needs transitively.
  */
-import type { Component,Forward,RewrittenRole } from "../../model/component.ts";
+import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
-import type { ClassMember,ClassLayout } from "./classLayout.ts";
+import type { ClassMember, ClassLayout } from "./classLayout.ts";
 import { EmissionError } from "../emissionError.ts";
-import { type ForwardShape,shapesOf } from "../forwardShape.ts";
-import { endWithComment,startWithComments,trimRange } from "../text/layout.ts";
+import { type ForwardShape, shapesOf } from "../forwardShape.ts";
+import { endWithComment, startWithComments, trimRange } from "../text/layout.ts";
 import {
-freeNames,
-memberNames,
-subtract,
-tokensWithin,
-within,
-type Range,
-type SourceText,
+  freeNames,
+  memberNames,
+  subtract,
+  tokensWithin,
+  within,
+  type Range,
+  type SourceText,
 } from "../text/sourceText.ts";
 
 /** A statement that moves out of the component. A forward to `target` replaces it. */
@@ -80,12 +80,15 @@ export function selectCode(
 }
 
 /** Checks that every moved statement comes from code that runs in this component. */
-function assertPlaced(allOutgoing: readonly OutgoingSlice[], places: readonly Pick<RetainedMember, "outgoing">[]): void {
+function assertPlaced(
+  allOutgoing: readonly OutgoingSlice[],
+  places: readonly Pick<RetainedMember, "outgoing">[],
+): void {
   const placed = places.flatMap(({ outgoing }) => outgoing.map(({ shape }) => shape));
   for (const { shape } of allOutgoing) {
     if (placed.includes(shape)) continue;
     const { name, from, region } = shape.forward;
-    throw new EmissionError(`${name} is cut out of ${from}, which does not run that code.`, region);
+    throw new EmissionError(`forward \`${name}\` comes from \`${from}\`, which does not run that code`, region);
   }
 }
 
@@ -144,7 +147,9 @@ function neededMembers(
         const mentioned = memberNames(source, remainingRanges(classMember, outgoingIn(classMember)));
         // A constructor is copied unchanged, so every field that it initialises is needed too.
         const uses =
-          classMember.member.kind === "constructor" ? classMember.member.uses : classMember.member.uses.filter((use) => mentioned.has(use));
+          classMember.member.kind === "constructor"
+            ? classMember.member.uses
+            : classMember.member.uses.filter((use) => mentioned.has(use));
         visit(uses);
       }
     }
@@ -154,7 +159,7 @@ function neededMembers(
     const owner = layout.members.find((classMember) => within(classMember, slice));
     if (owner === undefined) {
       throw new EmissionError(
-        `${slice.shape.forward.name} is cut out of no member of ${role.name}.`,
+        `forward \`${slice.shape.forward.name}\` comes from no member of \`${role.name}\``,
         slice.shape.forward.region,
       );
     }

@@ -2,17 +2,16 @@ import { chmodSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, write
 import { basename, dirname, join } from "node:path";
 
 /**
- * Writes files. All new text is on disk under temporary names before the first file is replaced, so that a failure to write
- * leaves everything as it was.
+ * Writes all files under temporary names and then renames them, so that a failed write changes nothing.
  *
- * @param root The folder that paths are relative to.
- * @throws Error when the disk refuses. Nothing is changed then.
+ * @param root The folder to which paths are relative.
+ * @throws Error when a file cannot be written.
  */
 export function replaceFiles(root: string, files: readonly { readonly path: string; readonly text: string }[]): void {
   const prepared: { readonly temporary: string; readonly final: string }[] = [];
   try {
     for (const { path, text } of files) {
-      // A replaced file keeps its permissions, and a symbolic link stays one.
+      // Preserve the permissions of a replaced file, and write through symbolic links.
       const present = statSync(join(root, path), { throwIfNoEntry: false });
       const final = present === undefined ? join(root, path) : realpathSync(join(root, path));
       const temporary = join(dirname(final), `.${basename(final)}.${String(process.pid)}.tmp`);

@@ -60,10 +60,9 @@ export function emitRouting(
     ...types.map((name) => ({ specifier: "riven/runtime", name, local: name, typeOnly: true })),
     ...names.imports.map(viaPackage),
   ]);
-  const header = printHeader(
-    `from ${filesOf(protocol)}: which component takes each message, and by what it is partitioned`,
-    [],
-  );
+  const header = printHeader(filesOf(protocol), [
+    ["The routing table: the component that handles each message, and the key that selects a partition."],
+  ]);
   return { path: `${folder}/routing${outputExtension(protocol)}`, text: `${header}${imports}\n${body}\n` };
 }
 

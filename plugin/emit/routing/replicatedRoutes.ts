@@ -1,18 +1,18 @@
-/** What the routing table says of components that are spread in part: who coordinates them, and what every partition does. */
+/** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
 import type { Component, Replication, SealedColumn } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import { printList, printObject } from "../text/objects.ts";
 import { printPropertyName } from "../text/names.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
-/** Further properties of the component: `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
+/** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
 export function printReplication(replication: Replication | undefined): readonly string[] {
   if (replication === undefined) return [];
   const fields = replication.fields.map((field) => JSON.stringify(field)).join(", ");
   return [`coordinator: ${JSON.stringify(replication.coordinator)}`, `replicates: [${fields}]`];
 }
 
-/** The coordinator of a component, as one more component of the role; none when nothing is replicated. */
+/** Prints the coordinator as an additional component of the role, if any state is replicated. */
 export function printCoordinator({ name, partitioning }: Component): readonly string[] {
   const coordinator = partitioning?.replication?.coordinator;
   if (coordinator === undefined) return [];
@@ -20,7 +20,10 @@ export function printCoordinator({ name, partitioning }: Component): readonly st
   return [`${printPropertyName(coordinator)}: { ${properties.join(", ")} },`];
 }
 
-/** `replicated: { sends: { "Leader.promised": { sealed: [{ path: ["log"] }] } } }`; nothing for what one partition handles. */
+/**
+ * Prints `replicated: { sends: { "Leader.promised": { sealed: [{ path: ["log"] }] } } }` for a handler that runs on
+ * every partition.
+ */
 export function printReplicated(
   role: Role,
   { partitioning }: Component,

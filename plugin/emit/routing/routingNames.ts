@@ -1,4 +1,6 @@
 /** Assigns local names to the author's declarations that the routing table uses, and collects their imports. */
+import { posix } from "node:path";
+import { pascalCase } from "../text/names.ts";
 import { findRole, type Handler, type ModuleDeclaration, type Protocol, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { ImportedName } from "../text/imports.ts";
@@ -67,25 +69,33 @@ export class RoutingNames implements NameResolver {
   private import(request: ImportedName): string {
     const key = JSON.stringify([request.specifier, request.name]);
     const known = this.found.get(key);
-    const local = known?.local ?? this.free(request.local);
+    const local = known?.local ?? this.freeName(request);
     this.taken.add(local);
     this.found.set(key, { ...request, local, typeOnly: request.typeOnly && known?.typeOnly !== false });
     return local;
   }
 
   /** Returns the preferred name or, after a collision, one that mentions its module: `hashFromProtocol`. */
-  private free(request: string): string {
-    let name = request;
-    for (let n = 2; this.taken.has(name); n += 1) name = `${request}${String(n)}`;
+  private freeName({ local, specifier }: ImportedName): string {
+    if (!this.taken.has(local)) return local;
+    const qualified = `${local}From${pascalCase(posix.parse(specifier).name)}`;
+    let name = qualified;
+    for (let n = 2; this.taken.has(name); n += 1) name = `${qualified}${String(n)}`;
     return name;
   }
 
   private importAs(request: ImportedName | undefined, { name, span }: ModuleDeclaration): void {
     if (request === undefined) {
-      throw new EmissionError(`Whoever puts together a sealed list has to compare by ${name}: export it.`, span);
+      throw new EmissionError(`\`${name}\` is not exported`, span, {
+        label: "the routing table uses this to merge the sorted lists of all partitions",
+        help: `export \`${name}\`.`,
+      });
     }
     if (this.import(request) !== name) {
-      throw new EmissionError(`The routing table has another meaning for ${name}: give it another name.`, span);
+      throw new EmissionError(`\`${name}\` collides with a name in the routing table`, span, {
+        label: "the routing table must import this declaration",
+        help: `rename \`${name}\`.`,
+      });
     }
   }
 }

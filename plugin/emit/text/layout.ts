@@ -66,7 +66,7 @@ export function wrap(text: string, width: number, prefix: string, first = prefix
   const lines: string[] = [];
   let line = first;
   let empty = true;
-  for (const word of text.split(/\s+/).filter((item) => item !== "")) {
+  for (const word of text.replace(/\s+/g, " ").match(/(?:``.+?``|`[^`]+`|\S)+/g) ?? []) {
     if (!empty && line.length + 1 + word.length > width) {
       lines.push(line);
       [line, empty] = [prefix, true];

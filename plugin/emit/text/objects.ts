@@ -1,23 +1,23 @@
 import { LINE_WIDTH } from "./emittedFile.ts";
 
-/** How far an object may reach on its line: what it is a property of stands before it. */
+/** The maximum width of a one-line literal. The rest of the line is reserved for indentation and a property name. */
 const OBJECT_WIDTH = LINE_WIDTH - 60;
 
-/** An object literal: on one line where that is short, otherwise with a line for each property. */
+/** Prints an object literal, on one line if it is short. */
 export function printObject(properties: readonly string[]): string {
   const line = `{ ${properties.join(", ")} }`;
   if (line.length <= OBJECT_WIDTH && !line.includes("\n")) return line;
   return ["{", ...properties.flatMap((property) => indented(`${property},`)), "}"].join("\n");
 }
 
-/** As an object is, an array. */
+/** Prints an array literal, on one line if it is short. */
 export function printList(elements: readonly string[]): string {
   const line = `[${elements.join(", ")}]`;
   if (line.length <= OBJECT_WIDTH && !line.includes("\n")) return line;
   return ["[", ...elements.flatMap((element) => indented(`${element},`)), "]"].join("\n");
 }
 
-/** The lines of a text, one level further in. */
+/** Splits text into lines and indents each by one level. */
 export function indented(text: string): readonly string[] {
   return text.split("\n").map((line) => `  ${line}`);
 }

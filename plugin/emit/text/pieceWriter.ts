@@ -1,13 +1,13 @@
-/** Puts a file together from generated text and pieces of the author's source, which keep their places in the map. */
+/** Assembles a file and its source map from generated text and ranges of the author's source. */
 import MagicString, { Bundle } from "magic-string";
 import type { Range } from "./sourceText.ts";
 
-/** Other text instead of a piece of the source. */
+/** Replaces a range of the source with `text`. */
 export interface Edit extends Range {
   readonly text: string;
 }
 
-/** A file, and which part of the source it is. */
+/** The range that one file occupies in the concatenated source. */
 export interface Origin extends Range {
   readonly file: string;
 }
@@ -16,7 +16,7 @@ export class PieceWriter {
   private readonly bundle = new Bundle({ separator: "" });
   private readonly sources: readonly (Range & { readonly text: MagicString })[];
 
-  /** @param origins With how the map names each file: its path as seen from the generated file. */
+  /** @param origins The source files, with paths relative to the generated file. */
   constructor(
     private readonly text: string,
     origins: readonly Origin[],
@@ -28,12 +28,15 @@ export class PieceWriter {
     }));
   }
 
-  /** Text that has no place in the source. */
+  /** Appends text that has no counterpart in the source. */
   generated(text: string): void {
     this.bundle.addSource({ content: new MagicString(text) });
   }
 
-  /** A piece of the source, with edits inside it; of two that overlap the earlier one counts. LF throughout. */
+  /**
+   * Appends a range of the source, with `edits` applied and CRLF converted to LF. Of two overlapping edits, the earlier
+   * one wins.
+   */
   original({ start, end }: Range, edits: readonly Edit[] = []): void {
     if (start === end) return;
     const source = this.sources.find((one) => one.start <= start && end <= one.end);
@@ -65,7 +68,7 @@ export class PieceWriter {
     return this.bundle.toString();
   }
 
-  /** The source map of what was written so far, as the fields of its file. */
+  /** Returns the source map of the text written so far. */
   map(file: string): { readonly [key: string]: unknown } {
     const { version, sources, names, mappings } = this.bundle.generateMap({ hires: "boundary", includeContent: false });
     return { version, file, sources, names, mappings };

@@ -1,12 +1,12 @@
-/** How generated files name other files: as the author's own imports do. */
+/** Prints import specifiers in the style of the author's own imports. */
 import { posix } from "node:path";
 import { ts, type CompilerOptions, type SourceFile } from "ts-morph";
 import type { Protocol } from "../../model/protocol.ts";
 
-/** What stands at the end of a relative import: some projects write `.ts`, some `.js`, some nothing. */
+/** The extension of relative imports, which varies between projects. */
 export type ImportEnding = ".ts" | ".js" | "";
 
-/** How the author ends relative imports; `otherwise` where there are none to learn from. */
+/** Returns the extension that the author's relative imports use, or `otherwise` if there are none. */
 export function importEnding(protocol: Protocol, otherwise: ImportEnding): ImportEnding {
   const specifiers = protocol.modules
     .flatMap(({ declarations }) => declarations)
@@ -33,7 +33,7 @@ export function endingOf(specifier: string): ImportEnding {
   return /\.[cm]?js$/.test(specifier) ? ".js" : "";
 }
 
-/** How a file in `folder` names another TypeScript file of the project. */
+/** Returns the specifier by which a file in `folder` imports a TypeScript file of the project. */
 export function specifierOf(file: string, folder: string, ending: ImportEnding): string {
   // TypeScript finds `.mts` and `.cts` files only by an extension, and declarations only by that of their JavaScript.
   const named = file.replace(/(\.d)?\.([cm]?)ts$/, (whole, declaration: string | undefined, format: string) => {
@@ -43,12 +43,12 @@ export function specifierOf(file: string, folder: string, ending: ImportEnding):
   return relativePath(folder, named);
 }
 
-/** A specifier that `file` uses, as a file in `folder` has to write it; packages keep their names. */
+/** Converts a specifier in `file` to the equivalent for a file in `folder`. Package names do not change. */
 export function rebaseSpecifier(specifier: string, file: string, folder: string): string {
   return isRelative(specifier) ? relativePath(folder, posix.join(posix.dirname(file), specifier)) : specifier;
 }
 
-/** `to` as seen from the folder `from`, with `./` where it is below. */
+/** Returns the path from the folder `from` to `to`, starting with `./` or `../`. */
 export function relativePath(from: string, to: string): string {
   const path = posix.relative(from, to);
   return path.startsWith("../") ? path : `./${path}`;

@@ -1,14 +1,14 @@
-/** Types that are written out where they are used, such as `{ id: string; n?: number }`, as text. */
+/** Parses type literals such as `{ id: string; n?: number }`. */
 import { bracketDepths } from "./brackets.ts";
 import { tokenize } from "./tokens.ts";
 
-/** The properties of a type literal, as they are written, by name; undefined when the text is anything else. */
+/** Returns the text of each property by name, or undefined if `type` is not a simple type literal. */
 export function propertiesOf(type: string): ReadonlyMap<string, string> | undefined {
   const tokens = tokenize(type).filter(({ kind }) => kind !== "comment");
   const depths = bracketDepths(tokens);
   const [first, ...rest] = tokens;
   if (first?.text !== "{" || tokens.at(-1)?.text !== "}") return undefined;
-  // One pair of braces around everything: in between, nothing is outside of it.
+  // The outer braces must match each other, unlike those of `{ a: A } & { b: B }`.
   if (depths.slice(1, -1).some((depth) => depth === 0)) return undefined;
   const properties = new Map<string, string>();
   let start = first.end;

@@ -36,13 +36,13 @@ function compile(base: string, role: string): ReturnType<typeof compileProject> 
   return compileProject(openInMemory({ ...files(base, role), "limits.ts": "export const LIMIT = 1;" }));
 }
 
-test("a cut goes through a handler of another file, and the map leads there", () => {
+test("slices a handler inherited from another file, and maps the output to that file", () => {
   const { diagnostics, files: emitted } = compile(BASE, ROLE);
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const main = emitted.find(({ path }) => path.endsWith("server.main.ts"))?.text ?? "";
   expect(main).toContain("export class ServerMain {");
   expect(main).toContain('import { LIMIT } from "../limits.ts";');
-  expect(main).toContain("this.fanOut.tellTold({ m: { id: m.id } });");
+  expect(main).toContain("this.fanOut.sendTold({ m: { id: m.id } });");
   const fanOut = emitted.find(({ path }) => path.endsWith("server.fan-out.ts"))?.text ?? "";
   expect(fanOut).toContain("const words");
   expect(fanOut).toContain("for (const watcher of this.watchers) watcher.told({ id: m.id, word: words.told });");
@@ -53,9 +53,9 @@ test("a cut goes through a handler of another file, and the map leads there", ()
   ]);
 });
 
-test("a name that means one thing where a handler is inherited from, and another one here, is named", () => {
+test("refuses a name that has different meanings in the base class's file and the role's file", () => {
   const { diagnostics } = compile(BASE, `${ROLE}const words = 1;\nexport const twice = words * 2;\n`);
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   expect(errors.map(({ code, span }) => [code, span.file])).toEqual([["RVN431", "base.ts"]]);
-  expect(errors[0]?.message).toContain("words is not what it is in protocol.ts");
+  expect(errors[0]?.message).toContain("`words` has different meanings");
 });

@@ -1,40 +1,59 @@
-/** What is emitted of durable fields, journals, one-shot timers and recovery. */
-import { checkFixture, readFixture } from "../../support/fixtures.ts";
+/** Emission of durable fields, journals, one-shot timers and recovery handlers. */
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { checkFixture, removeScratchFolder, loadBoth, readFixture } from "../../support/fixtures.ts";
 
-const emitted = new Map(
-  checkFixture(readFixture("outbox-by-order")).files.map(({ path, text }) => [path.split("/").at(-1) ?? "", text]),
-);
+const fixture = readFixture("outbox-by-order");
+const checked = checkFixture(fixture);
+const emitted = new Map(checked.files.map(({ path, text }) => [path.split("/").at(-1) ?? "", text]));
 
-describe("the classes", () => {
-  it("have no decorators, and keep what makes journals and timers", () => {
+describe("a component", () => {
+  it("retains its member decorators, journals and timers", () => {
     const shop = emitted.get("shop.main.ts") ?? "";
-    expect(shop).not.toMatch(/^\s*@\w+/m);
-    expect(shop).toContain("private readonly pending = new Map<string, { buyer: string; tries: number }>();");
+    expect(shop).not.toContain("@Role");
+    expect(shop).toContain(
+      "@Durable() private readonly pending = new Map<string, { buyer: string; tries: number }>();",
+    );
     expect(shop).toContain('private readonly timers = timers<"again">();');
     expect(shop).toContain("private readonly audit = journal<{ order: string; event: string }>();");
-    expect(shop).toContain('import { journal, peer, peers, type Ref, timers } from "riven";');
-    expect(shop).toContain("overdue(order: string): void {");
+    expect(shop).toMatch(/@OnRecover\(\)\s+resume\(/);
+    expect(shop).toMatch(/@After\("again"\)\s+overdue\(order: string\): void \{/);
   });
 });
 
 describe("the routing table", () => {
   const routing = emitted.get("routing.ts") ?? "";
 
-  it("says which fields of a component survive", () => {
+  it("lists the durable fields of a component", () => {
     expect(routing).toContain('durable: ["pending"]');
     expect(routing).toContain("main: { partitions: 2, partitioned: true },");
   });
 
-  it("says which partition keeps an entry, from the keys that lead to it", () => {
+  it("maps the keys of a durable entry to its partition", () => {
     expect(routing).toContain("owners: { pending: (keys: readonly [string]) => keys[0] }");
   });
 
-  it("says which component runs what no message starts", () => {
+  it("assigns timer and recovery handlers to a component", () => {
     expect(routing).toContain('overdue: { component: "main" }');
     expect(routing).toContain('resume: { component: "main" }');
   });
 
-  it("routes no timer by a key, since it fires where it was armed", () => {
+  it("gives a timer no routing key, because it fires where it was set", () => {
     expect(routing.match(/overdue/g)).toHaveLength(1);
+  });
+});
+
+describe("deployment", () => {
+  afterAll(removeScratchFolder);
+
+  it("rejects a routing table that omits a @Durable() field of a component", async () => {
+    const { system, rewritten } = await loadBoth(fixture, checked);
+    expect(() => deploy(system, { rewritten })).not.toThrow();
+    const shop = rewritten.routing.roles["Shop"];
+    if (shop === undefined) throw new Error("The fixture has no role Shop.");
+    const components = { ...shop.components, main: { partitions: 1, partitioned: false } };
+    const routing = { roles: { ...rewritten.routing.roles, Shop: { ...shop, components } } };
+    expect(() => deploy(system, { rewritten: { ...rewritten, routing } })).toThrow(
+      "does not store the @Durable() field pending of Shop.main",
+    );
   });
 });

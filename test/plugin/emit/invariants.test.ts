@@ -1,7 +1,6 @@
-/** Invariants are part of the protocol, and of no component. */
 import { checkFixture, readFixture } from "../../support/fixtures.ts";
 
-test("a component has neither the invariants of its role nor what only they use", () => {
+test("a component contains neither the role's invariants nor declarations that only they use", () => {
   const { errors, files } = checkFixture(readFixture("locks-with-an-invariant"));
   expect(errors).toEqual([]);
   const keeper = files.find(({ path }) => path.endsWith("lock-server.keeper.ts"))?.text ?? "";

@@ -1,4 +1,4 @@
-/** What cannot be written out is refused with its place, and what would not type-check is led back to the author's line. */
+/** Emission errors carry a source span, and type errors in the output map back to the author's source. */
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { EmissionError } from "../../../plugin/emit/emissionError.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
@@ -40,7 +40,7 @@ function refusal(text: string, components: readonly ComponentByHand[]): Emission
     if (error instanceof EmissionError) return error;
     throw error;
   }
-  throw new Error("Nothing was refused.");
+  throw new Error("Expected an EmissionError.");
 }
 
 const answers = (keys: Partitioning["keys"], region = "from.done"): readonly ComponentByHand[] => [
@@ -56,44 +56,44 @@ describe("emitComponents refuses", () => {
   it("a role that generated code cannot import", () => {
     const text = protocol(submit).replace("export abstract class Client", "abstract class Client");
     const { message, span } = refusal(text, answers({}));
-    expect(message).toBe("Generated code has to import the role Client: export the class.");
+    expect(message).toBe("role `Client` is not exported");
     expect(text.slice(span.start, span.end)).toBe("Client");
   });
 
-  it("a variable of the module, which components would not share", () => {
+  it("a module-level variable, which components cannot share", () => {
     const text = protocol(submit.replace("from.done(m)", "from.done({ id: m.id, size: count })"), "let count = 0;");
     const { message, span } = refusal(text, answers({}));
-    expect(message).toContain("cannot share the variable count");
+    expect(message).toContain("cannot share the module-level variable `count`");
     expect(span.line).toBe(2);
   });
 
-  it("a routing column that the moved statement cannot reach", () => {
+  it("a routing column that is not in scope at the moved statement", () => {
     const helper = `  @On() submit({ id }: { id: string; size: number }, from: Ref<Client>): void {
     from.done({ id, size: 1 });
   }`;
     const { message, span } = refusal(protocol(helper), answers({ submitDone: [{ kind: "column", path: ["size"] }] }));
-    expect(message).toContain("submitDone is routed by size, which is out of reach");
+    expect(message).toContain("cannot route `submitDone` by `size`");
     expect(span.line).toBe(14);
   });
 
-  it("a routing column behind a name that hides the payload", () => {
+  it("a routing column of a shadowed payload", () => {
     const hidden = `  @On() submit(m: { id: string; size: number }): void {
     for (const m of this.clients) m.done({ id: "x", size: 1 });
   }`;
     const plan = answers({ submitDone: [{ kind: "column", path: ["id"] }] }, "m.done(");
-    expect(refusal(protocol(hidden), plan).message).toContain("out of reach");
+    expect(refusal(protocol(hidden), plan).message).toContain("not in scope");
   });
 });
 
-describe("emitComponents refuses a rewrite that makes no sense:", () => {
-  it("a statement that leaves a component where it does not run", () => {
+describe("emitComponents refuses an inconsistent rewrite:", () => {
+  it("a statement that moves out of a component where it does not run", () => {
     const components = answers({}).map((component) => ({ ...component, handlers: [] }));
     expect(refusal(protocol(submit), components).message).toContain("does not run that code");
   });
 });
 
 describe("emitComponents", () => {
-  it("cuts a statement out of one that has left already", () => {
+  it("moves a statement out of one that has already moved", () => {
     const handler = `  @On() submit(m: { id: string; sizes: number[] }, from: Ref<Client>): void {
     // one answer for each
     for (const size of m.sizes) {
@@ -134,7 +134,7 @@ describe("emitComponents", () => {
 `);
   });
 
-  it("adds the routing column to a forward that does not need it", () => {
+  it("captures the routing column even if the statement does not use it", () => {
     const text = protocol(submit.replace("from.done(m)", 'from.done({ id: "x", size: 1 })'));
     const files = emit(text, answers({ submitDone: [{ kind: "column", path: ["id"] }] }));
     const find = (path: string): string => files.find((file) => file.path === `rewritten/${path}`)?.text ?? "";
@@ -143,7 +143,7 @@ describe("emitComponents", () => {
     expect(find("routing.ts")).toContain("key: (f: { m: { id: string } }) => f.m.id");
   });
 
-  it("forwards nothing but the sender, when that is all that a statement needs", () => {
+  it("forwards an empty object when the statement needs only the sender", () => {
     const text = protocol(submit.replace("from.done(m)", 'from.done({ id: "x", size: 1 })'));
     const files = emit(text, answers({}));
     expect(files.find(({ path }) => path.endsWith("hub.main.ts"))?.text).toContain("this.answers.submitDone({});");
@@ -152,7 +152,7 @@ describe("emitComponents", () => {
     );
   });
 
-  it("imports as the author does", () => {
+  it("imitates the author's import extensions", () => {
     const text = protocol(submit, 'import type { Other } from "./other.js";\nexport type Size = Other;');
     const model = readProtocol(openInMemory({ "protocol.ts": text, "other.ts": "export type Other = number;\n" }));
     const files = emitComponents(model, rewriteByHand(model, { Hub: answers({}) }), { folder: "deep/rewritten" });
@@ -161,7 +161,7 @@ describe("emitComponents", () => {
     expect(files.find(({ path }) => path.endsWith("hub.answers.ts"))?.text).toContain('from "../../protocol.js";');
   });
 
-  it("leaves a protocol without plans as it is", () => {
+  it("emits no components for a protocol without plans", () => {
     const files = emit(protocol(submit), [{ name: "main", handlers: ["submit"] }]);
     expect(files.map(({ path }) => path)).toEqual(["rewritten/index.ts", "rewritten/routing.ts"]);
     expect(files[0]?.text).toContain("Hub: { main: Hub },");
@@ -169,11 +169,11 @@ describe("emitComponents", () => {
 });
 
 describe("checkEmitted", () => {
-  it("leads an error in a component back to the author's line, and leaves the project as it was", () => {
+  it("maps an error in a component to the author's line, and leaves the project unchanged", () => {
     const text = protocol(submit.replace("from.done(m)", "from.done({ id: m.id, size: this.total })"));
     const open = openInMemory({ "protocol.ts": text });
     const model = readProtocol(open);
-    // The forward forgets what the statement reads, as a wrong rule would: `m` is not there where it arrives.
+    // Drop the captured variables, as a faulty rule might, so that `m` is undefined downstream.
     const rewrite = rewriteByHand(model, { Hub: answers({}) });
     const forgetful = {
       roles: rewrite.roles.map((role) => ({

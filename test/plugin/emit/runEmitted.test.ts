@@ -1,4 +1,4 @@
-/** The committed output of the fixtures does what the author's classes do, with one instance for every routing key. */
+/** The golden output behaves like the original classes when every routing key has its own instance. */
 import { asWritten, run, type TinySystem } from "../../support/tinyNetwork.ts";
 import auction from "../../fixtures/emit/auction/rewritten/index.ts";
 import { House } from "../../fixtures/emit/auction/protocol.ts";

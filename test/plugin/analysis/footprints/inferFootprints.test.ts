@@ -85,8 +85,8 @@ describe("inferFootprints", () => {
   const condition = { term: read, negated: false, span: freshSpan() };
 
   it.each<[what: string, effect: Effect]>([
-    ["what is recorded", { ...append, guard: [], value: read }],
-    ["whether something is recorded", { ...append, guard: [condition], value: undefined }],
+    ["the record", { ...append, guard: [], value: read }],
+    ["the guard", { ...append, guard: [condition], value: undefined }],
   ])("counts the reads of a journal append: %s", (_, effect) => {
     expect(inferEffectFootprint(effect).reads.map((access) => access.cell.field)).toEqual(["g"]);
   });
@@ -98,14 +98,17 @@ describe("inferFootprints", () => {
   });
 
   it.each([
-    ["each", "delete timers.each[the timer's key]"],
+    ["each", "delete timers.each[timerKey]"],
     ["some", "delete timers.some"],
     ["never", "delete timers.never"],
-  ])("models a firing as a deletion of the pending timer, keyed if the timer always has a key: %s", (name, expected) => {
-    const clock = { ...roleOf(protocol, "Clock") }; // a copy bypasses the footprint cache
-    const { accesses } = inferFootprint(clock, handlerOf(clock, name));
-    expect(accesses.map((access) => `${access.write ?? "read"} ${printCell(access.cell)}`)).toEqual([expected]);
-  });
+  ])(
+    "models a firing as a deletion of the pending timer, keyed if the timer always has a key: %s",
+    (name, expected) => {
+      const clock = { ...roleOf(protocol, "Clock") }; // a copy bypasses the footprint cache
+      const { accesses } = inferFootprint(clock, handlerOf(clock, name));
+      expect(accesses.map((access) => `${access.write ?? "read"} ${printCell(access.cell)}`)).toEqual([expected]);
+    },
+  );
 
   it("treats an unknown field as state", () => {
     const h = handler("h", { writes: [write("ghost", column("id"))] });

@@ -22,7 +22,7 @@ const { protocol } = readSource(`
 const at = (role: string, handler: string): { readonly role: string; readonly handler: string } => ({ role, handler });
 
 describe("inferMessageFlow", () => {
-  it("finds the senders of a handler from the sends, and from the type of its sender", () => {
+  it("finds a handler's senders from sends and from its sender type", () => {
     const flow = inferMessageFlow(protocol);
     expect(sendersOf(flow, "Member", "vote")).toMatchObject([{ kind: "send", role: "Leader", handler: "ask" }]);
     expect(sendersOf(flow, "Leader", "voted")).toMatchObject([{ kind: "send", role: "Member", handler: "vote" }]);
@@ -30,7 +30,7 @@ describe("inferMessageFlow", () => {
     expect(sendersOf(flow, "Leader", "silent")).toEqual([]);
   });
 
-  it("follows messages through other nodes, and through the outside world as one node", () => {
+  it("follows messages through other nodes, and treats external roles as one node", () => {
     const flow = inferMessageFlow(protocol);
     expect(canLeadTo(flow, at("Leader", "ask"), at("Leader", "voted"))).toBe(true);
     expect(canLeadTo(flow, at("Leader", "voted"), at("Leader", "ask"))).toBe(true); // the auditor may talk to the client
@@ -38,7 +38,7 @@ describe("inferMessageFlow", () => {
     expect(canLeadTo(flow, at("Leader", "ask"), at("Leader", "silent"))).toBe(false);
   });
 
-  it("tells handlers apart that have one name in different roles", () => {
+  it("distinguishes handlers with the same name in different roles", () => {
     const named = readSource(`
 @Role({ external: true }) export abstract class Client { abstract ok(m: { id: string }): void; }
 @Role() export class Left {
@@ -64,7 +64,7 @@ describe("inferMessageFlow", () => {
     expect([orderedBy("Left"), orderedBy("Right")]).toEqual([[], ["End"]]);
   });
 
-  it("lets a handler that is not understood send anything to anyone", () => {
+  it("assumes that an opaque handler may send any message to any role", () => {
     const opaque = readSource(`
 @Role() export class A { @On() odd(m: { id: string }): void { eval(m.id); } }
 @Role() export class B { @On() b(m: { id: string }, from: Ref<A>): void {} }`).protocol;
@@ -73,9 +73,9 @@ describe("inferMessageFlow", () => {
     ]);
   });
 
-  it("lets the outside world send what it may, whether or not its classes are understood", () => {
-    const notUnderstood = [{ why: "a base class", span: roleOf(protocol, "Client").span }];
-    const roles = protocol.roles.map((role) => (role.external ? { ...role, opaque: notUnderstood } : role));
+  it("gives an external role the same edges whether or not its class is opaque", () => {
+    const constructs = [{ why: "a base class", span: roleOf(protocol, "Client").span }];
+    const roles = protocol.roles.map((role) => (role.external ? { ...role, opaque: constructs } : role));
     expect(inferMessageFlow({ ...protocol, roles })).toEqual(inferMessageFlow(protocol));
   });
 });

@@ -14,9 +14,9 @@ function edge(text: string): FlowEdge {
 }
 
 it.each<[what: string, edges: readonly string[], length: number | undefined]>([
-  ["through another node", ["Node.ask -> Other.told", "Other.told -> Node.late"], 2],
-  ["not from another role's handler of that name", ["Node.ask -> Sink.told", "Other.ask -> Node.late"], undefined],
-  ["not to another role's handler of that name", ["Node.ask -> Other.late"], undefined],
+  ["passes through another node", ["Node.ask -> Other.told", "Other.told -> Node.late"], 2],
+  ["does not start at a namesake in another role", ["Node.ask -> Sink.told", "Other.ask -> Node.late"], undefined],
+  ["does not end at a namesake in another role", ["Node.ask -> Other.late"], undefined],
 ])("searches for a path from `ask` to `late`: %s", (_, edges, length) => {
   const flow = { edges: edges.map(edge), externals: [] };
   expect(findPath(flow, role([], []), [{ handler: "ask", effects: undefined }], ["late"])?.length).toBe(length);

@@ -29,8 +29,8 @@ const BOTH = when(literal(true));
 
 it.each<[string, Condition, Condition]>([
   ["branches of one condition", when(SEEN, { start: 3 }), when(SEEN, { start: 3, negated: true })],
-  ["one value that is two texts", when(is("a")), when(is("b"))],
-  ["one value that is two numbers", when(is(1)), when(is(2))],
+  ["one value compared with two strings", when(is("a")), when(is("b"))],
+  ["one value compared with two numbers", when(is(1)), when(is(2))],
   ["a clause and the default", when(is("a")), when(pure("!", pure("||", is("a"), is("b"))))],
 ])("proves exclusive: %s", (_what, one, other) => {
   expect(areMutuallyExclusive([BOTH, one], [BOTH, other])).toBe(true);
@@ -38,23 +38,23 @@ it.each<[string, Condition, Condition]>([
 });
 
 it.each<[string, Condition, Condition]>([
-  ["one branch", when(SEEN, { start: 3 }), when(SEEN, { start: 3 })],
+  ["the same branch", when(SEEN, { start: 3 }), when(SEEN, { start: 3 })],
   [
-    "conditions of which one begins with the other",
+    "conditions whose spans share only their start",
     when(SEEN, { start: 3 }),
     when(SEEN, { start: 3, end: 9, negated: true }),
   ],
-  ["the same text twice", when(is("a")), when(is("a"))],
-  ["a text and its negation elsewhere", when(is("a")), when(is("b"), { negated: true })],
+  ["the same string twice", when(is("a")), when(is("a"))],
+  ["a comparison and the negation of another", when(is("a")), when(is("b"), { negated: true })],
   ["zeros of both signs", when(is(0)), when(is(-0))],
-  ["constants that are no texts and no numbers", when(is(true)), when(is(false))],
-  ["state that may have changed between two looks", when(is("a", SEEN)), when(is("b", SEEN))],
+  ["constants that are neither strings nor numbers", when(is(true)), when(is(false))],
+  ["state that may have changed between two reads", when(is("a", SEEN)), when(is("b", SEEN))],
   ["other comparisons", when(pure("!==", KIND, literal("a"))), when(pure("!==", KIND, literal("b")))],
-  ["a default that is left", when(is("a")), when(pure("!", pure("||", is("a"))), { negated: true })],
-  ["a default and a clause that is left", when(is("a"), { negated: true }), when(pure("!", pure("||", is("a"))))],
-  ["another clause than the default knows", when(is("c")), when(pure("!", pure("||", is("a"), is("b"))))],
-  ["some of several clauses", when(is("a")), when(pure("?", pure("||", is("a"), is("b"))))],
-  ["not all of several conditions", when(is("a")), when(pure("!", pure("&&", is("a"), SEEN)))],
+  ["a negated default", when(is("a")), when(pure("!", pure("||", is("a"))), { negated: true })],
+  ["a default and a negated clause", when(is("a"), { negated: true }), when(pure("!", pure("||", is("a"))))],
+  ["a clause that the default does not exclude", when(is("c")), when(pure("!", pure("||", is("a"), is("b"))))],
+  ["a disjunction that is not negated", when(is("a")), when(pure("?", pure("||", is("a"), is("b"))))],
+  ["a negated conjunction", when(is("a")), when(pure("!", pure("&&", is("a"), SEEN)))],
 ])("does not prove exclusive: %s", (_what, one, other) => {
   expect(areMutuallyExclusive([BOTH, one], [BOTH, other])).toBe(false);
   expect(areMutuallyExclusive([other, BOTH], [one, BOTH])).toBe(false);
@@ -63,10 +63,10 @@ it.each<[string, Condition, Condition]>([
 const SOME: Term = { kind: "choice", of: [KIND, SEEN] };
 
 it.each<[string, Term, Term, boolean]>([
-  ["one value of which little is known", SOME, SOME, true],
-  ["two looks at the state", SEEN, { ...SEEN, cell: { ...SEEN.cell } }, false],
-  ["two operators", pure("&&", KIND, SEEN), pure("||", KIND, SEEN), false],
-  ["more operands", pure("||", KIND), pure("||", KIND, SEEN), false],
+  ["the same imprecise term", SOME, SOME, true],
+  ["two separate reads", SEEN, { ...SEEN, cell: { ...SEEN.cell } }, false],
+  ["different operators", pure("&&", KIND, SEEN), pure("||", KIND, SEEN), false],
+  ["different numbers of operands", pure("||", KIND), pure("||", KIND, SEEN), false],
 ])("compares the branches of a helper that is called with %s", (_what, one, other, isOne) => {
   expect(areMutuallyExclusive([when(one, { start: 3 })], [when(other, { start: 3, negated: true })])).toBe(isOne);
 });

@@ -1,4 +1,4 @@
-/** Whose observations are whose, when two statements call one helper. */
+/** Attribution of reads when two statements call the same helper. */
 import { findReads } from "../../../../plugin/analysis/footprints/regionReads.ts";
 import type { Access, HandlerBody, Operand, Region } from "../../../../plugin/model/effect.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
@@ -24,23 +24,23 @@ const operand = (span: Span, reads: readonly Access[]): Operand => ({
 });
 
 const HELPER = at(500, 600);
-const LONELY = at(700, 800);
+const SINGLE_CALLER_HELPER = at(700, 800);
 const reads = {
   "in the statement": read(10),
   "in the helper, for the statement": read(510),
   "in the helper, for the other statement": read(510),
-  "in the helper, for nobody knows whom": read(520),
+  "in the helper, for an unknown caller": read(520),
   "in a helper that only the statement calls": read(710),
   "in the other statement": read(110),
-  "in the helper, for what is evaluated before": read(530),
-  "in what is evaluated before": read(50),
+  "in the helper, for a hoisted operand": read(530),
+  "in a hoisted operand": read(50),
 } satisfies { readonly [where: string]: Access };
 
 const call = (span: Span): Region => region("call", [], { span });
-const before = operand(at(40, 60), [reads["in the helper, for what is evaluated before"]]);
+const before = operand(at(40, 60), [reads["in the helper, for a hoisted operand"]]);
 const statement = region("statement", [], {
   span: at(0, 100),
-  children: [call(HELPER), call(LONELY)],
+  children: [call(HELPER), call(SINGLE_CALLER_HELPER)],
   operands: [operand(at(20, 30), [reads["in the helper, for the statement"]]), before],
 });
 const other = region("statement", [], {
@@ -57,17 +57,19 @@ const body: HandlerBody = {
   members: [],
 };
 
-it.each<[where: keyof typeof reads, whose: string]>([
-  ["in the statement", "its own"],
-  ["in the helper, for the statement", "its own"],
-  ["in a helper that only the statement calls", "its own"],
-  ["in the helper, for nobody knows whom", "perhaps its own"],
-  ["in the helper, for the other statement", "not its own"],
-  ["in the other statement", "not its own"],
-  ["in the helper, for what is evaluated before", "not its own"],
-  ["in what is evaluated before", "not its own"],
-])("an observation %s is %s", (where, whose) => {
+it.each<[where: keyof typeof reads, expected: string]>([
+  ["in the statement", "the statement's"],
+  ["in the helper, for the statement", "the statement's"],
+  ["in a helper that only the statement calls", "the statement's"],
+  ["in the helper, for an unknown caller", "possibly the statement's"],
+  ["in the helper, for the other statement", "not the statement's"],
+  ["in the other statement", "not the statement's"],
+  ["in the helper, for a hoisted operand", "not the statement's"],
+  ["in a hoisted operand", "not the statement's"],
+])("classifies a read %s as %s", (where, expected) => {
   const { all, only } = findReads(body, { region: statement, hoisted: [{ operand: before }] });
   const access = reads[where];
-  expect(only.has(access) ? "its own" : all.has(access) ? "perhaps its own" : "not its own").toBe(whose);
+  expect(
+    only.has(access) ? "the statement's" : all.has(access) ? "possibly the statement's" : "not the statement's",
+  ).toBe(expected);
 });

@@ -56,7 +56,7 @@ const value = (type: string): Operand => ({
 
 it.each<[what: string, uses: readonly LocalUse[], hoisted: readonly Operand[], several: boolean, received: boolean]>([
   [
-    "texts and numbers",
+    "strings and numbers",
     [use("string", undefined), use("number", ["n"])],
     [value("number"), value("string")],
     false,
@@ -64,13 +64,13 @@ it.each<[what: string, uses: readonly LocalUse[], hoisted: readonly Operand[], s
   ],
   ["one message", [use("Order", [])], [], false, true],
   ["scalar columns of a message", [use("Order", [], ["id", "n"])], [], false, true],
-  ["scalar columns of a part of it", [use("Address", ["to"], ["street", "town"])], [], false, true],
+  ["scalar columns of a nested object", [use("Address", ["to"], ["street", "town"])], [], false, true],
   ["one list of a message", [use("Order", [], ["id", "lines"])], [], false, true],
   ["two lists of a message", [use("Order", [], ["lines", "gifts"])], [], true, true],
-  ["a message, and a list of it", [use("Order", []), use("Line[]", ["lines"])], [], true, true],
-  ["an object that the handler made", [use("Line", undefined)], [], true, false],
+  ["a message and one of its lists", [use("Order", []), use("Line[]", ["lines"])], [], true, true],
+  ["an object that the handler created", [use("Line", undefined)], [], true, false],
   ["a property of such an object", [use("Line", undefined, ["article"])], [], true, false],
-  ["an object of the state, which may have one part twice", [], [value("Line[]")], true, true],
+  ["an object from state, which may contain aliases", [], [value("Line[]")], true, true],
 ])("%s", (_what, uses, hoisted, several, received) => {
   expect(mayLoseAliasing(HANDLER, uses, hoisted)).toBe(several);
   expect(uses.every((one) => isFromPayload(HANDLER, one))).toBe(received);

@@ -51,7 +51,11 @@ function readGo(body: string, members = ""): Read {
 }
 
 /** Slices `go` by its effects on `owned` and its sends of `decided` and `tell`. */
-function sliceHandler(body: string, members = "", owned = OWNED): { slices: readonly PrintedSlice[]; refused: readonly string[] } {
+function sliceHandler(
+  body: string,
+  members = "",
+  owned = OWNED,
+): { slices: readonly PrintedSlice[]; refused: readonly string[] } {
   const { protocol, role, handler } = readGo(body, members);
   const moves = (effect: Effect): boolean =>
     effect.kind === "send"
@@ -72,7 +76,7 @@ function sliceHandler(body: string, members = "", owned = OWNED): { slices: read
 
 function nameBlocker(protocol: Protocol, blocker: SliceBlocker): string {
   return blocker.kind === "mixed"
-    ? `torn between ${blocker.owned} and ${blocker.other}: ${textAt(protocol, blocker.operand.span)}`
+    ? `mixes ${blocker.owned} and ${blocker.other}: ${textAt(protocol, blocker.operand.span)}`
     : blocker.kind;
 }
 
@@ -82,7 +86,9 @@ const GO = "@On() go(m: { id: string; n: number; value: string }, from: Ref<Clie
 describe("slices with state", () => {
   it("moves a whole handler even if it may throw", () => {
     const body = `${COUNT} if (voters.size < BigInt(m.id)) return; this.clients.at(m.id).decided({ id: m.id });`;
-    expect(sliceHandler(`${GO} { ${body} }`)).toMatchObject({ slices: [{ text: `{ ${body} }`.slice(2, -2), whole: true }] });
+    expect(sliceHandler(`${GO} { ${body} }`)).toMatchObject({
+      slices: [{ text: `{ ${body} }`.slice(2, -2), whole: true }],
+    });
   });
 
   it("moves the tail of a handler, including early returns, as one slice", () => {
@@ -108,7 +114,9 @@ describe("slices with state", () => {
   });
 
   it("splits an expression that reads state of both components", () => {
-    const { slices } = sliceHandler(`${GO} { from.decided({ id: m.id, n: this.done.size + this.epoch }); this.epoch += 1; }`);
+    const { slices } = sliceHandler(
+      `${GO} { from.decided({ id: m.id, n: this.done.size + this.epoch }); this.epoch += 1; }`,
+    );
     expect(slices).toMatchObject([{ hoisted: ["epoch = this.epoch"], live: ["m id"] }]);
   });
 
@@ -138,7 +146,11 @@ describe("slices with state", () => {
   });
 
   it("hoists an argument that changes upstream state", () => {
-    const { slices, refused } = sliceHandler(`${GO} { this.members.at(m.id).tell({ id: m.id, n: this.next++ }); }`, "", []);
+    const { slices, refused } = sliceHandler(
+      `${GO} { this.members.at(m.id).tell({ id: m.id, n: this.next++ }); }`,
+      "",
+      [],
+    );
     expect(refused).toEqual([]);
     expect(slices).toMatchObject([{ hoisted: ["next = this.next++"], whole: false }]);
   });
@@ -160,7 +172,7 @@ describe("slices with state", () => {
     ["assigns", `{ const size = this.votes.set(m.id, new Set()).size; this.epoch += size; }`],
     ["owned-name", `{ const size = this.votes.size; this.epoch += size; from.decided({ id: m.id, n: size }); }`],
     [
-      "kept-copy",
+      "stored-copy",
       `{ const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; this.log.set(m.n, entry); }`,
     ],
     ["unmovable", `{ this.members.ids.forEach((id) => this.done.add(id + String(this.next++))); }`],

@@ -44,18 +44,18 @@ describe("joinRegions", () => {
 
   it.each<[what: string, first: Partial<LocalUse>, second: Partial<LocalUse>, expected: Partial<LocalUse>]>([
     [
-      "columns that come later, as they are there",
+      "later columns keep their narrowed types",
       { columns: ["id"], columnTypes: { id: '"x"' } },
       { columns: ["id", "note", "n"], columnTypes: { id: "string", note: "string" } },
       { columns: ["id", "note", "n"], columnTypes: { id: '"x"', note: "string" } },
     ],
     [
-      "all of it, if a statement uses that",
+      "a later use of the whole value",
       { columns: ["id"], columnTypes: { id: '"x"' } },
       { columns: undefined },
       { columns: undefined, columnTypes: undefined },
     ],
-    ["all of it already", { columns: undefined }, { columns: ["id"] }, { columns: undefined }],
+    ["an earlier use of the whole value", { columns: undefined }, { columns: ["id"] }, { columns: undefined }],
   ])("merges the uses of a name: %s", (_what, first, second, expected) => {
     const joined = joinRegions([regionAt(1, { uses: [use("m", first)] }), regionAt(10, { uses: [use("m", second)] })]);
     expect(joined.uses).toEqual([use("m", expected)]);
@@ -71,7 +71,7 @@ describe("joinRegions", () => {
     const [first, ...others] = ends.map((one, i) =>
       regionAt(i * 10, one === undefined ? {} : { exits: true, ...(one ? { endsFunction: true } : {}) }),
     );
-    if (first === undefined) throw new Error("There is at least one.");
+    if (first === undefined) throw new Error("Expected at least one region.");
     const joined = joinRegions([first, ...others]);
     expect(joined.exits).toBe(exits);
     if (exits) expect(joined.endsFunction).toBe(endsFunction);

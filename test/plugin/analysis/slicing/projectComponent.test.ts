@@ -4,7 +4,7 @@ import { projectComponent } from "../../../../plugin/analysis/slicing/projectCom
 import { isForwarded, isForwardedValue } from "../../../../plugin/analysis/footprints/forwardedValue.ts";
 import type { Effect, Region } from "../../../../plugin/model/effect.ts";
 import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
-import { printCell, printTerm, type Term } from "../../../../plugin/model/term.ts";
+import { printCell, termSignature, type Term } from "../../../../plugin/model/term.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
 const OWNED = ["done", "votes", "timers.expire"];
@@ -20,7 +20,10 @@ interface PrintedHandler {
 }
 
 /** Moves all sends, all journal appends and the effects on `OWNED` out of `go`. */
-function decoupleComponent(go: string): { readonly upstream: PrintedHandler; readonly downstream: readonly PrintedHandler[] } {
+function decoupleComponent(go: string): {
+  readonly upstream: PrintedHandler;
+  readonly downstream: readonly PrintedHandler[];
+} {
   const { protocol } =
     readSource(`@Role({ external: true }) export abstract class Client { abstract told(m: { id: string; n?: number }): void; }
 @Role() export class Member { @On() tell(m: { id: string; n: number }): void { void m; } }
@@ -47,10 +50,13 @@ function decoupleComponent(go: string): { readonly upstream: PrintedHandler; rea
   const { slices, refused } = inferSlices(protocol, role, handler, effects, OWNED);
   expect(refused).toEqual([]);
   const left = slices.map((slice) => ({ handler: "go", slice }));
-  const forwarded = left.map((one, i) => ({ ...one, name: `part${String(i)}` }));
-  const [upstream, ...others] = printHandlers(protocol, projectComponent(role, { handlers: ["go"], left, forwarded: [] }));
+  const forwarded = left.map((one, i) => ({ ...one, name: `forward${String(i)}` }));
+  const [upstream, ...others] = printHandlers(
+    protocol,
+    projectComponent(role, { handlers: ["go"], left, forwarded: [] }),
+  );
   const downstream = printHandlers(protocol, projectComponent(role, { handlers: [], left: [], forwarded }));
-  if (upstream === undefined || others.length > 0) throw new Error("One handler stays.");
+  if (upstream === undefined || others.length > 0) throw new Error("Expected exactly one upstream handler.");
   return { upstream, downstream };
 }
 
@@ -66,7 +72,7 @@ function printHandlers(protocol: Protocol, { handlers }: Role): readonly Printed
       : [
           {
             effects: body.effects.map(printEffect),
-            reads: body.reads.map(({ cell }) => printCell(cell)),
+            reads: body.reads.map(({ cell }) => printCell(cell, termSignature)),
             throws: body.throws.map(({ span }) => textAt(protocol, span)),
             root: tree(body.root),
             isInjective: JSON.stringify(body.effects).includes('"injective":true'),
@@ -76,11 +82,11 @@ function printHandlers(protocol: Protocol, { handlers }: Role): readonly Printed
 }
 
 function printEffect(effect: Effect): string {
-  const print = (term: Term | undefined): string => (term === undefined ? "" : ` ${printTerm(term)}`);
+  const print = (term: Term | undefined): string => (term === undefined ? "" : ` ${termSignature(term)}`);
   const guard = effect.guard.map(({ term, negated }) => ` ${negated ? "unless" : "if"}${print(term)}`).join("");
   switch (effect.kind) {
     case "write":
-      return `${effect.operation} ${printCell(effect.cell)}${print(effect.value)}${guard}`;
+      return `${effect.operation} ${printCell(effect.cell, termSignature)}${print(effect.value)}${guard}`;
     case "send": {
       const { destination } = effect;
       return `send ${destination.kind}${destination.kind === "one" ? print(destination.id) : ""}:${print(effect.payload)}${guard}`;
@@ -191,9 +197,12 @@ describe("projectComponent", () => {
       [`add votes[m.id][String(${forwarded("epoch", 0)})] if votes[m.id]`],
       ["votes[m.id]"],
     ],
-  ])("substitutes a forwarded value everywhere, and does not assume that it is injective: %s", (body, effects, reads = []) => {
-    expect(decoupleComponent(body).downstream).toMatchObject([{ effects, reads, isInjective: false }]);
-  });
+  ])(
+    "substitutes a forwarded value everywhere, and does not assume that it is injective: %s",
+    (body, effects, reads = []) => {
+      expect(decoupleComponent(body).downstream).toMatchObject([{ effects, reads, isInjective: false }]);
+    },
+  );
 
   it("preserves a loop that moves", () => {
     const { downstream } = decoupleComponent(

@@ -1,6 +1,6 @@
-/** Bodies of handlers: what leaves of them, with what is evaluated before it; or why something does not. */
+/** Handler bodies with their expected slices and hoisted operands, or their blockers. */
 export const CASES: readonly (readonly [body: string, found: readonly string[], members?: string])[] = [
-  // The header of a loop stays when it does something, and its turns when they ask what stays.
+  // A loop remains upstream if its header has an effect, or its body tests upstream state.
   ["while (this.epoch++ < 3) this.done.add(m.id);", ["this.done.add(m.id);"]],
   ["for (let i = this.epoch++; i < 3; i++) this.done.add(m.id + String(i));", ["this.done.add(m.id + String(i));"]],
   [
@@ -26,7 +26,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
       "do { this.done.add(m.id + String(this.next)); } while (m.n > this.epoch); after next = m.id + String(this.next) after epoch = m.n > this.epoch",
     ],
   ],
-  // An early end leaves with what it ends, or not at all.
+  // An early return moves only together with all the code that it skips.
   ["if (this.done.has(m.id)) return; this.done.add(m.id); this.epoch += 1;", ["this.done.add(m.id);"]],
   ["if (m.n > 1) { if (this.done.has(m.id)) return; this.done.add(m.id); } this.epoch += 1;", ["this.done.add(m.id);"]],
   [
@@ -52,7 +52,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
     ["this.done.add(id);"],
     "private note(id: string): void { { if (this.done.has(id)) return; this.done.add(id); } this.epoch += 1; }",
   ],
-  // What is not always evaluated is not evaluated before either.
+  // A conditionally evaluated expression is not hoisted.
   [
     "this.epoch += 1; if (this.done.has(m.id)) return; from.decided({ id: m.id, n: this.next++ });",
     ["from.decided({ id: m.id, n: this.next++ }); after next = this.next++"],
@@ -64,20 +64,20 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
   ['this.epoch += 1; this.done.add(this.done.size > 1 ? String(this.next) : "x");', ["conditional"]],
   [
     'this.epoch += 1; this.done.add(this.open.has(m.id) ? String(this.done.size) : "x");',
-    ['this.done.add(this.open.has(m.id) ? String(this.done.size) : "x"); after open = this.open.has(m.id)'],
+    ['this.done.add(this.open.has(m.id) ? String(this.done.size) : "x"); after isInOpen = this.open.has(m.id)'],
   ],
-  // Expressions that read both.
+  // Expressions that read state of both components.
   [
     "this.epoch += 1; this.done.add(String(this.done.size + this.next));",
     ["this.done.add(String(this.done.size + this.next)); after next = this.next"],
   ],
   [
     "this.epoch += 1; this.done.add([...this.open].filter((x) => this.done.has(x)).join());",
-    ["torn between done and open: [...this.open].filter((x) => this.done.has(x))"],
+    ["mixes done and open: [...this.open].filter((x) => this.done.has(x))"],
   ],
   [
     "this.epoch += 1; this.done.add([...this.done].filter((x) => this.open.has(x)).join() + String(this.next));",
-    ["torn between done and open: [...this.done].filter((x) => this.open.has(x))"],
+    ["mixes done and open: [...this.done].filter((x) => this.open.has(x))"],
   ],
   [
     "this.votes.delete(String((this.done.add(m.id), this.next))); this.epoch += 1;",
@@ -93,7 +93,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
       "this.done.add([...this.open].filter((x) => x > m.id).join()); after open = [...this.open].filter((x) => x > m.id).join()",
     ],
   ],
-  // What may throw does so before anything leaves, but for a handler that leaves as a whole.
+  // An expression that may throw is hoisted, unless the whole handler moves.
   [
     "this.epoch += 1; this.done.add(String(BigInt(m.id)));",
     ["this.done.add(String(BigInt(m.id))); after value = String(BigInt(m.id))"],
@@ -114,7 +114,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
     "if (this.done.size > 1) for (const p of this.members) this.votes.delete(String(this.next)); this.epoch += 1;",
     ["for (const p of this.members) this.votes.delete(String(this.next)); after next = String(this.next)"],
   ],
-  // What the head of a loop calls is there once, and leaves once.
+  // A helper that a loop header calls is sliced once.
   [
     "while (this.note(m.id)) this.open.add(m.id);",
     ["this.done.add(id);"],
@@ -177,23 +177,23 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
       "this.done.add(String(this.next + b.indexOf(a))); for (const x of b) this.done.add(String(x.n + a.n)); after next = String(this.next + b.indexOf(a))",
     ],
   ],
-  // An object that was made before is not kept there, whatever it is called by then.
+  // A captured object must not be stored downstream under any alias.
   [
-    'const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; let kept = { value: "", acks: ["x"] }; if (m.n > 1) kept = entry; this.log.set(m.n, kept);',
-    ["kept-copy"],
+    'const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; let alias = { value: "", acks: ["x"] }; if (m.n > 1) alias = entry; this.log.set(m.n, alias);',
+    ["stored-copy"],
   ],
   [
     "const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; [entry].forEach((one) => { this.log.set(m.n, one); });",
-    ["kept-copy"],
+    ["stored-copy"],
   ],
   [
     "const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; this.note(m.n, entry);",
-    ["kept-copy"],
+    ["stored-copy"],
     "private note(n: number, one: { value: string; acks: string[] }): void { this.log.set(n, one); }",
   ],
   [
     "const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; const all = new Map<number, { value: string; acks: string[] }>(); all.set(1, entry); this.log.set(m.n, all.get(1)!);",
-    ["kept-copy"],
+    ["stored-copy"],
   ],
   [
     'const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; const n = entry.acks.length; this.log.set(n, { value: "", acks: [] });',
@@ -242,7 +242,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
   [
     "this.log.set(this.epoch, { value: this.note(m.id), acks: [] }); this.open.clear();",
     [
-      "this.log.set(this.epoch, { value: this.note(m.id), acks: [] }); after epoch = this.epoch after next = this.note(m.id)",
+      "this.log.set(this.epoch, { value: this.note(m.id), acks: [] }); after epoch = this.epoch after value = this.note(m.id)",
     ],
     "private note(id: string): string { this.next += 1; return id + String(this.next); }",
   ],

@@ -1,6 +1,6 @@
-/** Bodies of handlers, and what can leave them: see `cutRun.test.ts`. */
+/** Handler bodies and their expected slices, for `sliceStatements.test.ts`. */
 export const HANDLERS: readonly (readonly [body: string, found: readonly string[]])[] = [
-  ["this.votes.set(this.box.label, new Set([[...this.open].join()]));", ["kept-copy"]],
+  ["this.votes.set(this.box.label, new Set([[...this.open].join()]));", ["stored-copy"]],
   [
     "const x = m.id; while (Number(BigInt(x)) + this.next > 1) { this.done.add(x); }",
     [
@@ -10,7 +10,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
   [
     "this.members.at(this.careful(m.id)).tell({ id: this.both(m.value), n: this.epoch + this.next + m.n });",
     [
-      "this.members.at(this.careful(m.id)).tell({ id: this.both(m.value), n: this.epoch + this.next + m.n }); <- open = this.careful(m.id) <- next = this.both(m.value) <- epoch = this.epoch + this.next + m.n",
+      "this.members.at(this.careful(m.id)).tell({ id: this.both(m.value), n: this.epoch + this.next + m.n }); <- open = this.careful(m.id) <- next = this.both(m.value) <- n = this.epoch + this.next + m.n",
     ],
   ],
   [
@@ -26,7 +26,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
   [
     "if (this.old(this.careful(this.careful(from.id)))) return; from.decided({ id: m.list.join() }); let v1 = this.epoch; if (this.open.has(m.id)) v1 += 1;",
     [
-      "from.decided({ id: m.list.join() }); let v1 = this.epoch; if (this.open.has(m.id)) v1 += 1; <- m.list.id <- epoch = this.epoch <- open = this.open.has(m.id)",
+      "from.decided({ id: m.list.join() }); let v1 = this.epoch; if (this.open.has(m.id)) v1 += 1; <- m.list.id <- epoch = this.epoch <- isInOpen = this.open.has(m.id)",
     ],
   ],
   [
@@ -53,7 +53,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
   [
     "m.list.forEach((q) => { if (this.votes.get(this.box.label) !== undefined) { for (const p1 of this.members) { from.decided({ id: String(m.n), n: this.open.size }); } if (this.open.has(m.id)) return; } }); this.done.add(m.id);",
     [
-      "for (const p1 of this.members) { from.decided({ id: String(m.n), n: this.open.size }); } if (this.open.has(m.id)) return; <- m.n.id <- open = this.open.size <- open2 = this.open.has(m.id)",
+      "for (const p1 of this.members) { from.decided({ id: String(m.n), n: this.open.size }); } if (this.open.has(m.id)) return; <- m.n.id <- n = this.open.size <- isInOpen = this.open.has(m.id)",
       "this.done.add(m.id); <- m.id",
     ],
   ],
@@ -61,7 +61,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
     "this.box.tags = new Set(m.list); if (this.next++ > 1) return; for (const p of this.members) { { this.votes.set(p.id, new Set([p.id])); } from.decided({ id: m.id, n: this.members.size }); if (this.open.has(m.value)) break; }",
     [
       "this.box.tags = new Set(m.list); <- m.list",
-      "for (const p of this.members) { { this.votes.set(p.id, new Set([p.id])); } from.decided({ id: m.id, n: this.members.size }); if (this.open.has(m.value)) break; } <- m.id.value <- open = this.open.has(m.value)",
+      "for (const p of this.members) { { this.votes.set(p.id, new Set([p.id])); } from.decided({ id: m.id, n: this.members.size }); if (this.open.has(m.value)) break; } <- m.id.value <- isInOpen = this.open.has(m.value)",
     ],
   ],
   [

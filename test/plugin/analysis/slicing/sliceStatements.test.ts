@@ -62,9 +62,9 @@ function sliceHandler(i: number): readonly string[] {
         ...live.map(({ name, columns = [] }) => [name, ...columns].join(".")),
         ...references.map(({ name }) => `&${name}`),
       ];
-      const hoisted = hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`);
+      const operands = hoisted.map(({ name, operand }) => `${name} = ${textAt(protocol, operand.span)}`);
       const text = textAt(protocol, region.span).replace(/\s+/g, " ");
-      return [whole ? `all: ${text}` : text, ...names, ...hoisted].join(" <- ");
+      return [whole ? `all: ${text}` : text, ...names, ...operands].join(" <- ");
     }),
     ...refused.map(({ blocker }) => blocker.kind),
   ];

@@ -1,27 +1,30 @@
-/** What would be kept as it arrives, frozen: an object that the handler has made, under whatever name and in whatever it gets there. */
+/** An object that the handler created must not be stored downstream, under any alias or inside any container. */
 import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
 const OWNED = ["votes", "done", "log"];
 
-/** Code behind `const entry = …`, all of which is to leave: `kept-copy` where `entry`, or a part of it, would be kept. */
+/**
+ * The code after `const entry = …`. The blocker is `stored-copy` wherever `entry` or an object inside it would be
+ * stored.
+ */
 const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
-  // Beside another object that travels.
+  // Together with another captured object.
   [
     "for (const o of this.open) this.done.add(o); this.log.set(m.n, entry);",
-    ["for (const o of this.open) this.done.add(o);", "kept-copy"],
+    ["for (const o of this.open) this.done.add(o);", "stored-copy"],
   ],
-  // One name for two things.
+  // One name for two variables.
   [
     "{ const one = entry; this.log.set(m.n, one); } { const one = m.id; this.done.add(one); }",
-    ["{ const one = m.id; this.done.add(one); }", "kept-copy"],
+    ["{ const one = m.id; this.done.add(one); }", "stored-copy"],
   ],
-  // In functions, where it is called something else.
-  ["if (this.put(m.n, entry)) this.done.add(m.id);", ["this.done.add(m.id);", "kept-copy"]],
+  // Through function parameters.
+  ["if (this.put(m.n, entry)) this.done.add(m.id);", ["this.done.add(m.id);", "stored-copy"]],
   [
     "if ([entry].some((one) => { this.log.set(m.n, one); return true; })) this.done.add(m.id);",
-    ["this.done.add(m.id);", "kept-copy"],
+    ["this.done.add(m.id);", "stored-copy"],
   ],
   [
     "const put = (one: Entry): boolean => { this.log.set(m.n, one); return true; }; if (put(entry)) this.done.add(m.id);",
@@ -33,20 +36,20 @@ const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
   ],
   [
     "if (((one: Entry): boolean => { this.log.set(m.n, one); return true; })(entry)) this.done.add(m.id);",
-    ["this.done.add(m.id);", "kept-copy"],
+    ["this.done.add(m.id);", "stored-copy"],
   ],
   ["const put = (one: Entry): void => { this.log.set(m.n, one); }; put(entry);", ["no-data"]],
   // In a collection.
-  ["const all: Entry[] = []; all.push(entry); for (const one of all) this.log.set(m.n, one);", ["kept-copy"]],
+  ["const all: Entry[] = []; all.push(entry); for (const one of all) this.log.set(m.n, one);", ["stored-copy"]],
   [
     "const all: string[][] = []; all.push(entry.acks); for (const acks of all) this.log.set(m.n, { value: m.id, acks });",
-    ["kept-copy"],
+    ["stored-copy"],
   ],
   [
     "const all: Entry[] | string[] = []; all.push(entry as never); for (const one of all) this.log.set(m.n, one as Entry);",
-    ["kept-copy"],
+    ["stored-copy"],
   ],
-  // Texts and numbers are no objects, whatever they are taken from and put into.
+  // Strings and numbers are safe, wherever they come from and wherever they are stored.
   ...[
     "const n = entry.acks.length; for (const p of this.members) this.log.set(n, { value: p.id, acks: [] });",
     "for (const id of [m.id]) { const n = [entry.acks.length].filter((x) => x > 1).length; this.log.set(n, { value: id, acks: [] }); }",

@@ -14,7 +14,7 @@ const type = (specifier: string, name: string, local = name): ImportedName => ({
 });
 
 describe("printImports", () => {
-  it("puts packages first, then what is above, then what is beside, and sorts names without regard to case", () => {
+  it("orders packages, parent folders and siblings, and sorts names case-insensitively", () => {
     const names = [
       value("./b.ts", "b"),
       value("../a.ts", "z"),
@@ -31,7 +31,7 @@ describe("printImports", () => {
     ["only types", [type("m", "A"), type("m", "B")], "import type { A, B } from"],
     ["types and values", [type("m", "A"), value("m", "b")], "import { type A, b } from"],
     ["a type that is used as a value too", [type("m", "A"), value("m", "A")], "import { A } from"],
-    ["another name", [value("m", "peers", "others")], "import { peers as others } from"],
+    ["an alias", [value("m", "peers", "others")], "import { peers as others } from"],
     ["a namespace", [type("m", "*", "all"), value("m", "b")], 'import type * as all from "m";\nimport { b } from'],
     ["a default", [value("m", "default", "Main")], "import Main from"],
     ["a default type", [type("m", "default", "Main")], "import type Main from"],
@@ -51,7 +51,7 @@ describe("printImports", () => {
     expect(printImports(names)).toBe(expected === "" ? "" : `${expected} "m";\n`);
   });
 
-  it("breaks what is too long for a line", () => {
+  it("wraps an import that is too long for one line", () => {
     const names = Array.from({ length: 12 }, (_, i) => value("riven", `somethingLong${String(i)}`));
     expect(printImports(names).split("\n")).toHaveLength(15);
   });

@@ -35,15 +35,15 @@ describe("freeNames", () => {
     ["({ X })", "a shorthand property", "value"],
     ["`${X}`", "a substitution", "value"],
     ["case X: break;", "a case", "value"],
-  ])("takes X in `%s` for %s", (text, _, expected) => {
+  ])("classifies X in `%s` (%s)", (text, _, expected) => {
     expect(free(text)["X"]).toBe(expected);
   });
 
-  it("is a value as soon as one use is", () => {
+  it("treats a name as a value if any use is a value", () => {
     expect(free("const a: X = new X();")["X"]).toBe("value");
   });
 
-  it("looks into the given ranges only", () => {
+  it("searches only the given ranges", () => {
     const text = "a + b + c";
     expect([...freeNames(readSourceText(text), subtract({ start: 0, end: 9 }, [{ start: 4, end: 5 }])).keys()]).toEqual(
       ["a", "c"],
@@ -63,7 +63,7 @@ describe("memberNames", () => {
 });
 
 describe("subtract", () => {
-  it("cuts overlapping holes out", () => {
+  it("removes overlapping holes", () => {
     const holes = [
       { start: 2, end: 4 },
       { start: 3, end: 6 },

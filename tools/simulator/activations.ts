@@ -1,4 +1,4 @@
-/** The activations of a run, from when they begin. */
+/** Records the activations of a run. */
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { Activation, Cause, Fragment } from "./trace/run.ts";
@@ -7,7 +7,7 @@ export class Activations {
   readonly #deployment: Deployment;
   readonly #incarnations: Incarnations;
   readonly #all: Activation[] = [];
-  /** Those of the start and recovery handlers of nodes that have just started. */
+  /** The activations of start and recovery handlers, by node, incarnation and handler. */
   readonly #starting = new Map<string, Activation>();
   #lastId = 0;
 
@@ -16,7 +16,7 @@ export class Activations {
     this.#incarnations = incarnations;
   }
 
-  /** Activations and messages draw from the same numbers. */
+  /** Allocates an id. Activations and messages share one id space. */
   nextId(): number {
     return ++this.#lastId;
   }
@@ -27,14 +27,14 @@ export class Activations {
     return activation;
   }
 
-  /** One that is not, or not yet, part of the run. */
+  /** Creates an activation without adding it to the run. */
   create(id: number, { node }: DeployedInstance, handler: string, cause: Cause): Activation {
     const incarnation = this.#incarnations.incarnationOf(node);
     const ran = { fragments: [], undone: [], redone: [] };
     return { id, node, incarnation, handler, cause, ...ran, lostForwards: 0, isInterrupted: false, missed: [] };
   }
 
-  /** A start or recovery handler runs on several instances of a node, for each its part: one activation. */
+  /** Returns the activation of a start or recovery handler, which all instances of the node share. */
   ofStart(instance: DeployedInstance, handler: string): Activation {
     const { node, role } = instance;
     const name = `${String(node.number)} ${String(this.#incarnations.incarnationOf(node))} ${handler}`;
@@ -47,7 +47,7 @@ export class Activations {
     return activation;
   }
 
-  /** All that are part of the run, when it is over: with what crashes have left of them. */
+  /** Applies the effects of crashes to the activations of a finished run, and returns them. */
   settle(): readonly Activation[] {
     for (const activation of this.#all) {
       settle(activation);
@@ -59,7 +59,7 @@ export class Activations {
     return this.#all;
   }
 
-  /** Whether a partition crashed before it had come to its part of a recovery handler. */
+  /** Tests whether a partition crashed before it ran its fragment of a recovery handler. */
   #wasInterrupted({ cause, node, incarnation, handler, fragments }: Activation): boolean {
     if (cause.kind !== "recover" || incarnation === this.#incarnations.incarnationOf(node)) return false;
     const role = this.#deployment.roles.get(node.role);
@@ -72,8 +72,8 @@ export class Activations {
 }
 
 /**
- * What a coordinator has decided it repeats when its node comes back. What an instance did and lost, and then did again, has
- * happened once.
+ * Moves lost fragments to `undone` or `redone`. A coordinator repeats its decided rounds after a restart, and a
+ * fragment that was lost and then repeated counts as having run once.
  */
 function settle(activation: Activation): void {
   const { fragments, undone, redone } = activation;

@@ -1,4 +1,4 @@
-/** What becomes of a message between its arrival at an instance and its handling there, as channels have it. */
+/** Passes arriving messages through the channels of their destination, and sends the resulting acknowledgements. */
 import {
   type Acknowledgement,
   type DeployedInstance,
@@ -14,7 +14,6 @@ import type { Rounds } from "./rounds.ts";
 import type { Interceptor } from "./interceptor.ts";
 import type { Trace } from "./trace/trace.ts";
 
-/** The channels of the instances. */
 interface Channels {
   isStopped(instance: DeployedInstance): boolean;
   accept(instance: DeployedInstance, incoming: Incoming): readonly Incoming[];

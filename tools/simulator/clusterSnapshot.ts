@@ -1,18 +1,26 @@
-/** The nodes on a stage, as invariants see them. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { ExternalEvent, NodeSnapshot, Snapshot } from "../../decorators/snapshot.ts";
 import { type DeployedInstance, type Deployment, roleOf } from "../../runtime/index.ts";
 
-/** One for a whole run: after each step it is told what the step may have changed. */
+/**
+ * Presents the nodes of a simulated cluster to invariants. One snapshot serves a whole run: it caches a view of each
+ * instance until the caller invalidates it.
+ *
+ * @example
+ * const snapshot = new ClusterSnapshot(deployment, (instance) => cluster.inspect(instance), history);
+ * cluster.perform(instance, command, owner);
+ * snapshot.invalidate(instance);
+ * const holds = invariant.always(snapshot);
+ */
 export class ClusterSnapshot implements Snapshot {
   readonly #deployment: Deployment;
   readonly #inspect: (instance: DeployedInstance) => object;
   readonly #views = new Map<DeployedInstance, object>();
 
   /**
-   * @param deployment a system as written: a node of a rewritten role is several instances, and none of them has its class
-   * @param inspect what an instance looks like now
-   * @param history a list that grows
+   * @param deployment The original system. No instance of a rewritten role has the role's class.
+   * @param inspect Returns a read-only view of an instance's current state.
+   * @param history The external events so far. The caller appends to it.
    */
   constructor(
     deployment: Deployment,
@@ -32,12 +40,12 @@ export class ClusterSnapshot implements Snapshot {
       const [[only, ...partitions] = [], ...components] = deployed.instances.get(id) ?? [];
       if (only === undefined || partitions.length > 0 || components.length > 0)
         throw new Error(`${name} is rewritten here, but invariants apply to the original protocol.`);
-      // The class of the instance is that of the role.
+      // The instance's class is the role's class.
       return this.#viewOf(only) as NodeSnapshot<Role>;
     });
   }
 
-  /** An instance is no longer what it was. */
+  /** Discards the cached view of an instance whose state may have changed. */
   invalidate(instance: DeployedInstance): void {
     this.#views.delete(instance);
   }

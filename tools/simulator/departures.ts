@@ -1,4 +1,4 @@
-/** What becomes of messages when they leave an instance. */
+/** Turns the output of instances into packets, and records the logical messages that they represent. */
 import {
   type DeployedInstance,
   type Deployment,
@@ -35,7 +35,7 @@ export class Departures {
     this.#options = options;
   }
 
-  /** Puts messages on their way, and gives those that go to other nodes and have left as a whole. */
+  /** Transmits `sent`, and returns the messages to other nodes that are now complete. */
   send(
     sent: readonly Outgoing[],
     origin: DeployedInstance,
@@ -90,7 +90,7 @@ export class Departures {
     return send.message;
   }
 
-  /** What the whole says, as far as anybody can tell before it has arrived. */
+  /** Predicts the payload that the receiver will merge from the fragments. */
   #merge(fragments: readonly Outgoing[], origin: DeployedInstance): Uint8Array {
     const [first] = fragments;
     if (first === undefined) throw new Error("A message has no fragments.");
@@ -135,7 +135,7 @@ export class Departures {
   }
 }
 
-/** The columns in which the fragments of a message differ. */
+/** Returns the columns in which the fragments of a message differ. */
 function columnsOf(
   { table }: Deployment,
   { role }: DeployedInstance,

@@ -1,4 +1,4 @@
-/** The external nodes of a run: what they do, and what they see. */
+/** Runs the external nodes of a simulation, and records the history that they observe. */
 import {
   type Choose,
   decodePayload,
@@ -13,10 +13,10 @@ import type { Command } from "./simulatedCluster.ts";
 export interface ExternalNodesOptions {
   readonly clients: readonly SimulatedClient[];
   readonly perform: (instance: DeployedInstance, handler: string, id: number, command: Command) => Step;
-  /** Puts messages on their way, and gives those that have left. */
+  /** Transmits messages, and returns their logical counterparts. */
   readonly send: (sent: readonly Outgoing[], origin: DeployedInstance) => readonly LogicalMessage[];
   readonly choose: Choose;
-  /** The step of the run. */
+  /** Returns the number of the current step. */
   readonly now: () => number;
   readonly onProblem: (problem: string) => void;
 }
@@ -40,7 +40,6 @@ export class ExternalNodes {
     return this.#options.clients.find((client) => client.instance === instance);
   }
 
-  /** A client begins its next operation. */
   issue(client: SimulatedClient): void {
     const operation = client.begin();
     const step = this.#perform(client, "request", 0, { kind: "request", operation, choose: this.#options.choose });

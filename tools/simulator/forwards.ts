@@ -1,6 +1,6 @@
 /**
- * Keeps account of the forwards of a run and of what travels with them: which are to be sent again, which come twice,
- * which a crash has taken along.
+ * Tracks the forwards and acknowledgements of a run: which need retransmission, which are duplicated, and which a
+ * restart has discarded.
  */
 import type { DeployedNode, Deployment, Incoming, Outgoing } from "../../runtime/index.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
@@ -8,18 +8,18 @@ import type { Incarnations } from "./faults/incarnations.ts";
 import type { PacketContent, Packet } from "./network.ts";
 import type { ChannelCounts } from "./trace/run.ts";
 
-/** How often what a stateful channel carries arrives twice, one in so many; 0 for never. Drawn for each run. */
+/** One in this many packets on reliable channels is duplicated; 0 means none. Each run draws its own value. */
 const DUPLICATION_RATES = [0, 5, 2] as const;
 
 export class Forwards {
   readonly #scheduler: Scheduler;
   readonly #incarnations: Incarnations;
   readonly #duplication: number;
-  /** By what was sent, for what has arrived and comes out of a host again later. */
+  /** Maps each sent message to its packet's content, because a host may hold a message and release it later. */
   readonly #contents = new Map<Incoming, PacketContent>();
-  /** Forwards on stateful channels that have not been applied. */
+  /** Forwards on reliable channels that have not been applied. */
   readonly #outstanding = new Map<Outgoing, Packet>();
-  /** What has not arrived, and has to. */
+  /** Lost packets that await retransmission. */
   #lost: Packet[] = [];
   readonly #counts = { once: 0, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0 };
 
@@ -33,7 +33,6 @@ export class Forwards {
     return this.#counts;
   }
 
-  /** Something leaves. */
   noteSent(packet: Packet): void {
     const { content } = packet;
     if (content.kind === "acknowledgement") return;
@@ -44,7 +43,7 @@ export class Forwards {
     if (stamp !== undefined) this.#outstanding.set(content.outgoing, packet);
   }
 
-  /** What a host was given, and has given out to be handled: as what it travelled, or the first of its fragments did. */
+  /** Returns the content of the packet that carried `incoming`, or that carried its first fragment. */
   contentOf(incoming: Incoming): PacketContent {
     const content = this.#contents.get(incoming.fragmentsOf?.[0] ?? incoming);
     if (content === undefined) throw new Error(`A host accepted a ${incoming.handler} message that was never sent.`);
@@ -58,25 +57,24 @@ export class Forwards {
     return copy;
   }
 
-  /** A host has handled something. */
   noteHandled(incoming: Incoming): void {
     const content = this.#contents.get(incoming);
     if (content?.kind !== "forward" || content.outgoing.stamp === undefined) return;
     if (!this.#outstanding.delete(content.outgoing)) this.#counts.repeated++;
   }
 
-  /** A host was given a forward, and it waits there for an earlier one. */
+  /** Counts a forward that waits at its destination for an earlier one. */
   noteStalled(outgoing: Outgoing): void {
     if (this.#outstanding.has(outgoing)) this.#counts.stalled++;
   }
 
-  /** Whether what arrives now will arrive once more. */
+  /** Decides whether an arriving packet will arrive again. */
   isDuplicated({ content }: Packet): boolean {
     if (this.#duplication === 0 || !isReliable(content)) return false;
     return this.#scheduler.choose(this.#duplication, "network") === this.#duplication - 1;
   }
 
-  /** Something has not arrived. What can is sent again; everything else is an omission. */
+  /** Queues a lost packet for retransmission if its channel is reliable. Any other loss is an omission failure. */
   noteLost(packet: Packet): void {
     const { content } = packet;
     if (!isReliable(content)) {
@@ -84,7 +82,7 @@ export class Forwards {
     } else if (this.#isOfCurrentIncarnation(packet)) this.#lost.push(packet);
   }
 
-  /** What can be sent again now: both ends have to be there. */
+  /** The lost packets whose sender and receiver are both up. */
   get resendable(): readonly Packet[] {
     if (this.#lost.length === 0) return this.#lost;
     return this.#lost.filter(
@@ -96,7 +94,7 @@ export class Forwards {
     this.#lost = this.#lost.filter((lost) => lost !== packet);
   }
 
-  /** A node has come back, and all that was under way inside of it is lost. */
+  /** Discards everything that was in flight inside a node that has restarted. */
   noteRestart(node: DeployedNode): void {
     this.#lost = this.#lost.filter((packet) => this.#isOfCurrentIncarnation(packet));
     for (const [outgoing, { content, origin }] of this.#outstanding) {
@@ -114,7 +112,7 @@ export class Forwards {
   }
 }
 
-/** Whether it is sent again until it has arrived. */
+/** Tests whether a packet is retransmitted until it arrives. */
 export function isReliable(content: PacketContent): boolean {
   return content.kind === "acknowledgement" || (content.kind === "forward" && content.outgoing.stamp !== undefined);
 }

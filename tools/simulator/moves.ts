@@ -1,4 +1,4 @@
-/** What can happen next in a run, and which of it does. */
+/** Enumerates the events that are enabled in a run, and lets the scheduler choose one. */
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { Alternative, Scheduler } from "./schedulers/scheduler.ts";
 import type { FaultInjector } from "./faults/faultInjector.ts";
@@ -12,7 +12,7 @@ import type { PendingTimer } from "./host/simulatedClock.ts";
 import type { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { timersOf, type SimulatedTimer } from "./host/simulatedTimer.ts";
 
-/** One thing that can happen next. */
+/** An enabled event. */
 export type Move =
   | Arrival
   | (Alternative & { readonly kind: "resend" | "heal" })
@@ -26,7 +26,6 @@ export type Move =
       readonly atQuiescence: boolean;
     });
 
-/** What the processes have to do. */
 interface Processes {
   storageOf(instance: DeployedInstance): SimulatedStorage<unknown>;
   pendingTimers(instance: DeployedInstance): readonly PendingTimer[];
@@ -50,9 +49,7 @@ export interface MovesOptions {
 export class Moves {
   readonly #options: MovesOptions;
   readonly #timers: readonly SimulatedTimer[];
-  /** Those that store anything. */
   readonly #withStorage: readonly DeployedInstance[];
-  /** Those that may set one-shot timers. */
   readonly #withOneShots: readonly DeployedInstance[];
 
   constructor(options: MovesOptions) {
@@ -65,7 +62,7 @@ export class Moves {
     );
   }
 
-  /** Undefined when nothing can happen any more. */
+  /** Returns the next event, or undefined if none is enabled. */
   choose(): Move | undefined {
     const { scheduler, ids } = this.#options;
     const moves = this.#enabled();
@@ -76,7 +73,9 @@ export class Moves {
     return chosen;
   }
 
-  /** Messages first, in the order in which they were sent: always taking the first one is a run of its own. */
+  /**
+   * Lists the enabled events. Messages come first, in send order, so always choosing the first event is a valid run.
+   */
   #enabled(): readonly Move[] {
     const { ids, network, forwards, clients, incarnations, injector, cluster } = this.#options;
     const moves: Move[] = network.arrivals();
@@ -106,7 +105,7 @@ export class Moves {
     }
   }
 
-  /** A client whose operations have been lost waits no longer, and issues the next one. */
+  /** Lets each blocked client stop waiting for its replies and issue its next operation. */
   #giveUp(moves: Move[]): void {
     for (const client of this.#options.clients) if (client.isStuck) moves.push(this.#operation(client));
   }
@@ -141,7 +140,10 @@ export class Moves {
     }
   }
 
-  /** A timer may be slow: it does not fire at an instance that is stopped. */
+  /**
+   * Tests whether timers may fire at an instance. Delaying them at a stopped instance is legal, because timers may be
+   * slow.
+   */
   #mayFireAt(instance: DeployedInstance): boolean {
     const { incarnations, cluster } = this.#options;
     return incarnations.isUp(instance) && !cluster.isStopped(instance);

@@ -1,4 +1,4 @@
-/** The network of a simulated run: everything that has been sent and has not arrived. */
+/** The simulated network, which holds all packets in flight. */
 import {
   type Acknowledgement,
   type DeployedInstance,
@@ -11,12 +11,10 @@ import type { EventIds } from "./trace/eventIds.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import type { SealedSend } from "./trace/sealedSends.ts";
 
-/** Something under way to an instance. */
 export interface Packet {
   readonly destination: DeployedInstance;
-  /** The instance that sent it. */
   readonly origin: DeployedInstance;
-  /** The incarnation of the node that sent it. */
+  /** The incarnation of the sending node. */
   readonly incarnation: number;
   readonly content: PacketContent;
 }
@@ -28,16 +26,15 @@ export type PacketContent =
   | { readonly kind: "message"; readonly outgoing: Outgoing; readonly message: LogicalMessage }
   /** Its delivery starts an activation when all other fragments have arrived. */
   | { readonly kind: "fragment"; readonly outgoing: Outgoing; readonly send: SealedSend }
-  /** For the machinery alone. */
+  /** Only the runtime's channels see it. */
   | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement };
 
-/** From where to where something is under way. */
 export interface Link {
   readonly origin: DeployedInstance;
   readonly destination: DeployedInstance;
 }
 
-/** Messages that match do not arrive for the time being: those from, or to, or between certain instances. */
+/** Blocks the packets from `origins` to `destinations`. An undefined set matches every instance. */
 export interface Clog {
   readonly origins: ReadonlySet<DeployedInstance> | undefined;
   readonly destinations: ReadonlySet<DeployedInstance> | undefined;
@@ -47,16 +44,16 @@ export function matches({ origins, destinations }: Clog, { origin, destination }
   return origins?.has(origin) !== false && destinations?.has(destination) !== false;
 }
 
-/** A message is under way, and may arrive. */
+/** The future arrival of a packet in flight. */
 export interface Arrival extends Alternative {
   readonly kind: "arrival";
   readonly packet: Packet;
   readonly fifo: boolean;
-  /** The step before which it does not arrive. */
+  /** The earliest step in which the packet may arrive. */
   due: number;
 }
 
-/** The step before which a message that is sent now does not arrive. */
+/** Returns the earliest step in which a packet that is sent now may arrive. */
 type Delay = (link: Link, now: number) => number;
 
 type TransmitHook = (arrival: Arrival, next: (arrival: Arrival) => void) => void;
@@ -66,7 +63,6 @@ export class Network {
   readonly #ids: EventIds;
   readonly #fifo: (packet: Packet) => boolean;
   #clogs: readonly Clog[] = [];
-  /** Whether anything of which the order matters has been sent. */
   #hasFifoTraffic = false;
   readonly #inFlight: Arrival[] = [];
   #delay: Delay | undefined;
@@ -78,33 +74,31 @@ export class Network {
     this.#intercept = intercept;
   }
 
-  /** Changes which messages are held up. */
+  /** Replaces the set of active clogs. */
   clog(clogs: readonly Clog[]): void {
     this.#clogs = clogs;
   }
 
-  /** From now on messages may be late. */
+  /** Applies `delay` to all subsequently sent packets. */
   delayBy(delay: Delay): void {
     this.#delay = delay;
   }
 
-  /** It is this step now. */
   advance(now: number): void {
     this.#now = now;
   }
 
-  /** What is under way from an instance does not arrive before a step. */
+  /** Delays all packets in flight from `origin` until step `until`. */
   delayFrom(origin: DeployedInstance, until: number): void {
     for (const arrival of this.#inFlight) if (arrival.packet.origin === origin) arrival.due = until;
   }
 
-  /** Nothing is late any more. */
   clearDelays(): void {
     this.#delay = undefined;
     for (const arrival of this.#inFlight) arrival.due = 0;
   }
 
-  /** Where messages are under way that can arrive. */
+  /** The link of each packet that may arrive now. */
   get links(): readonly Link[] {
     return this.arrivals().map(({ packet: { origin, destination } }) => ({ origin, destination }));
   }
@@ -128,7 +122,7 @@ export class Network {
     });
   }
 
-  /** What can arrive next, the oldest first: anything, but for the order that `@Fifo` handlers rely on. */
+  /** Returns the packets that may arrive now, oldest first. Only messages to `@Fifo` handlers are ordered. */
   arrivals(): Arrival[] {
     if (this.#clogs.length === 0 && !this.#hasFifoTraffic && this.#delay === undefined) return [...this.#inFlight];
     return this.#inFlight.filter(
@@ -139,7 +133,6 @@ export class Network {
     );
   }
 
-  /** It arrives. */
   take(arrival: Arrival): Packet {
     this.#inFlight.splice(this.#inFlight.indexOf(arrival), 1);
     return arrival.packet;
@@ -149,7 +142,7 @@ export class Network {
     return this.#clogs.some((clog) => matches(clog, packet));
   }
 
-  /** Real connections keep order between two instances, so that is what the order can be relied upon for. */
+  /** Tests whether an earlier FIFO packet is in flight. Like a real connection, order holds per pair of instances. */
   #isHeldBack({ place, origin }: Arrival, index: number): boolean {
     return this.#inFlight
       .slice(0, index)
@@ -157,7 +150,10 @@ export class Network {
   }
 }
 
-/** Whether a message goes to a handler that relies on order. Rewritten components carry no markers, their roles do. */
+/**
+ * Returns a test for packets to `@Fifo` handlers. It reads role classes, because rewritten components lack the
+ * decorator.
+ */
 function fifoHandlers(deployment: Deployment): (packet: Packet) => boolean {
   const byRole = new Map<string, ReadonlySet<string>>();
   for (const role of deployment.roles.values()) {

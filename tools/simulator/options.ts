@@ -2,44 +2,51 @@ import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { InterceptorFactory } from "./interceptor.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 
+/** The configuration of one simulated run. */
 export interface SimulationOptions {
-  /** May be shared by any number of runs. */
+  /** The system to run. Any number of runs may share one deployment. */
   readonly deployment: Deployment;
-  /** How many operations each client issues. */
+  /** The number of operations that each client issues. */
   readonly operations: number;
   readonly scheduler: Scheduler;
   /**
-   * Whether messages are lost, links clog, and processes die and come back: each at a rate that is drawn for the run,
-   * until a healing phase in which everything is up and every link is clean. Not unless said.
+   * The kinds of faults to inject, each at a rate that is drawn per run. The run ends with a healing phase in which
+   * every process is up and every link works.
+   *
+   * @defaultValue false
    */
   readonly faults?: FaultOptions | undefined;
-  /** After so many steps a run is cut off when it has not come to rest; 100,000 unless said. */
+  /**
+   * The number of steps after which a run is truncated if it is not quiescent.
+   *
+   * @defaultValue 100,000
+   */
   readonly maxSteps?: number | undefined;
-  /** What the machinery does wrong. Judges are tested with it. */
+  /** Creates hooks that observe or alter the events of the run. */
   readonly interceptor?: InterceptorFactory | undefined;
   readonly watch?: Watch | undefined;
 }
 
 /**
- * Is told before each step, and before the end, what number it has; `look` shows an instance as it is then, to be looked at
- * at once and not changed.
+ * Observes a run before each step and before its end. `inspect` returns a read-only view of an instance, which is valid
+ * only during the call.
  */
 export type Watch = (step: number, deployment: Deployment, inspect: (instance: DeployedInstance) => object) => void;
 
-/** All kinds of faults, or none, or those that are named. */
+/** Enables all kinds of faults, none, or the named ones. */
 export type FaultOptions =
   | boolean
   | {
-      /** Messages do not arrive. */
+      /** Drops individual messages. */
       readonly losses?: boolean;
-      /** Messages wait until a link is clean again. */
+      /** Delays the messages on a link until the link is repaired. */
       readonly clogs?: boolean;
-      /** Nodes, or parts of them, are cut off from others until that is repaired. */
+      /** Isolates nodes or instances from the others until the network is repaired. */
       readonly partitions?: boolean;
-      /** A node, or a part of one, fails to send or to receive anything for a while. */
+      /** Makes a node or an instance temporarily fail to send or receive. */
       readonly omissions?: boolean;
-      /** Processes die and come back; of what was being written the disk may hold a part. */
+      /** Crashes and restarts processes. A crash may tear the record that was being written. */
       readonly crashes?: boolean;
-      /** Syncs of some instances take very long. */
+      /** Makes the syncs of some instances very slow. */
       readonly slowDisks?: boolean;
     };

@@ -1,17 +1,16 @@
-/** Keeps account of what all partitions of a component do together: which activation each round belongs to. */
+/** Maps the rounds of each coordinator to the activations that they belong to. */
 import type { DeployedInstance, DeployedNode, Deployment, HostCoordination } from "../../runtime/index.ts";
 import type { Activation, CoordinationCounts } from "./trace/run.ts";
 
 interface CoordinatorRounds {
-  /** Rounds that have begun in this life of the coordinator, and were not decided in it. */
+  /** The number of undecided rounds that began in the coordinator's current incarnation. */
   inFlight: number;
-  /** How many rounds its coordinator said were decided, after what it handled last in this life. */
+  /** The coordinator's count of decided rounds after its latest fragment in this incarnation. */
   decided: number | undefined;
-  /** By round, for those that were decided. */
+  /** The activation of each decided round. */
   readonly activations: Map<number, Activation>;
 }
 
-/** What the processes say of coordination. */
 interface Processes {
   coordinationOf(instance: DeployedInstance): HostCoordination | undefined;
 }
@@ -33,7 +32,7 @@ export class Rounds {
     return this.#counts;
   }
 
-  /** An instance has handled something, as a fragment of this activation. */
+  /** Attributes a round to `activation` if its latest fragment made a coordinator decide the round. */
   noteFragment(instance: DeployedInstance, activation: Activation): void {
     const rounds = this.#coordinators.get(instance);
     if (rounds === undefined) return;
@@ -46,7 +45,7 @@ export class Rounds {
     this.#counts.decided++;
   }
 
-  /** An activation begins at an instance, which may be a coordinator. */
+  /** Counts a new round if `instance` is a coordinator. */
   noteBegun(instance: DeployedInstance): void {
     const rounds = this.#coordinators.get(instance);
     if (rounds === undefined) return;
@@ -54,7 +53,7 @@ export class Rounds {
     if (rounds.inFlight++ > 0) this.#counts.overlapping++;
   }
 
-  /** The activation that a round belongs to, which a coordinator repeats after its node came back. */
+  /** Returns the activation of a round that a coordinator repeats after a restart. */
   repeated(coordinator: DeployedInstance, round: number): Activation {
     const activation = this.#coordinators.get(coordinator)?.activations.get(round);
     if (activation === undefined) throw new Error(`Round ${String(round)} was never decided.`);
@@ -62,17 +61,17 @@ export class Rounds {
     return activation;
   }
 
-  /** A stopped instance keeps a message for later. */
+  /** Counts a message that a stopped instance has deferred. */
   noteStopped(): void {
     this.#counts.stopped++;
   }
 
-  /** A message has arrived, put together from its fragments. */
+  /** Counts a message that was merged from fragments. */
   noteMerged(): void {
     this.#counts.merged++;
   }
 
-  /** A node has come back: what its coordinators have not decided, they never will. */
+  /** Abandons the undecided rounds of a restarted node. */
   noteRestart(node: DeployedNode): void {
     for (const [coordinator, rounds] of this.#coordinators) {
       if (coordinator.node !== node) continue;

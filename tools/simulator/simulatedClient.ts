@@ -1,6 +1,6 @@
 import type { DeployedInstance } from "../../runtime/index.ts";
 
-/** A closed-loop client: it issues its next operation when fewer than so many are in flight. */
+/** A closed-loop client, which has at most `window` operations in flight. */
 export class SimulatedClient {
   issued = 0;
   completed = 0;
@@ -16,12 +16,12 @@ export class SimulatedClient {
     return this.issued < this.operations && this.#inFlight.size < this.window;
   }
 
-  /** Whether nothing but an answer to what it has issued keeps it from issuing the next operation. */
+  /** True if the client has operations left and its window is full. */
   get isStuck(): boolean {
     return this.issued < this.operations && !this.mayIssue;
   }
 
-  /** Starts the next operation, and gives its number. */
+  /** Starts the next operation and returns its number. */
   begin(): number {
     return this.issued++;
   }
@@ -30,7 +30,7 @@ export class SimulatedClient {
     this.#inFlight.add(operation);
   }
 
-  /** Takes what the driver returned for a message. Answers may come twice; the first one counts. */
+  /** Completes the operation whose id the driver returned. Duplicate replies are ignored. */
   complete(operation: unknown): void {
     if (typeof operation === "string" && this.#inFlight.delete(operation)) this.completed++;
   }

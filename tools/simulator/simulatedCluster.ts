@@ -1,4 +1,3 @@
-/** The hosts of a deployment, in one process, run step by step by somebody who wants to know what each step did. */
 import {
   type Acknowledgement,
   type Choose,
@@ -22,16 +21,16 @@ import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
 import type { DurableFields, Step } from "./trace/run.ts";
 
-/** What an instance is to do: handle a message, run a handler, expire a one-shot timer, or (drivers) issue an operation. */
+/** One step for an instance: handle a message, fire a timer or start handler, or issue a client operation. */
 export type Command =
   | { readonly kind: "deliver"; readonly incoming: Incoming }
   | { readonly kind: "fire"; readonly handler: string }
-  /** A coordinator forwards once more what was decided in an earlier life. */
+  /** A coordinator repeats a round that an earlier incarnation decided. */
   | { readonly kind: "repeat"; readonly round: number }
   | { readonly kind: "expire"; readonly timer: PendingTimer }
   | { readonly kind: "request"; readonly operation: number; readonly choose?: Choose };
 
-/** What a sync has let go: messages of an earlier step. */
+/** Messages of an earlier step that a sync or an acknowledgement has released. */
 export interface Release<Owner> {
   readonly owner: Owner;
   readonly sent: readonly Outgoing[];
@@ -53,22 +52,29 @@ export interface SimulatedClusterOptions {
 
 interface Slot<Owner> {
   readonly storage: SimulatedStorage<Owner | undefined>;
-  /** The process of the day. */
   current: RunningProcess<Owner>;
-  /** The durable fields, and where the last record of each ends. */
+  /** Maps each durable field to the log position after its latest record. */
   readonly durable: Map<string, number>;
 }
 
 interface RunningProcess<Owner> {
   readonly host: ComponentHost;
   readonly clock: SimulatedClock;
-  /** Who performed which activation of the host, by its ordinal. */
+  /** The owner of each activation of the host, by ordinal. */
   readonly owners: Map<number, Owner>;
 }
 
-/** `Owner` is what those who run steps want to be reminded of when messages of a step leave later. */
+/**
+ * Runs the hosts of a deployment in one process, one step at a time, and reports the effects of each step. The caller
+ * delivers the messages. It labels each step with an `Owner`, which is returned with any messages that are released
+ * later.
+ *
+ * @example
+ * const cluster = new SimulatedCluster<string>(deployment, deployment.instances);
+ * const { sent, accesses } = cluster.perform(instance, { kind: "fire", handler: "tick" }, "first tick");
+ */
 export class SimulatedCluster<Owner> {
-  /** One sentence about each message that its handler did not accept. */
+  /** One sentence for each message that failed input validation. */
   readonly rejections: string[] = [];
   readonly #deployment: Deployment;
   readonly #slots: ReadonlyMap<DeployedInstance, Slot<Owner>>;
@@ -81,7 +87,7 @@ export class SimulatedCluster<Owner> {
 
   readonly #interceptor: Interceptor;
   readonly #waitsForSync: boolean;
-  /** By processes that are no more. */
+  /** The totals of crashed processes. */
   readonly #countedBefore = { held: 0, parked: 0 };
 
   constructor(deployment: Deployment, instances: readonly DeployedInstance[], options: SimulatedClusterOptions = {}) {
@@ -136,42 +142,41 @@ export class SimulatedCluster<Owner> {
     return this.#slotOf(instance).storage;
   }
 
-  /** Takes what has arrived at an instance, and gives what it is to handle now, one after another. */
+  /** Offers a message to an instance's channels, and returns the messages to handle now, in order. */
   accept(instance: DeployedInstance, incoming: Incoming): readonly Incoming[] {
     return this.#slotOf(instance).current.host.channels?.accept(incoming) ?? [incoming];
   }
 
-  /** What has waited at an instance, and is to be handled now that something else was. */
+  /** Removes and returns the parked messages that the latest step has unblocked. */
   takeWoken(instance: DeployedInstance): readonly Incoming[] {
     return this.#slotOf(instance).current.host.channels?.takeWoken() ?? [];
   }
 
-  /** What waits at an instance for an entry that nobody has made yet. */
+  /** Returns the messages that wait at an instance for state that has not arrived. */
   parked(instance: DeployedInstance): readonly Incoming[] {
     return this.#slotOf(instance).current.host.channels?.parked ?? [];
   }
 
-  /** What a host says of coordination; undefined when it takes no part in any. */
+  /** Returns undefined for an instance that is neither a coordinator nor a coordinated partition. */
   coordinationOf(instance: DeployedInstance): HostCoordination | undefined {
     return this.#slotOf(instance).current.host.coordination;
   }
 
-  /** Whether an instance handles nothing but what its coordinator says. */
+  /** Tests whether an instance currently handles only its coordinator's messages. */
   isStopped(instance: DeployedInstance): boolean {
     return this.coordinationOf(instance)?.isStopped === true;
   }
 
-  /** What waits at an instance because it is stopped. */
+  /** Returns the messages that wait at an instance because it is stopped. */
   deferred(instance: DeployedInstance): readonly Incoming[] {
     return this.#slotOf(instance).current.host.channels?.stopped ?? [];
   }
 
-  /** The repeated timers that an instance runs. */
   repeatedTimers(instance: DeployedInstance): readonly string[] {
     return this.#slotOf(instance).current.host.timers.map(({ handler }) => handler);
   }
 
-  /** What channels have made wait, in all lives. */
+  /** The numbers of held and parked messages, over all incarnations. */
   get channelCounters(): { readonly held: number; readonly parked: number } {
     const incarnations = [...this.#slots.values()].map(({ current }) => current.host.counters);
     const sum = (count: "held" | "parked"): number =>
@@ -183,21 +188,21 @@ export class SimulatedCluster<Owner> {
     return this.#slotOf(instance).current.host.channels?.takeAcknowledgements() ?? [];
   }
 
-  /** An instance hears that its forwards were applied. Gives what may leave now. */
+  /** Delivers an acknowledgement, and returns the messages that it releases. */
   acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): readonly Release<Owner>[] {
     this.#released = [];
     this.#slotOf(instance).current.host.channels?.acknowledge(acknowledgement);
     return this.#released;
   }
 
-  /** A sync of an instance has ended: everything up to a position is stable. Gives what may leave now. */
+  /** Makes an instance's log stable up to `position`, and returns the messages that this releases. */
   sync(instance: DeployedInstance, position: number): readonly Release<Owner>[] {
     this.#released = [];
     this.#slotOf(instance).storage.endSync(position);
     return this.#released;
   }
 
-  /** What the log of an instance says of its durable fields. */
+  /** Returns the values of an instance's durable fields according to its log. */
   durableFields(instance: DeployedInstance): DurableFields {
     const { storage, durable } = this.#slotOf(instance);
     const replay = new DurableReplay();
@@ -205,12 +210,12 @@ export class SimulatedCluster<Owner> {
     return new Map([...durable.keys()].map((field) => [field, replay.fields.get(field)]));
   }
 
-  /** An instance as it is between two steps, to be looked at only. */
+  /** Returns a read-only view of an instance between two steps. */
   inspect(instance: DeployedInstance): object {
     return this.#slotOf(instance).current.host.look();
   }
 
-  /** What an instance has to run before anything else. */
+  /** Returns the start or recovery handlers that must run before any other handler. */
   startHandlers(instance: DeployedInstance): readonly string[] {
     return this.#slotOf(instance).current.host.startHandlers;
   }
@@ -219,21 +224,20 @@ export class SimulatedCluster<Owner> {
     return this.#slotOf(instance).current.host.hasVolatileState;
   }
 
-  /** The timers of an instance that are set. */
   pendingTimers(instance: DeployedInstance): readonly PendingTimer[] {
     return this.#slotOf(instance).current.clock.pending;
   }
 
-  /** Has an instance crash, and come back with so many records. */
+  /** Crashes an instance and restarts it with `survivors` log records. */
   crash(instance: DeployedInstance, survivors: number): void {
     this.#slotOf(instance).storage.crash(survivors);
     this.restart(instance);
   }
 
   /**
-   * A new process takes the place of one that died: it has what the storage has, and nothing else.
+   * Replaces a crashed process with one that recovers from its log.
    *
-   * @param incarnation how often its node has lost its volatile state
+   * @param incarnation The number of times that the node has lost its volatile state.
    */
   restart(instance: DeployedInstance, incarnation = 0): void {
     const slot = this.#slotOf(instance);
@@ -242,12 +246,12 @@ export class SimulatedCluster<Owner> {
     slot.storage.owner = undefined;
     for (const field of slot.durable.keys()) slot.durable.set(field, 0);
     slot.current = this.#boot(instance, slot.storage, incarnation);
-    // A process is up when the first thing that it writes down is stable.
+    // A process is up only once its first record is stable.
     slot.storage.endSync(slot.storage.length);
     this.#recorder.take();
   }
 
-  /** A process that is to take the place of one that died has recovered, and what it writes down is not stable yet. */
+  /** Runs recovery without syncing its records or installing the process, to simulate a crash during recovery. */
   beginRestart(instance: DeployedInstance, incarnation: number): void {
     const { storage } = this.#slotOf(instance);
     storage.owner = undefined;
@@ -270,7 +274,7 @@ export class SimulatedCluster<Owner> {
     return { storage, current, durable: new Map(durable.map((field) => [field, 0])) };
   }
 
-  /** Firing is an access like any other: it observes that the timer is set, and makes it one that is not. */
+  /** Records a firing as two accesses: it reads that the timer is set, and clears it. */
   #expire(instance: DeployedInstance, clock: SimulatedClock, timer: PendingTimer): void {
     this.#recorder.timer(instance, timer, "read", clock.isSet(timer) ? "set" : "not set");
     this.#recorder.timer(instance, timer, "write", "fired");

@@ -1,4 +1,4 @@
-/** One simulated run: what can happen next, and what happens when it does. */
+/** The deterministic simulator's event loop. */
 import {
   type Acknowledgement,
   coordinationKind,
@@ -42,7 +42,7 @@ import type { PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedCluster, type Command, type Release } from "./simulatedCluster.ts";
 import { Trace } from "./trace/trace.ts";
 
-/** What a step was part of: nothing, when an external node did it. */
+/** The activation and fragment that a step belongs to. Steps of external nodes have neither. */
 interface Work {
   readonly activation: Activation | undefined;
   fragment: Fragment | undefined;
@@ -50,7 +50,7 @@ interface Work {
 
 const EXTERNAL_WORK: Work = { activation: undefined, fragment: undefined };
 
-/** Faults are over after so many steps, for who never chooses to repair anything may keep a run from ending. */
+/** Faults end after this many steps, because a scheduler that never repairs them could prevent termination. */
 const FAULTY_STEPS = 5_000;
 
 /**
@@ -83,7 +83,7 @@ class Simulation {
   readonly #incarnations: Incarnations;
   readonly #ledger = new Ledger();
   readonly #forwards: Forwards;
-  /** There while something can go wrong, or has to be put right. */
+  /** Undefined if faults are disabled. */
   readonly #injector: FaultInjector | undefined;
   readonly #external: ExternalNodes;
   readonly #moves: Moves;
@@ -225,7 +225,7 @@ class Simulation {
     };
   }
 
-  /** What the instances of each node have; without nodes that have nothing. */
+  /** Groups the items of all instances by node, and omits nodes that have none. */
   #gather<T>(itemsOf: (instance: DeployedInstance) => readonly T[]): ReadonlyMap<DeployedNode, readonly T[]> {
     const gathered = new Map<DeployedNode, readonly T[]>();
     for (const instance of this.#deployment.instances) {
@@ -235,7 +235,7 @@ class Simulation {
     return gathered;
   }
 
-  /** Messages that wait to the end, for an entry or for a stopped partition, as activations that have not begun. */
+  /** Returns the messages that are still parked or deferred, as activations without fragments. */
   #parked(): readonly Activation[] {
     return this.#deployment.instances.flatMap((instance) =>
       [...this.#cluster.parked(instance), ...this.#cluster.deferred(instance)].flatMap((incoming) => {
@@ -283,13 +283,15 @@ class Simulation {
     this.#arrivals.acknowledge(destination);
   }
 
-  /** Whether it comes from an earlier life of the node, and has to be refused. */
+  /**
+   * Tests whether a packet is internal to a node and was sent by an earlier incarnation, so that it must be refused.
+   */
   #isStale({ content, origin, incarnation }: Packet): boolean {
     const isInternal = content.kind === "forward" || content.kind === "acknowledgement";
     return isInternal && incarnation !== this.#incarnations.incarnationOf(origin.node);
   }
 
-  /** An instance handles what it was given, and then what has waited for that. */
+  /** Handles `incoming`, then the parked messages that it unblocks. */
   #handle(instance: DeployedInstance, incoming: Incoming): void {
     const content = this.#forwards.contentOf(incoming);
     const message = this.#messageOf(incoming);
@@ -301,7 +303,7 @@ class Simulation {
       const cause = { kind: "message", message } as const;
       this.#deliver(this.#begin(message.id, instance, message.handler, cause), instance, incoming);
     }
-    this.#ensureStarted(instance); // it may have been stopped until now
+    this.#ensureStarted(instance); // The instance may have been stopped until now.
     for (const woken of this.#cluster.takeWoken(instance)) this.#handle(instance, woken);
   }
 
@@ -310,7 +312,7 @@ class Simulation {
     this.#forwards.noteHandled(incoming);
   }
 
-  /** The message that a host gives out to be handled; undefined for forwards. */
+  /** Returns the logical message behind `incoming`, or undefined for a forward. */
   #messageOf(incoming: Incoming): LogicalMessage | undefined {
     const content = this.#forwards.contentOf(incoming);
     if (content.kind === "message") return content.message;
@@ -322,7 +324,6 @@ class Simulation {
     return message;
   }
 
-  /** An instance hears that others have applied what it forwarded. */
   #acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): void {
     this.#trace.note(`${printInstance(instance)} hears of ${String(acknowledgement.sequence)}`);
     this.#releaseAll(instance, this.#cluster.acknowledge(instance, acknowledgement));
@@ -345,7 +346,7 @@ class Simulation {
 
   #expire(instance: DeployedInstance, timer: PendingTimer, atQuiescence: boolean): void {
     this.#ensureStarted(instance);
-    if (!this.#cluster.pendingTimers(instance).includes(timer)) return; // it was cleared by what ran at the start
+    if (!this.#cluster.pendingTimers(instance).includes(timer)) return; // A start handler cleared it.
     this.#oneShots.countFiring(instance, timer);
     const activation = this.#begin(this.#activations.nextId(), instance, timer.handler, {
       kind: "timer",
@@ -355,7 +356,9 @@ class Simulation {
     this.#runFragment(activation, instance, timer.handler, { kind: "expire", timer });
   }
 
-  /** A process handles nothing before its start handlers have run, and a coordinator has repeated what was decided. */
+  /**
+   * Repeats a coordinator's decided rounds and runs the start handlers. Both must precede any other work of a process.
+   */
   #ensureStarted(instance: DeployedInstance): void {
     if (this.#cluster.isStopped(instance)) return;
     const handlers = this.#incarnations.takeStartHandlers(instance);
@@ -369,7 +372,9 @@ class Simulation {
     }
   }
 
-  /** What a coordinator says to partitions that have just started is no activation of the protocol. */
+  /**
+   * Returns the activation of a start handler. A coordinator's own start handler is not an activation of the protocol.
+   */
   #startActivation(instance: DeployedInstance, handler: string): Activation {
     if (coordinationKind(handler) !== undefined)
       return this.#activations.create(this.#activations.nextId(), instance, handler, { kind: "start" });
@@ -412,7 +417,7 @@ class Simulation {
     this.#arrivals.acknowledge(instance);
   }
 
-  /** What fragments sent earlier leaves now. */
+  /** Sends the messages that earlier fragments had to hold. */
   #releaseAll(instance: DeployedInstance, releases: readonly Release<Work>[]): void {
     for (const { owner, sent } of releases) {
       if (owner.fragment !== undefined) owner.fragment.durability.held -= sent.length;
@@ -420,7 +425,6 @@ class Simulation {
     }
   }
 
-  /** What a fragment sent leaves. */
   #release({ activation, fragment }: Work, instance: DeployedInstance, sent: readonly Outgoing[]): void {
     if (sent.length === 0 || fragment === undefined) return;
     fragment.durability.hasSent = true;
@@ -432,7 +436,7 @@ class Simulation {
     this.#trace.step(instance, handler, id);
     const step = this.#cluster.perform(instance, command, work);
     for (const { to, reason } of step.deadLetters) {
-      // A message to an id that nobody has is lost in every run of the original as well.
+      // A message to an unknown id is lost in the original system too.
       if (to === instance.node) this.#problems.push(`No instance handled ${printLogical(to)}.${handler}: ${reason}.`);
     }
     return step;

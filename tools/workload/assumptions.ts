@@ -34,12 +34,12 @@ export function satisfyAssumptions(
   for (const { to } of dependencies) settle(to, []);
 }
 
-/** Prints equal texts for determinants that are one key of a `Map`, which 0 and -0 are. */
+/** Prints a determinant so that values that are the same `Map` key, such as 0 and -0, have the same text. */
 export function printDeterminant(value: unknown): string {
   return printPayload(value === 0 ? 0 : value);
 }
 
-/** Whether a column determines the sender. Generated clients satisfy that by letting only one of them send. */
+/** Tests whether a column determines the sender. Generated clients satisfy that by letting only one of them send. */
 export function determinesSender(dependencies: readonly Dependency[]): boolean {
   return dependencies.some(({ to }) => to === SENDER);
 }

@@ -26,7 +26,7 @@ interface Target {
   readonly dependencies: readonly Dependency[];
 }
 
-/** How one client behaves for one run. Varying this between runs finds more than one average behaviour (swarm testing). */
+/** The behaviour of one client in one run. Varying it between runs finds more bugs than one average (swarm testing). */
 interface Profile {
   readonly waits: boolean;
   readonly keys: number;
@@ -43,7 +43,7 @@ interface ClientState {
 }
 
 const LOAD: Profile = { waits: true, keys: 64, variety: 2, memory: 16 };
-/** The model checker has no choices to offer, and its state space grows with whatever a client remembers. */
+/** The model checker offers no choices, and every value that a client remembers enlarges its state space. */
 const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
 /** Operations without a reply stay pending, so the list needs a bound. */
 const MAX_PENDING = 10_000;

@@ -27,7 +27,7 @@ const SEPARATORS = [" ", "/", ":", ""];
 export interface ScalarOptions extends Pick<WorkloadSpec, "strings" | "numbers"> {
   /** The number of distinct ordinary values. Few of them make operations conflict. */
   readonly keys: number;
-  /** Of every ten values, this many are taken from somewhere else than the ordinary ones. */
+  /** The number of values in ten that are drawn from outside the ordinary ones. */
   readonly variety: number;
   readonly boundary: boolean;
   /** The ids of nodes, the client's own first. */

@@ -7,7 +7,7 @@ import { Role } from "../../../decorators/index.ts";
 const original = deploy(rota, { clients: 1 });
 const inspectNothing = (): object => ({});
 
-test("the nodes of a role come in the order of the system, and are looked at anew only when they have changed", () => {
+test("lists the nodes of a role in declaration order, and inspects only invalidated nodes again", () => {
   const inspected: string[] = [];
   const inspect = ({ id }: { readonly id: string }): object => {
     inspected.push(id);
@@ -26,7 +26,7 @@ test("the nodes of a role come in the order of the system, and are looked at ane
   expect(inspected).toEqual(["audit-1", "audit-2", "audit-2"]);
 });
 
-test("what has no nodes of its class is refused", () => {
+test("rejects unknown, external and rewritten roles", () => {
   @Role()
   class Other {
     readonly nothing = 0;

@@ -23,7 +23,7 @@ function run(
 
 const SEEDS = Array.from({ length: 40 }, (_, index) => index + 1);
 
-/** For each activation that began at one component, the moments at which it went on at another one. */
+/** Returns, for each activation that began on component `from`, the positions of its fragments on component `to`. */
 function continuedAt({ activations }: SimulatedRun, from: string, to: string): readonly number[][] {
   return activations
     .filter(({ fragments }) => fragments[0]?.instance.component === from)
@@ -34,7 +34,7 @@ function continuedAt({ activations }: SimulatedRun, from: string, to: string): r
     );
 }
 
-it("does the same for the same seed, with channels and faults", () => {
+it("gives the same run for the same seed, with channels and faults", () => {
   const systems = [
     [bank, relayed],
     [ballots, heldBackAbove],
@@ -48,7 +48,7 @@ it("does the same for the same seed, with channels and faults", () => {
   }
 });
 
-it("applies ordered forwards once each, in the order in which they left, also when some are lost on their way", () => {
+it("applies ordered forwards exactly once and in send order, despite losses", () => {
   for (const seed of SEEDS) {
     const moments = continuedAt(
       run(bank, relayed, seed, { faults: { losses: true, clogs: true } }),
@@ -61,7 +61,7 @@ it("applies ordered forwards once each, in the order in which they left, also wh
   }
 });
 
-it("repeats repeatable forwards in some runs, and loses none", () => {
+it("duplicates repeatable forwards in some runs, and never loses one", () => {
   const times = SEEDS.flatMap((seed) =>
     continuedAt(run(petition, countedInSets, seed, { faults: { losses: true } }), "desk", "counter").map(
       ({ length }) => length,
@@ -71,7 +71,7 @@ it("repeats repeatable forwards in some runs, and loses none", () => {
   expect(Math.max(...times)).toBeGreaterThan(1);
 });
 
-it("a crash of either end cuts short what was under way, and the node comes back as a whole", () => {
+it("interrupts in-flight activations and restarts the whole node when either end crashes", () => {
   const runs = SEEDS.map((seed) => run(bank, relayed, seed, { faults: { crashes: true } }));
   expect(runs.some(({ activations }) => activations.some(({ isInterrupted }) => isInterrupted))).toBe(true);
   for (const { faults, activations } of runs) {
@@ -80,7 +80,7 @@ it("a crash of either end cuts short what was under way, and the node comes back
   }
 });
 
-it("says what waits in the end", () => {
+it("reports the messages that are still parked at the end", () => {
   const [woken, forgotten] = [partsWait, partsForgotten].map((rewritten) =>
     SEEDS.reduce((sum, seed) => {
       const { parked, channels } = run(assembly, rewritten, seed);
@@ -89,6 +89,6 @@ it("says what waits in the end", () => {
       return sum + parked.length;
     }, 0),
   );
-  expect(woken).toBe(SEEDS.length * 3); // one part in four operations of a client is for what nobody ordered
+  expect(woken).toBe(SEEDS.length * 3); // One of each client's four operations delivers an item that was never ordered.
   expect(forgotten).toBeGreaterThan(woken ?? Infinity);
 });

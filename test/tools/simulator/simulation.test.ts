@@ -24,13 +24,13 @@ function run(scheduler: Scheduler): SimulatedRun {
 }
 
 describe("a run", () => {
-  it("is a function of its seed", () => {
+  it("is determined by its seed", () => {
     const hashes = [1, 2, 3].map((seed) => run(randomScheduler(seed)).hash);
     expect([1, 2, 3].map((seed) => run(randomScheduler(seed)).hash)).toEqual(hashes);
     expect(new Set(hashes).size).toBe(3);
   });
 
-  it("is repeated by its choices, and by any list of numbers as well", () => {
+  it("can be replayed from its choices, and accepts any list of numbers", () => {
     const recording = recordChoices(randomScheduler(7));
     const { hash } = run(recording.scheduler);
     expect(run(replayScheduler(recording.choices)).hash).toBe(hash);
@@ -39,7 +39,7 @@ describe("a run", () => {
     expect(run(replayScheduler({ schedule: [], network: [], workload: [] })).operations.completed).toBe(6);
   });
 
-  it("comes to rest with every operation complete, and everything that was sent handled", () => {
+  it("becomes quiescent with every operation complete and every message handled", () => {
     const { operations, activations, external, forwards, problems } = run(randomScheduler(1));
     expect(operations).toEqual({ issued: 6, completed: 6 });
     expect(problems).toEqual([]);
@@ -54,7 +54,7 @@ describe("a run", () => {
     expect([...sent, ...inputs].sort(ascending)).toEqual([...handled, ...outputs].sort(ascending));
   });
 
-  it("records what the fragments of an activation did, where", () => {
+  it("records the instance, messages and accesses of each fragment", () => {
     const { activations } = run(randomScheduler(1));
     const proposal = activations.find(({ handler }) => handler === "propose");
     expect(proposal?.fragments.map(({ instance, handler }) => [instance.component, handler])).toEqual([
@@ -72,7 +72,7 @@ describe("a run", () => {
     expect(accesses?.[3]).toMatch(/^write votes\["client-\d:\d"\]: a Set$/);
   });
 
-  it("delivers in any order, but for what relies on it", () => {
+  it("reorders messages, except those to FIFO handlers", () => {
     const orders = (seed: number): number[] => {
       const { activations } = simulate({
         deployment: deploy(replica, { clients: 3 }),
@@ -87,7 +87,7 @@ describe("a run", () => {
     expect(arrivals).not.toEqual([...arrivals].sort((a, b) => a - b));
   });
 
-  it("starts nodes before they do anything, and fires timers a bounded number of times, also at rest", () => {
+  it("runs start handlers first, and fires timers a bounded number of times, including at quiescence", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { activations } = simulate({
         deployment: deploy(heartbeat, { clients: 2 }),
@@ -108,7 +108,7 @@ describe("a run", () => {
   });
 });
 
-it("draws for each concern from a stream of its own", () => {
+it("uses a separate random stream for each concern", () => {
   const draw = (scheduler: Scheduler, concern: Concern): number[] =>
     Array.from({ length: 20 }, () => scheduler.choose(1000, concern));
   const undisturbed = randomScheduler(3);
@@ -119,7 +119,7 @@ it("draws for each concern from a stream of its own", () => {
   expect(draw(undisturbed, "network")).not.toEqual(draw(undisturbed, "workload"));
 });
 
-describe("time and chance of the host", () => {
+describe("host time and randomness", () => {
   @Role({ external: true })
   abstract class Client {
     abstract answer(m: { n: number }): void;
@@ -133,7 +133,7 @@ describe("time and chance of the host", () => {
       try {
         call();
       } catch {
-        // hides it from the node, but not from the simulator
+        // This hides the error from the node, but not from the simulator.
       }
       from.answer(m);
     }
@@ -164,14 +164,14 @@ describe("time and chance of the host", () => {
     ["setTimeout()", () => setTimeout(() => undefined, 0)],
     ["crypto.randomUUID()", () => crypto.randomUUID()],
     ["crypto.randomBytes()", () => randomBytes(4)],
-  ])("%s is refused by name, and works again afterwards", (name, use) => {
+  ])("rejects %s by name, and restores it afterwards", (name, use) => {
     call = use;
     expect(consult).toThrow(HostCallError);
     expect(consult).toThrow(`${name} was called by a handler`);
     expect(use).not.toThrow();
   });
 
-  it("may be represented by values that are given", () => {
+  it("allows a date constructed from a given value", () => {
     call = () => new Date(0).toISOString();
     expect(consult().operations.completed).toBe(1);
   });

@@ -1,6 +1,7 @@
 /**
- * Messages that are so late that what they say has long been overtaken: those of some links until a certain step, and what was under
- * way from a process when it died. Both are nothing but slow; what relies on time, or forgets what it has said, is found out by them.
+ * Injects long delays of two kinds: a link stalls until a given step, or the packets that a process had in flight when
+ * it crashed arrive late. Neither loses a message. They expose protocols that depend on timing or that forget what they
+ * sent.
  */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 import type { Link, Network } from "../network.ts";
@@ -9,7 +10,7 @@ import type { FaultProfile } from "./faultProfile.ts";
 export class Delays {
   readonly #faults: FaultProfile;
   readonly #network: Network;
-  /** By the numbers of two nodes: the step until which nothing arrives that one has sent to the other. */
+  /** The step until which each link is stalled, by the numbers of its two nodes. */
   readonly #stalledUntil = new Map<string, number>();
 
   constructor(faults: FaultProfile, network: Network) {
@@ -18,7 +19,6 @@ export class Delays {
     network.delayBy((link, now) => this.#until(link, now));
   }
 
-  /** A process has died. */
   noteCrash(instance: DeployedInstance, now: number): void {
     const steps = this.#faults.delayAfterCrash();
     if (steps > 0) this.#network.delayFrom(instance, now + steps);

@@ -1,4 +1,4 @@
-/** Crashes and obstacles of a run, their repair, and its healing. */
+/** Injects crashes and network faults into a run, repairs them, and finally heals the system. */
 import {
   type DeployedInstance,
   type DeployedNode,
@@ -17,7 +17,6 @@ import type { SimulatedStorage } from "../host/simulatedStorage.ts";
 import type { Interceptor } from "../interceptor.ts";
 import { SlowDisks } from "./slowDisks.ts";
 
-/** The processes, as far as they die and are replaced. */
 interface Processes {
   storageOf(instance: DeployedInstance): SimulatedStorage<unknown>;
   beginRestart(instance: DeployedInstance, incarnation: number): void;
@@ -32,11 +31,11 @@ export interface FaultInjectorOptions {
   readonly incarnations: Incarnations;
   readonly ledger: Ledger;
   readonly interceptor: Interceptor;
-  /** A node has begun its next incarnation. */
+  /** Called when a node begins its next incarnation. */
   readonly onRestart: (node: DeployedNode) => void;
 }
 
-/** How often in a row a process dies while it recovers. */
+/** The maximum number of consecutive crashes during one recovery. */
 const MAX_RECOVERY_CRASHES = 3;
 
 export class FaultInjector {
@@ -45,7 +44,7 @@ export class FaultInjector {
   readonly #networkFaults: NetworkFaults;
   readonly #slowDisks: SlowDisks;
   readonly #delays: Delays;
-  /** Who has sent something in the last step, and from which handler. */
+  /** The instance and handler that sent a message in the previous step. */
   #lastSender: { readonly instance: DeployedInstance; readonly handler: string } | undefined;
   #crashes = 0;
   #replacements = 0;
@@ -64,7 +63,7 @@ export class FaultInjector {
     return this.#options.faults.isOver;
   }
 
-  /** Whether timers can fire in this step although something else can happen. */
+  /** Decides whether timers may fire in this step although other events are enabled. */
   letTimersFire(): boolean {
     return this.isOver || this.#options.faults.letTimersFire();
   }
@@ -81,12 +80,11 @@ export class FaultInjector {
     };
   }
 
-  /** Something that an instance has sent to others has left. */
   noteSent(instance: DeployedInstance, handler: string): void {
     this.#lastSender = { instance, handler };
   }
 
-  /** What goes wrong, or is repaired, before the next step. */
+  /** Injects and repairs faults before a step, and returns their descriptions for the trace. */
   inject(now: number): readonly string[] {
     const { faults, incarnations, network } = this.#options;
     const lastSender = this.#lastSender;
@@ -112,7 +110,7 @@ export class FaultInjector {
     return events;
   }
 
-  /** Whether a message does not arrive: it is lost, or nobody is there, or who is there does not take it. */
+  /** Decides whether a message is lost: its destination is down, it is `refused`, or the network drops it. */
   losesMessage(link: Link, refused: boolean): boolean {
     const { faults, incarnations } = this.#options;
     const cannotArrive = !incarnations.isUp(link.destination) || refused || this.#networkFaults.loses(link);
@@ -122,8 +120,10 @@ export class FaultInjector {
   }
 
   /**
-   * Nothing else can happen: slow disks get done, and if there are none everything is repaired, and some day the faults end.
-   * Gives false when they have.
+   * Makes progress when no other event is enabled. Completes slow syncs if there are any, and otherwise repairs every
+   * fault. After a bounded number of such repairs, no further faults occur.
+   *
+   * @returns false if the faults had already ended.
    */
   heal(now: number): boolean {
     const { faults, incarnations, network } = this.#options;
@@ -135,7 +135,7 @@ export class FaultInjector {
     return true;
   }
 
-  /** Everything is repaired for good. */
+  /** Repairs every fault and injects no more. */
   end(now: number): void {
     while (this.heal(now));
   }
@@ -187,7 +187,7 @@ export class FaultInjector {
     return `${printInstance(instance)} dies with ${String(storage.length)} records`;
   }
 
-  /** A process dies, and with it what its disk has not taken. */
+  /** Discards a suffix of the unsynced records, and may tear the first of them. */
   #tear(storage: SimulatedStorage<unknown>): void {
     const { faults } = this.#options;
     const survivors = storage.stable + faults.upTo(storage.length - storage.stable);
@@ -206,8 +206,8 @@ export class FaultInjector {
   }
 
   /**
-   * Those that died are replaced. When one of them had volatile state all of the node goes back to what is durable: the
-   * others die too, and it begins its next incarnation.
+   * Replaces the crashed instances of a node. If one of them had volatile state, the whole node must return to its
+   * durable state: its other instances crash too, and it begins its next incarnation.
    */
   #restartNode(node: DeployedNode, now: number): void {
     const { incarnations, onRestart } = this.#options;

@@ -1,59 +1,63 @@
-/** What goes wrong in a run. How often is drawn for each run, since uniform rates hide what takes a rare combination. */
+/**
+ * The fault rates of a run. Each run draws its own, because uniform rates hide bugs that need a rare combination.
+ *
+ * A rate of n means one in n, and 0 means never. Each table lists the values that a run draws from.
+ */
 import type { Scheduler } from "../schedulers/scheduler.ts";
 import type { FaultOptions } from "../options.ts";
 import type { Tail, Tear } from "../host/tornLog.ts";
 
-/** How often each kind of fault happens in a run, one in so many; 0 for never. The last is the highest rate. */
+/** The last value of each kind is its highest rate. */
 const RATES = {
-  /** For each message. */
+  /** Per message. */
   losses: [0, 0, 40, 12, 4],
-  /** For each step. */
+  /** Per step. */
   crashes: [0, 40, 15, 6],
   clogs: [0, 40, 12],
   partitions: [0, 0, 60, 20],
   omissions: [0, 0, 60, 20],
-  /** For each disk. */
+  /** Per disk. */
   slowDisks: [0, 0, 3, 1],
 } as const;
 
 export type FaultKind = keyof typeof RATES;
 const KINDS = Object.keys(RATES) as readonly FaultKind[];
 
-/** How long what is broken stays so, in steps on the average. */
+/** The mean number of steps between repairs. */
 const REPAIRS = [4, 12, 40, 1] as const;
-/** A run has an end, so there is an end to its crashes, partitions and omissions: of each so many. */
+/** The maximum number of network partitions, and of omissions. A run needs these limits to terminate. */
 const FAULT_LIMITS = [4, 4, 12] as const;
 const CRASH_LIMITS = [4, 12, 30] as const;
-/** Before so many steps nothing goes wrong, unless nothing else happens either: who has nothing yet has nothing to lose. */
+/** Steps before the first fault, so that nodes have state to lose. The warm-up ends early if the system is idle. */
 const WARM_UPS = [0, 0, 40, 100] as const;
-/** How often everything is repaired, and goes on to break, before the faults are over. */
+/** The number of times that faults resume after everything was repaired. */
 const RECURRENCES = [0, 1, 3] as const;
-/** How often a process dies as soon as something that a certain handler sent has left, one in so many; 0 for never. */
+/** The rate of crashes immediately after a selected handler sends a message. */
 const CRASHES_AFTER_SEND = [0, 6, 2] as const;
-/** How many links stand still at first, one in so many; 0 for none. */
+/** The rate of links that are stalled when they are first used. */
 const STALLS = [0, 8, 3] as const;
-/** Of how many dead processes the last messages are very late, one in so many; 0 for none. */
+/** The rate of crashes whose in-flight messages are delayed. */
 const CRASH_DELAYS = [0, 3, 1] as const;
-/** In how many steps timers can fire although something else can happen, one in so many: those that fire all the time never race anything. */
+/**
+ * The rate of busy steps in which timers may fire. Timers that may always fire use up their firings before any race.
+ */
 const TIMER_RATES = [1, 4, 12] as const;
-/** What is very late is late by up to so many steps. */
+/** Upper bounds for long delays, in steps. */
 const MAX_DELAYS = [15, 60, 200] as const;
 const LIMITED: readonly FaultKind[] = ["crashes", "partitions", "omissions"];
-/** How long a sync takes on a disk that is slow, in steps; or until nothing else can happen. */
+/** The duration of a sync on a slow disk, in steps. A sync ends early if the system is idle. */
 const SYNC_DURATIONS = [0, 15, 60, 240] as const;
-/** Of those that come back, one in so many dies before it has done so. */
 const RECOVERY_CRASH_RATE = 4;
-/** One crash in so many leaves a part of a record. */
 const TORN_WRITE_RATE = 2;
 const TAILS: readonly Tail[] = ["nothing", "zeros", "noise", "later records"];
 
-/** Whom a crash strikes: a whole node, one of its instances, any of them, or everything at once. */
+/** The victims of a crash: a whole node, one of its instances, a subset of its instances, or all nodes. */
 export type CrashScope = "node" | "instance" | "some" | "everything";
 const CRASH_SCOPES: readonly CrashScope[] = ["node", "instance", "some", "node", "instance", "some", "everything"];
 
 /**
- * Decides about faults. Its choices are a concern of their own, so that faults leave the rest of a run as it is; the
- * first alternative is always that nothing happens.
+ * Makes all decisions about faults. Its choices belong to the `faults` concern, so they do not shift the run's other
+ * choices. The first alternative of each choice is that no fault occurs.
  */
 export class FaultProfile {
   readonly #scheduler: Scheduler;
@@ -64,14 +68,13 @@ export class FaultProfile {
   readonly #warmUp: number;
   #recurrences: number;
   readonly #crashesAfterSend: number;
-  /** Whether a process may die when it has sent something from there, by the names of handlers. */
+  /** Records, by handler name, whether a process may crash after that handler sends. */
   readonly #crashPoints = new Map<string, boolean>();
   readonly #stalls: number;
   readonly #crashDelays: number;
   readonly #timerRate: number;
-  /** Whether clients issue operations without waiting for answers. */
+  /** True if clients issue operations without waiting for replies. */
   readonly hasOpenLoopClients: boolean;
-  /** Whether crashes rather strike where something is not on stable storage yet. */
   readonly #targetsUnsynced: boolean;
   readonly #happened = new Map<FaultKind, number>();
   #phase: "before" | "on" | "over" = "before";
@@ -79,7 +82,7 @@ export class FaultProfile {
   constructor(scheduler: Scheduler, options: FaultOptions) {
     this.#scheduler = scheduler;
     const kinds = KINDS.filter((kind) => options === true || (options !== false && options[kind] === true));
-    // Every third run or so has one kind of fault alone, and much of it.
+    // About one run in three has a single kind of fault, at its highest rate.
     const alone = kinds.length > 1 && this.#draw([false, false, true]) ? this.#draw(kinds) : undefined;
     const rateOf = (kind: FaultKind): number =>
       alone === undefined ? this.#draw(RATES[kind]) : alone === kind ? (RATES[kind].at(-1) ?? 0) : 0;
@@ -87,7 +90,7 @@ export class FaultProfile {
     this.#repairs = this.#draw(REPAIRS);
     this.#faultLimit = this.#draw(FAULT_LIMITS);
     this.#targetsUnsynced = this.#draw([false, true]);
-    // The first alternative changes nothing, so that a run in which nothing can go wrong is the run without faults.
+    // The first alternative is neutral, so a run with no fault kinds enabled equals the run without faults.
     const drawFor = <T>(alternatives: readonly [T, ...T[]], ...needed: readonly FaultKind[]): T =>
       needed.every((kind) => kinds.includes(kind)) && kinds.length > 0 ? this.#draw(alternatives) : alternatives[0];
     this.#crashLimit = drawFor(CRASH_LIMITS, "crashes");
@@ -100,7 +103,7 @@ export class FaultProfile {
     this.hasOpenLoopClients = drawFor([false, false, true]);
   }
 
-  /** Whether anything can go wrong in this step. */
+  /** Tests whether faults may occur in step `now`, and ends the warm-up when it is due. */
   isActiveAt(now: number): boolean {
     if (this.#phase === "before" && now >= this.#warmUp) this.#phase = "on";
     return this.isActive;
@@ -110,7 +113,7 @@ export class FaultProfile {
     return this.#phase === "on";
   }
 
-  /** Everything is repaired. Gives whether it was for the last time; unless it was, things go on to break. */
+  /** Ends a period of faults, and returns true if it was the last one. */
   endPeriod(): boolean {
     const isLast = this.#phase === "on" && this.#recurrences-- === 0;
     this.#phase = isLast ? "over" : "on";
@@ -121,17 +124,16 @@ export class FaultProfile {
     return this.#phase === "over";
   }
 
-  /** Whether crashes rather strike where something is not on stable storage yet. */
+  /** True if crashes prefer nodes that have unsynced records. */
   get targetsUnsynced(): boolean {
     return this.#targetsUnsynced;
   }
 
-  /** Whether a disk is slow. */
   slowsDisk(): boolean {
     return this.#isDrawn(this.#rates.get("slowDisks") ?? 0);
   }
 
-  /** Whether there is a fault of this kind in this step, or with this message. */
+  /** Decides whether a fault of this kind occurs in this step, or to this message. */
   happens(kind: FaultKind): boolean {
     const before = this.#happened.get(kind) ?? 0;
     if (LIMITED.includes(kind) && before >= (kind === "crashes" ? this.#crashLimit : this.#faultLimit)) return false;
@@ -140,7 +142,7 @@ export class FaultProfile {
     return happens;
   }
 
-  /** Whether a process dies that has just sent something from a handler. */
+  /** Decides whether a process crashes immediately after `handler` has sent a message. */
   crashesAfter(handler: string): boolean {
     const before = this.#happened.get("crashes") ?? 0;
     if (this.#crashesAfterSend === 0 || before >= this.#crashLimit) return false;
@@ -151,27 +153,26 @@ export class FaultProfile {
     return crashes;
   }
 
-  /** For how many steps nothing arrives that is sent over a link which was not used before. */
+  /** Draws the number of steps for which a newly used link stalls. */
   linkStall(): number {
     return this.#happens(this.#stalls) ? this.upTo(this.#draw(MAX_DELAYS)) : 0;
   }
 
-  /** By how many steps everything is late that a process had sent when it died. */
+  /** Draws the number of steps by which a crashed process's in-flight messages are delayed. */
   delayAfterCrash(): number {
     return this.#happens(this.#crashDelays) ? this.upTo(this.#draw(MAX_DELAYS)) : 0;
   }
 
-  /** Whether timers can fire in this step although something else can happen. */
+  /** Decides whether timers may fire in this step although other events are enabled. */
   letTimersFire(): boolean {
     return this.#isDrawn(this.#timerRate);
   }
 
-  /** Whether something that is broken is repaired in this step. */
+  /** Decides whether a fault is repaired in this step. */
   repairs(): boolean {
     return this.#happens(this.#repairs);
   }
 
-  /** Whether a process dies while it recovers. */
   crashesInRecovery(): boolean {
     return this.#happens(RECOVERY_CRASH_RATE);
   }
@@ -180,33 +181,31 @@ export class FaultProfile {
     return this.#draw(CRASH_SCOPES);
   }
 
-  /** For how many steps a sync does not end on a disk that is slow. */
   syncDuration(): number {
     return this.#draw(SYNC_DURATIONS);
   }
 
   /**
-   * What is left of the record that was being written when a process died.
+   * Decides how much of the record that a crash interrupted reached the disk.
    *
-   * @param bytes how long it is; 0 when there was none
+   * @param bytes The record's size on disk, or 0 if no record was being written.
    */
   tear(bytes: number): Tear | undefined {
     if (bytes === 0 || !this.#happens(TORN_WRITE_RATE)) return undefined;
     return { bytes: this.upTo(bytes - 1), tail: this.#draw(TAILS) };
   }
 
-  /** One of several; there is at least one. */
   pick<T>(candidates: readonly T[]): T {
     return this.#draw(candidates);
   }
 
-  /** Some of several, at least one. */
+  /** Draws a non-empty subset. */
   pickSome<T>(candidates: readonly T[]): readonly T[] {
     const some = candidates.filter(() => this.#scheduler.choose(2, "faults") === 1);
     return some.length > 0 ? some : [this.pick(candidates)];
   }
 
-  /** A number up to `most`. */
+  /** Draws an integer from 0 to `max`, inclusive. */
   upTo(max: number): number {
     return this.#scheduler.choose(max + 1, "faults");
   }

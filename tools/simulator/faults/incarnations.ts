@@ -1,9 +1,7 @@
-/** Which instances are up, how often each node has come back, and what runs before anything else. */
+/** Tracks which instances are up, the incarnation of each node, and the start handlers that have yet to run. */
 import type { DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
 
-/** What the processes of a run say of themselves. */
 export interface Processes {
-  /** What the process of an instance has to run before anything else. */
   startHandlers(instance: DeployedInstance): readonly string[];
   hasVolatileState(instance: DeployedInstance): boolean;
 }
@@ -13,7 +11,7 @@ export class Incarnations {
   readonly #processes: Processes;
   readonly #dead = new Set<DeployedInstance>();
   readonly #incarnations = new Map<DeployedNode, number>();
-  /** Start and recovery handlers that have not run. */
+  /** Start and recovery handlers that have not run yet. */
   readonly #unstarted = new Map<DeployedInstance, readonly string[]>();
   readonly #restartingNode: ReadonlySet<DeployedInstance>;
   readonly #fullyLogged: ReadonlySet<DeployedInstance>;
@@ -41,8 +39,8 @@ export class Incarnations {
   }
 
   /**
-   * Whether an instance can die and be replaced, and nobody can tell: it loses nothing but messages. A node that is one
-   * instance comes back as a whole.
+   * Tests whether an instance can be replaced without restarting its node, because a crash loses nothing but messages.
+   * A node with a single instance always restarts as a whole.
    */
   restartsAlone(instance: DeployedInstance): boolean {
     return !this.#restartingNode.has(instance);
@@ -53,8 +51,8 @@ export class Incarnations {
   }
 
   /**
-   * The nodes that a crash can strike. What has not run its start handlers has not lived yet; but a node that comes back
-   * may crash again before it has come to its recovery handlers, or when some of its parts have and others have not.
+   * The nodes that may crash. In its first incarnation, a node must have run all start handlers. A restarted node may
+   * crash again before or between the recovery handlers of its instances.
    */
   get crashable(): readonly DeployedNode[] {
     const nodes = new Set<DeployedNode>();
@@ -66,8 +64,8 @@ export class Incarnations {
   }
 
   /**
-   * Whether a crash leaves nothing of what an instance did but what it has written down: all fields of a component with a
-   * coordinator are durable, or none.
+   * Tests whether an instance's log holds all effects of its fragments, so that losing a record undoes its fragment.
+   * The fields of a coordinated component are either all durable or all volatile.
    */
   isFullyLogged(instance: DeployedInstance): boolean {
     return this.#fullyLogged.has(instance);
@@ -78,12 +76,11 @@ export class Incarnations {
     this.#unstarted.delete(instance);
   }
 
-  /** An instance is up, in the place of one that died. */
   markUp(instance: DeployedInstance): void {
     this.#dead.delete(instance);
   }
 
-  /** A node begins its next incarnation. */
+  /** Begins the next incarnation of a node. */
   advance(node: DeployedNode): void {
     this.#incarnations.set(node, this.incarnationOf(node) + 1);
   }
@@ -92,21 +89,20 @@ export class Incarnations {
     return this.#unstarted.keys();
   }
 
-  /** Takes the start handlers of an instance that have not run, to be run. */
+  /** Removes and returns the pending start handlers of an instance. */
   takeStartHandlers(instance: DeployedInstance): readonly string[] {
     const handlers = this.#unstarted.get(instance) ?? [];
     this.#unstarted.delete(instance);
     return handlers;
   }
 
-  /** A new process has start or recovery handlers to run. */
+  /** Queues the start or recovery handlers of a new process. */
   noteStart(instance: DeployedInstance): void {
     const handlers = this.#processes.startHandlers(instance);
     if (handlers.length > 0) this.#unstarted.set(instance, handlers);
   }
 }
 
-/** Whether an instance that dies takes its node along. A node that is one instance dies with it in any case. */
 function requiresNodeRestart(deployment: Deployment, processes: Processes, instance: DeployedInstance): boolean {
   const role = deployment.roles.get(instance.role);
   const instances = role?.instances.get(instance.id)?.flat() ?? [];

@@ -1,12 +1,12 @@
-/** Keeps account of what has become of the durable state that fragments touched, and of what they sent. */
+/** Tracks, for each fragment, whether its log records became stable or were lost in a crash. */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 import type { Durability, Fragment, Step } from "../trace/run.ts";
 
 export class Ledger {
-  /** Fragments of processes that are up, which still have something to lose. */
+  /** The fragments of running processes that still have unsynced records or held messages. */
   readonly #open = new Map<DeployedInstance, Fragment[]>();
 
-  /** Of a fragment that has just run. */
+  /** Creates the durability record of a fragment that has just run. */
   open(step: Step): Durability {
     const { position, wroteRecord, appended, held } = step;
     return { position, wroteRecord, appended, held, stableAt: undefined, lost: false, undone: false, hasSent: false };
@@ -21,7 +21,7 @@ export class Ledger {
     else fragments.push(fragment);
   }
 
-  /** The log of an instance is stable up to here. */
+  /** Notes that the first `stable` records of an instance's log are stable. */
   settle(instance: DeployedInstance, stable: number, now: number): void {
     const open = this.#open.get(instance);
     if (open === undefined) return;
@@ -35,9 +35,9 @@ export class Ledger {
   }
 
   /**
-   * The process of an instance has died, and so much of its log is left.
+   * Notes that an instance crashed with `survivors` records in its log.
    *
-   * @param undoesLostWork whether nothing is left of what was lost, also where others may have met it
+   * @param undoesLostWork True if a fragment whose record was lost has no remaining effect, even on other instances.
    */
   close(instance: DeployedInstance, survivors: number, now: number, undoesLostWork: boolean): void {
     this.settle(instance, survivors, now);

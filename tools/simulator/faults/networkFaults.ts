@@ -1,7 +1,4 @@
-/**
- * What keeps messages from arriving for a while: clogged links and partitions of the network, which hold them up, and
- * omissions, which lose them.
- */
+/** Temporary network faults. Clogs and network partitions delay messages, and omissions lose them. */
 import { type Deployment, printInstance } from "../../../runtime/index.ts";
 import type { FaultProfile } from "./faultProfile.ts";
 import { matches, type Clog, type Link, type Network } from "../network.ts";
@@ -24,7 +21,6 @@ export class NetworkFaults {
     this.#network = network;
   }
 
-  /** Those that have not been removed. */
   get active(): readonly NetworkFault[] {
     return this.#active;
   }
@@ -33,7 +29,7 @@ export class NetworkFaults {
     return this.#counts;
   }
 
-  /** What comes into the way before the next step. */
+  /** Injects faults before a step, and returns their descriptions for the trace. */
   inject(): readonly string[] {
     const events: string[] = [];
     const { links } = this.#network;
@@ -51,7 +47,7 @@ export class NetworkFaults {
     this.#set([]);
   }
 
-  /** Whether what goes from here to there is lost. */
+  /** Tests whether an active omission drops the messages on `link`. */
   loses(link: Link): boolean {
     return this.#active.some(({ loses, clogs }) => loses && clogs.some((clog) => matches(clog, link)));
   }
@@ -71,7 +67,7 @@ export class NetworkFaults {
     return `clogged ${clog.origins ? printInstance(origin) : "*"} > ${clog.destinations ? printInstance(destination) : "*"}`;
   }
 
-  /** Nodes, or instances that may be parts of one node, are cut off from all others: in both directions, or in one. */
+  /** Isolates some nodes or individual instances from all others, in one direction or both. */
   #partition(): string {
     const { nodes, instances } = this.#deployment;
     const isolated = this.#faults.pick([true, false])
@@ -86,7 +82,7 @@ export class NetworkFaults {
     return `${[...isolated].map(printInstance).join(", ")} cut off ${clogs.map((clog) => (clog === outbound ? "there" : "back")).join(" and ")}`;
   }
 
-  /** A node, or a part of one, fails to send, or to receive, or both. */
+  /** Makes a node or one of its instances fail to send, to receive, or both. */
   #omit(): string {
     const instances = this.#deployment.instances.filter(
       ({ role }) => this.#deployment.roles.get(role)?.external !== true,

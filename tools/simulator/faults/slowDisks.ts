@@ -1,4 +1,4 @@
-/** Disks whose syncs take very long, so that much waits for one of them. */
+/** Slows down the syncs of some disks, so that many activations wait for one sync. */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 import type { FaultProfile } from "./faultProfile.ts";
 import type { SimulatedStorage } from "../host/simulatedStorage.ts";
@@ -6,7 +6,7 @@ import type { SimulatedStorage } from "../host/simulatedStorage.ts";
 interface Disk {
   readonly storage: SimulatedStorage<unknown>;
   readonly isSlow: boolean;
-  /** The sync that is under way: from where it goes on, and the step before which it does not end. */
+  /** The sync in progress: the log position at which it began, and the earliest step in which it may complete. */
   sync: { readonly from: number; readonly until: number } | undefined;
 }
 
@@ -15,7 +15,6 @@ export class SlowDisks {
   readonly #disks: Disk[];
   #slowSyncs = 0;
 
-  /** @param storages those of all instances; whether one is slow is drawn for those that are used */
   constructor(
     faults: FaultProfile,
     instances: readonly DeployedInstance[],
@@ -29,12 +28,11 @@ export class SlowDisks {
       .filter(({ isSlow }) => isSlow);
   }
 
-  /** How many syncs were slow. */
   get slowSyncs(): number {
     return this.#slowSyncs;
   }
 
-  /** Which disks are busy in this step. */
+  /** Updates which disks are busy in step `now`. */
   advance(now: number): void {
     for (const disk of this.#disks) {
       const { storage } = disk;
@@ -44,7 +42,7 @@ export class SlowDisks {
     }
   }
 
-  /** Nothing else can happen, so the syncs that are under way may end. Gives false when that changes nothing. */
+  /** Lets all syncs in progress complete, and returns true if any disk was busy. */
   release(): boolean {
     const busy = this.#disks.filter(({ storage }) => storage.isBusy);
     for (const disk of busy) {

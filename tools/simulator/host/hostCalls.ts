@@ -1,14 +1,23 @@
 /**
- * Keeps clocks, timers, chance, files and networks of the host away from simulated code: a run must be a function of its
- * seed, and a handler a function of its inputs.
+ * Denies simulated code access to the host's clocks, timers, randomness, files and network. A run must be a function of
+ * its seed, and a handler a function of its inputs.
  */
 import { syncBuiltinESMExports } from "node:module";
 import { hostFunctions, type HostFunction } from "./hostTraps.ts";
 
-/** Code of a protocol called something that gives another answer each time, or is seen from outside. */
+/**
+ * Reports that protocol code called a function that is nondeterministic or has external effects.
+ *
+ * @example
+ * try {
+ *   simulate(options);
+ * } catch (error) {
+ *   if (error instanceof HostCallError) console.error(error.call, error.site);
+ * }
+ */
 export class HostCallError extends Error {
   override readonly name = "HostCallError";
-  /** The handler that made the call; undefined if it caught the error. */
+  /** The handler that made the call, or undefined if the handler caught the error. */
   site: { readonly role: string; readonly handler: string } | undefined;
 
   constructor(readonly call: string) {
@@ -17,16 +26,18 @@ export class HostCallError extends Error {
 }
 
 /**
- * What a trap does. While nothing is simulated it lets through: what the host loads for itself in between may have taken a
- * trap for the function.
+ * The action of every trap. It is undefined outside a simulation, and traps then pass calls through, because a module
+ * that loaded while they were installed may hold a reference to one.
  */
 let refuse: ((call: string) => never) | undefined;
 let areInstalled = false;
 
 /**
- * Runs `simulation`, in which every such call throws.
+ * Runs `simulation`, and makes every nondeterministic or effectful host call in it throw.
  *
- * @throws HostCallError also when the handler caught it, for its result depends on the call all the same.
+ * @throws HostCallError even if a handler caught it, because the handler's result still depends on the call.
+ * @example
+ * const successors = withoutHostCalls(() => space.successors(space.initial));
  */
 export function withoutHostCalls<T>(simulation: () => T): T {
   return withHostTraps(() => {
@@ -48,8 +59,11 @@ export function withoutHostCalls<T>(simulation: () => T): T {
 }
 
 /**
- * Runs `work` with the traps in place, which takes a while. They let everything through but in {@link withoutHostCalls},
- * which is to be called many times there.
+ * Installs the traps once for the duration of `work`. Installation is slow, so wrap repeated calls of
+ * {@link withoutHostCalls} in this function. Outside those calls, the traps have no effect.
+ *
+ * @example
+ * const runs = withHostTraps(() => seeds.map((seed) => simulate({ ...options, scheduler: randomScheduler(seed) })));
  */
 export function withHostTraps<T>(work: () => T): T {
   if (areInstalled) return work();
@@ -63,7 +77,9 @@ export function withHostTraps<T>(work: () => T): T {
   }
 }
 
-/** Runs `work`, which the watchdog may terminate inside {@link withoutHostCalls}, and leaves the traps as it found them. */
+/**
+ * Runs `work` and restores the state of the traps, even if the watchdog terminates it inside {@link withoutHostCalls}.
+ */
 export function restoringTraps<T>(work: () => T): T {
   const before = refuse;
   try {
@@ -80,7 +96,7 @@ interface Trap {
 }
 
 function install(): () => void {
-  // What the console writes to takes what it needs of the host when it is looked at for the first time.
+  // Node creates these streams lazily, with host calls, so create them before the traps exist.
   for (const stream of ["stdout", "stderr"] as const) Reflect.get(process, stream);
   const traps = createTraps();
   const before = traps.map(({ holder, name }) => Object.getOwnPropertyDescriptor(holder, name));
@@ -97,7 +113,7 @@ function install(): () => void {
 }
 
 let functions: readonly HostFunction[] | undefined;
-/** By what they stand for: most of what is replaced is the same each time. */
+/** Traps by the function that they replace, which rarely changes between installations. */
 const trapCache = new WeakMap<object, PropertyDescriptor>();
 
 function createTraps(): readonly Trap[] {
@@ -158,7 +174,7 @@ function trapDate(): DateConstructor {
 
 type Format = (this: Intl.DateTimeFormat, date?: Date | number) => unknown;
 
-/** Where no date is given they take the clock's. */
+/** Traps date formatting without an argument, which reads the clock. */
 function trapFormats(): Trap[] {
   const holder = Intl.DateTimeFormat.prototype;
   const formatToParts = Reflect.get(holder, "formatToParts") as Format;

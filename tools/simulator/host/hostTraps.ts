@@ -1,22 +1,33 @@
 /**
- * What of the host simulated code must not call: all that gives another answer on another day or machine, or is seen from
- * outside. Reading `process.env` and `process.argv` is left alone: they are the same for all of a run, many libraries look
- * at them in passing, and a trap could not tell these from a protocol. So is the console, which nobody's state depends on.
+ * Lists the host functions that simulated code must not call: those that are nondeterministic or have external effects.
+ *
+ * `process.env` and `process.argv` are allowed. They are constant during a run, many libraries read them, and a trap
+ * could not distinguish a library from a protocol. The console is allowed because no state depends on it.
  */
 
 import type * as net from "node:net";
 
-/** A function, or a class, of the host. */
+/** A function or class of the host. */
 export interface HostFunction {
   readonly holder: object;
   readonly name: string;
-  /** What people call it. */
+  /** Its name in error messages, such as `Date.now()`. */
   readonly call: string;
 }
 
-/** All of them that this version of Node.js has. (What cannot be replaced calls one that can.) */
+/**
+ * Returns the forbidden functions that this Node.js version has. Non-configurable ones call a function that is trapped.
+ */
 export function hostFunctions(): readonly HostFunction[] {
-  const known = [...clocks(), ...randomness(), ...scheduling(), ...processes(), ...files(), ...networks(), ...collector()];
+  const known = [
+    ...clocks(),
+    ...randomness(),
+    ...scheduling(),
+    ...processes(),
+    ...files(),
+    ...networks(),
+    ...collector(),
+  ];
   return known.filter(
     ({ holder, name }) =>
       typeof Reflect.get(holder, name) === "function" &&
@@ -99,7 +110,7 @@ function networks(): HostFunction[] {
   ];
 }
 
-/** They tell when the collector has run. */
+/** Lists the functions that reveal when the garbage collector has run. */
 function collector(): HostFunction[] {
   return named(globalThis, "", ["WeakRef", "FinalizationRegistry", "gc"]);
 }
@@ -108,7 +119,7 @@ function named(holder: object, prefix: string, names: readonly string[]): HostFu
   return names.map((name) => ({ holder, name, call: `${prefix}${name}()` }));
 }
 
-/** All functions of a module, without its classes. */
+/** Lists all functions of a module, except its classes. */
 function all(module: string, prefix = `${module}.`): HostFunction[] {
   const holder = builtin(module);
   return named(
@@ -118,7 +129,7 @@ function all(module: string, prefix = `${module}.`): HostFunction[] {
   );
 }
 
-/** The mutable object behind a module; what `import { randomBytes }` gives follows it when it is synchronised. */
+/** Returns the mutable object behind a built-in module. Named imports follow it after `syncBuiltinESMExports`. */
 function builtin(name: string): object {
   return process.getBuiltinModule(name) as object;
 }

@@ -1,10 +1,10 @@
-/** How often one-shot timers have fired: a timer that is set again and again must not keep a run from ending. */
+/** Limits the firings of one-shot timers, so that a timer that is always set again cannot prevent termination. */
 import type { DeployedInstance } from "../../../runtime/index.ts";
 import { nameOf, type PendingTimer } from "./simulatedClock.ts";
 
-/** How often a timer fires at arbitrary moments. */
+/** The number of firings at arbitrary moments. */
 const FIRINGS = 3;
-/** How often in addition when nothing else can happen, so that what waits for it is not left waiting. */
+/** The number of additional firings at quiescence, which let work that waits for the timer complete. */
 const FIRINGS_AT_QUIESCENCE = 4;
 
 export class OneShots {

@@ -1,14 +1,13 @@
-/** The one-shot timers of one instance. They fire when somebody says so, at any moment after they were set. */
+/** The one-shot timers of one instance. Delays are ignored: a timer may fire at any moment after it is set. */
 import type { TimerClock } from "../../../runtime/index.ts";
 
 /** A one-shot timer that is set. */
 export interface PendingTimer {
-  /** The handler that it runs. */
+  /** The name of the handler that the timer runs. */
   readonly handler: string;
   readonly key: string | undefined;
 }
 
-/** Sees what happens to a timer. */
 export type TimerObserver = (timer: PendingTimer, change: "set" | "cleared") => void;
 
 export class SimulatedClock implements TimerClock {
@@ -31,7 +30,7 @@ export class SimulatedClock implements TimerClock {
     this.#observe(timer, "cleared");
   }
 
-  /** The timers that are set, in the order in which they were. */
+  /** The pending timers, in the order in which they were set. */
   get pending(): readonly PendingTimer[] {
     return [...this.#pending.values()];
   }
@@ -40,13 +39,18 @@ export class SimulatedClock implements TimerClock {
     return this.#pending.has(nameOf(timer));
   }
 
-  /** The timer fires: it is set no more. */
+  /** Removes a timer that is firing, without notifying the observer. */
   take(timer: PendingTimer): void {
     this.#pending.delete(nameOf(timer));
   }
 }
 
-/** A name for each handler and key; a timer without a key is none of those with one. */
+/**
+ * Returns a name that is unique for each handler and key.
+ *
+ * @example
+ * nameOfTimer({ handler: "expire", key: "lock-1" }); // expire["lock-1"]
+ */
 export function nameOf({ handler, key }: PendingTimer): string {
   return key === undefined ? handler : `${handler}[${JSON.stringify(key)}]`;
 }

@@ -1,10 +1,10 @@
-/** The stable storage of one instance, in memory. Syncs end when somebody says so, crashes lose what no sync covered. */
+/** An in-memory write-ahead log. The caller decides when syncs complete, and a crash may lose any unsynced suffix. */
 import type { Storage } from "../../../runtime/index.ts";
 import { layOutTorn, readSegments, sizeOnDisk, type RecoveredLog, type Tear } from "./tornLog.ts";
 
 interface Entry<Owner> {
   readonly record: Uint8Array;
-  /** Whether it makes all earlier ones unnecessary. */
+  /** True if the record supersedes all earlier ones. */
   readonly snapshot: boolean;
   readonly owner: Owner;
 }
@@ -14,11 +14,11 @@ interface Waiter {
   readonly done: () => void;
 }
 
-/** `Owner` is what records are remembered by: who caused them. */
+/** `Owner` identifies the activation that wrote a record. */
 export class SimulatedStorage<Owner> implements Storage {
-  /** Who causes what is appended from now on. */
+  /** The owner of subsequently appended records. */
   owner: Owner;
-  /** Whether no sync ends for the time being. */
+  /** While true, no sync can complete. */
   isBusy = false;
   #entries: Entry<Owner>[] = [];
   #waiters: Waiter[] = [];
@@ -28,12 +28,12 @@ export class SimulatedStorage<Owner> implements Storage {
     this.owner = owner;
   }
 
-  /** How many records there are. A position in the log is the number of records before it. */
+  /** The number of records. A log position is the number of records that precede it. */
   get length(): number {
     return this.#entries.length;
   }
 
-  /** How many of them are on stable storage. */
+  /** The number of records on stable storage. */
   get stable(): number {
     return this.#stable;
   }
@@ -55,32 +55,32 @@ export class SimulatedStorage<Owner> implements Storage {
     return this.#entries.slice(Math.max(from, 0)).map(({ record }) => record);
   }
 
-  /** Whether somebody waits for a sync. */
+  /** True if a sync has been requested and has not completed. */
   get isAwaited(): boolean {
     return this.#waiters.length > 0;
   }
 
-  /** Whether there are {@link syncPoints}. */
+  /** True if there are {@link syncPoints}. */
   get mayEndSync(): boolean {
     return (
       !this.isBusy && (this.length > this.#stable || this.#waiters.some(({ position }) => position > this.#stable))
     );
   }
 
-  /** The positions at which a sync may end next: where one was asked for, or where the log ends. */
+  /** The positions at which the next sync may complete: each requested position, and the end of the log. */
   get syncPoints(): readonly number[] {
     if (this.isBusy) return [];
     const points = [...this.#waiters.map(({ position }) => position), this.length];
     return [...new Set(points)].filter((point) => point > this.#stable);
   }
 
-  /** Everything up to a position is on stable storage, and those who waited for that hear of it. */
+  /** Makes the log stable up to `position`, and notifies the waiters that this satisfies. */
   endSync(position: number): void {
     this.#stable = Math.max(this.#stable, position);
     this.notifyWaiters(this.#stable);
   }
 
-  /** Tells those who wait for no more than this position that it is stable. */
+  /** Runs the callbacks of all syncs that were requested at or before `position`. */
   notifyWaiters(position: number): void {
     const covered = this.#waiters.filter((waiter) => waiter.position <= position);
     this.#waiters = this.#waiters.filter((waiter) => waiter.position > position);
@@ -91,16 +91,17 @@ export class SimulatedStorage<Owner> implements Storage {
     return this.#entries.slice(position).map(({ record }) => record);
   }
 
-  /** How many bytes of the next record the disk may hold a part of, when so many records reached it whole; 0 when there is none. */
+  /** Returns the size on disk of the record after the first `survivors`, or 0 if there is none. */
   bytesAfter(survivors: number): number {
     const next = this.#entries[survivors];
     return next === undefined ? 0 : sizeOnDisk(next);
   }
 
   /**
-   * The process dies, and so many records are left: those that are stable, and some more that happen to have reached the
-   * disk. Of the next one a part may have, which recovery takes for none: it is the reader of the runtime who says what
-   * is there. Nobody who waits will be called. What is left is stable, for who recovers it writes it down afresh.
+   * Simulates a crash. The stable records survive, as do unsynced ones up to a total of `survivors`. `tear` leaves a
+   * prefix of the next record on disk, which the runtime's real log reader must then discard.
+   *
+   * Pending sync callbacks never run. All surviving records become stable, because recovery writes them again.
    */
   crash(survivors: number, tear?: Tear): void {
     const whole = Math.max(this.#stable, Math.min(this.length, survivors));
@@ -108,7 +109,7 @@ export class SimulatedStorage<Owner> implements Storage {
       const segments = layOutTorn(this.#entries, this.#stable, whole, tear);
       this.#adopt(readSegments(segments));
     } else {
-      this.#entries.length = whole; // a log that ends where it was synced
+      this.#entries.length = whole; // The log ends at its last sync.
     }
     this.#stable = this.length;
     this.#waiters = [];
@@ -132,7 +133,6 @@ export class SimulatedStorage<Owner> implements Storage {
     this.#stable = entries.length;
   }
 
-  /** Who caused the records from a position on, in order. */
   ownersFrom(position: number): readonly Owner[] {
     return this.#entries.slice(position).map(({ owner }) => owner);
   }

@@ -1,11 +1,11 @@
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 
-/** How often a timer fires at arbitrary moments. */
+/** The number of firings at arbitrary moments. */
 const FIRINGS = 3;
-/** How often it fires in addition when nothing else can happen, so that what waits for it is not left waiting. */
+/** The number of additional firings at quiescence, which let work that waits for the timer complete. */
 const FIRINGS_AT_QUIESCENCE = 3;
 
-/** A timer that may fire at any moment, so many times. */
+/** A repeated timer, which may fire at any moment but only a bounded number of times. */
 export class SimulatedTimer {
   fired = 0;
 
@@ -19,12 +19,10 @@ export class SimulatedTimer {
   }
 }
 
-/** What the processes say of their timers. */
 interface Processes {
   repeatedTimers(instance: DeployedInstance): readonly string[];
 }
 
-/** The repeated timers of every node, with the instance that runs each. */
 export function timersOf({ instances }: Deployment, processes: Processes): SimulatedTimer[] {
   return instances.flatMap((instance) =>
     processes.repeatedTimers(instance).map((handler) => new SimulatedTimer(instance, handler)),

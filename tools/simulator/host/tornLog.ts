@@ -1,7 +1,9 @@
 /**
- * What a disk holds after a crash, byte by byte, and what the reader of the runtime makes of that. What was not synced is
- * being written when the process dies: some records reached the disk whole, of the next one a part may have, and what
- * comes behind that place may be the old content of the disk, or later records (disks keep no order among sectors).
+ * Lays out the bytes on disk after a crash, and reads them with the runtime's log reader.
+ *
+ * All unsynced records are being written when the process crashes. Some reach the disk intact, and the next may be
+ * torn. The bytes after the tear may be the disk's old content or later records, because disks do not write sectors in
+ * order.
  */
 import {
   beginsWithSnapshot,
@@ -13,39 +15,38 @@ import {
   SEGMENT_HEAD,
 } from "../../../runtime/index.ts";
 
-/** What is on the disk behind the part of a record that reached it. */
+/** The bytes that follow the written prefix of a torn record. */
 export type Tail = "nothing" | "zeros" | "noise" | "later records";
 
-/** What is left of the record that was being written. */
+/** Describes a partially written record. */
 export interface Tear {
-  /** How many of its bytes are on the disk. */
+  /** The number of its bytes that reached the disk. */
   readonly bytes: number;
   readonly tail: Tail;
 }
 
 interface StoredRecord {
   readonly record: Uint8Array;
-  /** Whether it makes all earlier ones unnecessary; such a record begins a segment. */
+  /** True if the record supersedes all earlier ones. Such a record begins a segment. */
   readonly snapshot: boolean;
 }
 
-/** What the reader finds: records one after another, and how many there are before the first of them. */
+/** Consecutive recovered records. `before` is the log position of the first. */
 export interface RecoveredLog {
   readonly before: number;
   readonly records: readonly Uint8Array[];
 }
 
-/** How many bytes a record takes on the disk. */
 export function sizeOnDisk({ record, snapshot }: StoredRecord): number {
   return (snapshot ? SEGMENT_HEAD.length : 0) + HEADER_BYTES + record.length;
 }
 
 /**
- * The segments of a log after a crash.
+ * Returns the segments of a log after a crash.
  *
- * @param entries the log, from its beginning, all of it
- * @param stable how many of them are on stable storage
- * @param survivors how many of them reached the disk
+ * @param entries The complete log.
+ * @param stable The number of entries on stable storage.
+ * @param survivors The number of entries that reached the disk intact.
  */
 export function layOutTorn(
   entries: readonly StoredRecord[],
@@ -75,9 +76,9 @@ export function layOutTorn(
 }
 
 /**
- * What the reader of the runtime finds in these segments.
+ * Recovers the records in `segments` with the runtime's log reader.
  *
- * @throws DamagedLogError when it takes what a crash left for what something else destroyed
+ * @throws DamagedLogError if the reader misclassifies a torn write as corruption.
  */
 export function readSegments(segments: readonly Segment[]): RecoveredLog {
   const needed = segments.slice(Math.max(segments.findLastIndex(beginsWithSnapshot), 0));
@@ -85,7 +86,7 @@ export function readSegments(segments: readonly Segment[]): RecoveredLog {
   return { before: (records[0]?.sequence ?? 1) - 1, records: records.map(({ payload }) => payload) };
 }
 
-/** What is not stable is all being written at once, by a write that began when the last sync had ended. */
+/** Encodes a record as if all unsynced records belonged to one write that began after the last sync. */
 function encodeEntry({ record, snapshot }: StoredRecord, sequence: number, stable: number, begins: boolean): Buffer {
   const written: LogRecord = {
     isSnapshot: snapshot,

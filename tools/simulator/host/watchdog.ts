@@ -14,7 +14,7 @@ import { restoringTraps } from "./hostCalls.ts";
 const ACTIVATION_LIMIT = 400;
 const MAX_STRETCH = 10;
 
-/** Takes the place of an activation's result when the watchdog has ended it. */
+/** Replaces the result of an activation that the watchdog has terminated. */
 class RunawayError extends Error {
   override readonly name = "RunawayError";
 
@@ -23,7 +23,12 @@ class RunawayError extends Error {
   }
 }
 
-/** Whether an activation failed because it ran, allocated or recursed without bound. */
+/**
+ * Tests whether an activation failed because it ran, allocated or recursed without bound.
+ *
+ * @example
+ * const runaways = fragments.filter(({ failure }) => isRunaway(failure?.error));
+ */
 export function isRunaway(error: unknown): boolean {
   // The error may come from another realm, and V8 gives a stack overflow no code.
   return (
@@ -40,6 +45,12 @@ export interface ActivationMonitor {
 
 let monitor: ActivationMonitor | undefined;
 
+/**
+ * Installs the process-wide observer of activations. It applies to hosts that are constructed afterwards.
+ *
+ * @example
+ * monitorActivations({ begin: (description) => !hung.has(description), end() {} });
+ */
 export function monitorActivations(observer: ActivationMonitor): void {
   monitor = observer;
 }
@@ -73,7 +84,10 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
 
 /**
  * Calls the deterministic function `run`, and calls it again under a guard if it takes long. In the second attempt, an
- * activation that exceeds `ACTIVATION_LIMIT` throws a {@link RunawayError}.
+ * activation that exceeds 400 ms fails with an error that {@link isRunaway} recognises.
+ *
+ * @example
+ * const run = withWatchdog(() => simulate({ deployment, operations: 4, scheduler: randomScheduler(seed) }));
  */
 export function withWatchdog<T>(run: () => T): T {
   const quick = within(ACTIVATION_LIMIT, run);

@@ -1,7 +1,6 @@
 /**
- * The instances of a system as one automaton: local states by number, and what each does with each input. What an instance
- * does depends on nothing but what it has become and the input, so it is run once for each pair of these, however many
- * whole states these are part of.
+ * Memoises the behaviour of all instances as one automaton over numbered local states. An instance's reaction depends
+ * only on its local state and its input, so each such pair is executed once, however many global states contain it.
  */
 import { isDeepStrictEqual } from "node:util";
 import { type DeployedInstance, type Deployment, type ExternalEvent, printInstance } from "../../../runtime/index.ts";
@@ -11,45 +10,43 @@ import { LocalHost, type LocalLimits, type Outcome } from "./localHost.ts";
 import { PairTable } from "./pairTable.ts";
 import type { Wire } from "./wire.ts";
 
-/** What an instance does with an input, in numbers. */
+/** The result of applying an input to a local state. */
 export interface Reaction {
   readonly number: number;
-  /** The local state that it is in afterwards. */
+  /** The resulting local state. */
   readonly to: number;
-  /** What is under way then, by its numbers on the wire; in the order in which it left. */
+  /** The parcel numbers of the messages sent, in order. */
   readonly sent: readonly number[];
   readonly events: readonly ExternalEvent[];
   readonly failures: readonly string[];
-  /** Whether nothing at all has happened, but that the input is gone. */
+  /** True if the input was consumed without any other effect. */
   readonly isIdle: boolean;
 }
 
 export interface LocalState {
   readonly instance: DeployedInstance;
-  /** How it came about first: the shortest way, when states are visited nearest first. */
+  /** The state and input that first led here. In a breadth-first search, these form a shortest path. */
   readonly from: number | undefined;
   readonly by: Input | undefined;
-  /** What the instance may do by itself. */
   readonly moves: readonly Move[];
-  /** How many records no sync covers; undefined when it cannot die. */
+  /** The number of unsynced records, or undefined if the instance cannot crash. */
   readonly unsynced: number | undefined;
   readonly isDone: boolean;
-  /** Whether something is left undone only because of a limit. */
+  /** True if a limit prevents a pending timer from firing. */
   readonly isTruncated: boolean;
-  /** What invariants see of it, if anybody asks. */
+  /** The view that invariants read, if any invariant needs one. */
   readonly view: object | undefined;
 }
 
-/** Something that an instance may do by itself. */
+/** An input that an instance produces itself, such as a timer firing. */
 export interface Move {
-  /** Equal moves of an instance have equal numbers, and no number is one of the wire. */
+  /** Equal moves of an instance have equal numbers, which are disjoint from parcel numbers. */
   readonly number: number;
   readonly input: Input;
 }
 
-/** Inputs that are not on the wire have numbers from here on. */
 const FIRST_MOVE = 2 ** 31;
-/** How many live hosts are kept for each instance, for the next input of the state that they are in. */
+/** The number of running hosts cached per instance. A cache hit avoids replaying the inputs that led to a state. */
 const MAX_CACHED_HOSTS = 256;
 
 export class Automaton {
@@ -63,15 +60,15 @@ export class Automaton {
   readonly #table = new PairTable();
   readonly #reactions: Reaction[] = [];
   readonly #moves = new Map<string, number>();
-  /** Of each instance: hosts by the local state that they are in, those that were used last at the end. */
+  /** One LRU cache per instance, keyed by local state. */
   readonly #cachedHosts: readonly Map<number, LocalHost>[];
-  /** Hosts that came to a state that was known, by another way than the first: they must do there what that one does. */
+  /** Hosts that reached a known state by a new path. Their next reaction is compared with that of the first path. */
   readonly #converged = new WeakSet<LocalHost>();
   #textLength = 0;
-  /** How often a host was run anew from its beginning, and how many inputs it took in all. */
+  /** Counts the hosts that were rebuilt from their initial state, and the inputs replayed for them. */
   readonly rebuilding = { hosts: 0, inputs: 0 };
 
-  /** @param needsViews whether invariants look at nodes */
+  /** @param needsViews True if an invariant reads node state. */
   constructor(deployment: Deployment, limits: LocalLimits, wire: Wire, needsViews: boolean) {
     this.#deployment = deployment;
     this.#limits = limits;
@@ -81,17 +78,17 @@ export class Automaton {
     this.#cachedHosts = deployment.instances.map(() => new Map<number, LocalHost>());
   }
 
-  /** How many local states, of all instances, there are so far. */
+  /** The number of local states discovered, over all instances. */
   get size(): number {
     return this.#states.length;
   }
 
-  /** How many pairs of a local state and an input have been run. */
+  /** The number of pairs of local state and input that have been executed. */
   get reactions(): number {
     return this.#reactions.length;
   }
 
-  /** About how much memory it takes. */
+  /** An estimate of the memory in use. */
   get bytes(): number {
     return 2 * this.#textLength + this.#table.bytes + 400 * this.#states.length + 250 * this.#reactions.length;
   }
@@ -102,16 +99,15 @@ export class Automaton {
     return state;
   }
 
-  /** An instance starts. */
   start(instance: DeployedInstance): Reaction {
     const host = new LocalHost(this.#deployment, instance, this.#limits);
     return this.#record(instance, undefined, undefined, host, host.start());
   }
 
   /**
-   * What the instance in a local state does.
+   * Returns the reaction of a local state to an input.
    *
-   * @param number of the input, on the wire or of a move
+   * @param number The input's parcel number or move number.
    */
   react(state: number, number: number, input: Input): Reaction {
     const known = this.#reactions[this.#table.get(state, number)];
@@ -126,7 +122,7 @@ export class Automaton {
     return created;
   }
 
-  /** The number of what an instance does by itself. */
+  /** Assigns a number to a local input. */
   moveOf(instance: DeployedInstance, input: Input): Move {
     const name = `${String(instance.number)} ${identifyMove(input)}`;
     const number = this.#moves.get(name) ?? FIRST_MOVE + this.#moves.size;
@@ -187,7 +183,7 @@ export class Automaton {
     }
   }
 
-  /** A host in a local state, for one input: it is in another state afterwards. */
+  /** Removes a host from the cache, because its next input changes its state. */
   #takeCached(instance: DeployedInstance, state: number): LocalHost | undefined {
     const cache = this.#cacheOf(instance);
     const cached = cache.get(state);
@@ -196,10 +192,10 @@ export class Automaton {
   }
 
   /**
-   * Two ways lead to one state, so what follows has to be the same. If not, a class keeps something that is not told by
-   * `describe`, and states that differ have been taken for one.
+   * Checks that two paths to the same local state have the same successor. If they differ, the class has state that
+   * `describe` omits, and the search has merged distinct states.
    *
-   * @throws Error when something else follows.
+   * @throws Error if the reactions differ.
    */
   #compare(converged: LocalHost, { departures, events, failures }: Outcome, expected: Reaction): void {
     const { instance } = converged;
@@ -214,7 +210,11 @@ export class Automaton {
     this.#cache(converged, expected.to);
   }
 
-  /** @throws Error when the host does not become what it did before: then it is no function of its inputs. */
+  /**
+   * Replays the inputs that led to a local state.
+   *
+   * @throws Error if the replay reaches a different state.
+   */
   #rebuild(number: number): LocalHost {
     const { instance } = this.state(number);
     const inputs: Input[] = [];

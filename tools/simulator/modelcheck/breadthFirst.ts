@@ -1,44 +1,55 @@
-/** Visits all states of a world, nearest first, until there are no more, something is wrong, or a bound is reached. */
+/** Breadth-first search over a world. It ends when it has visited all states, found a violation or reached a bound. */
 import { getHeapStatistics } from "node:v8";
 import { WordList } from "./wordList.ts";
 import { StateStore, FingerprintSet, type States } from "./states.ts";
 import type { Step, World } from "./world.ts";
 
 export interface Bound {
-  /** Distinct states; no bound unless said. */
+  /**
+   * The maximum number of distinct states.
+   *
+   * @defaultValue unbounded
+   */
   readonly states?: number | undefined;
-  /** Transitions on the way to a state; no bound unless said. */
+  /**
+   * The maximum number of transitions from the initial state.
+   *
+   * @defaultValue unbounded
+   */
   readonly depth?: number | undefined;
-  /** Bytes of memory, about; 3 GiB unless said. */
+  /**
+   * The approximate memory limit, in bytes.
+   *
+   * @defaultValue 3 GiB
+   */
   readonly bytes?: number | undefined;
 }
 
-/** Says what is wrong with a new state; undefined when nothing is. */
+/** Returns the violation in a new state, if there is one. */
 export type StateCheck = (words: Uint32Array, step: Step) => string | undefined;
-/** Says what is wrong with a transition. */
+/** Returns the violation in a transition, if there is one. */
 export type StepCheck = (step: Step) => string | undefined;
 
-/** Where the search has got to. */
 export interface SearchProgress {
   readonly distinct: number;
   readonly generated: number;
-  /** Transitions on the shortest way to the states that were visited last. */
+  /** The distance from the initial state of the states being expanded. */
   readonly depth: number;
-  /** States that wait to be visited. */
+  /** The number of states that await expansion. */
   readonly queue: number;
   readonly bytes: number;
 }
 
-/** A way to a state: which of its successors followed each state, from the initial one on. */
+/** A path from the initial state, as the index of the successor taken at each step. */
 export type Path = readonly number[];
 
 const DEFAULT_BYTES = 3 * 2 ** 30;
-/** Of what the engine may take for objects at most this share is used. */
+/** The search stops when the JavaScript heap reaches this fraction of its limit. */
 const HEAP_SHARE = 0.85;
-/** So often the clock and the memory are looked at: once for so many states. */
+/** The number of states expanded between checks of the clock and the memory. */
 const CHECK_INTERVAL = 512;
 
-const clock = performance.now.bind(performance); // as it is when no simulation traps it
+const clock = performance.now.bind(performance); // Captured before any simulation traps it.
 
 export class BreadthFirst {
   readonly #world: World;
@@ -46,13 +57,13 @@ export class BreadthFirst {
   readonly #checkState: StateCheck;
   readonly #checkStep: StepCheck;
   readonly #visited: States;
-  /** The states of one depth, each after its length; and those of the next. */
+  /** The states at the current depth and at the next, each prefixed by its length. */
   #level = new WordList();
   #nextLevel = new WordList();
   #position = 0;
   #queueInLevel = 0;
   #queueNext = 0;
-  /** By number, in the order of discovery: where a state came from, and as which of the successors. */
+  /** For each state, in order of discovery: its parent, and its index among the parent's successors. */
   readonly #parents = new WordList();
   readonly #ordinals = new WordList();
   #current = 0;
@@ -72,17 +83,17 @@ export class BreadthFirst {
     this.#visited = exact ? new StateStore() : new FingerprintSet();
   }
 
-  /** What was found to be wrong, and the shortest way there. */
+  /** The first violation found, with a shortest path to it. */
   get violation(): { readonly problem: string; readonly path: Path } | undefined {
     return this.#violation;
   }
 
-  /** The bound that kept the search from visiting everything. */
+  /** The bound that stopped the search, if any. */
   get reached(): keyof Bound | undefined {
     return this.#reached;
   }
 
-  /** States that nothing follows although clients wait, or have not issued everything; and the way to the nearest. */
+  /** The number of terminal states with incomplete operations, and a path to the nearest one. */
   get deadlocks(): { readonly count: number; readonly path: Path | undefined } {
     const first = this.#firstDeadlock;
     return { count: this.#deadlocks, path: first === undefined ? undefined : this.#pathTo(first) };
@@ -103,7 +114,7 @@ export class BreadthFirst {
     this.#endLevel();
   }
 
-  /** Goes on for so many milliseconds. True when it has come to an end. */
+  /** Continues the search for about `milliseconds`, and returns true if it has ended. */
   run(milliseconds: number): boolean {
     const until = clock() + milliseconds;
     const visit = (words: Uint32Array, length: number, step: Step): void => this.#discover(words, length, step);
@@ -134,7 +145,6 @@ export class BreadthFirst {
     }
   }
 
-  /** All the memory that the search takes. */
   get #bytes(): number {
     return (
       this.#visited.bytes +
@@ -190,12 +200,12 @@ export class BreadthFirst {
   #checkMemory(): void {
     const { bytes = DEFAULT_BYTES } = this.#bound;
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    // Lists double when they are full: the next one to do so needs as much again.
+    // Arrays double when they are full, so reserve room for the next doubling.
     const growth = Math.max(this.#visited.bytesToAdd, 2 * this.#nextLevel.bytes);
     if (this.#bytes + growth > bytes || used > HEAP_SHARE * limit) this.#reached = "bytes";
   }
 
-  /** The initial state is number 0, and was nobody's successor. */
+  /** Reconstructs the path to a state. The initial state has number 0 and no parent. */
   #pathTo(number: number): Path {
     const path: number[] = [];
     for (let at = number; at > 0; at = this.#parents.get(at)) path.push(this.#ordinals.get(at));

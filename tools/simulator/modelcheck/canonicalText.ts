@@ -1,17 +1,17 @@
 /**
- * State as text: equal exactly when nobody who runs on it can tell a difference. So iteration orders count, a property that
- * is undefined is not the same as none, and a container that hangs in two places is not the same as two that are equal: what
- * is done to the one is done to the other.
+ * Serialises state so that two texts are equal exactly when no handler can distinguish the values. Iteration order
+ * therefore matters, an undefined property differs from a missing one, and an aliased container differs from two equal
+ * containers.
  */
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
 import { kindOf } from "../../../runtime/index.ts";
 
-/** @throws TypeError when a value is not plain data, so that nobody knows what it will do. */
+/** @throws TypeError if the value is not plain data, because its behaviour is then unknown. */
 export function canonicalText(value: unknown): string {
   return print(value, new Map());
 }
 
-/** @param seen the containers so far, numbered */
+/** @param seen Numbers the containers printed so far. */
 function print(value: unknown, seen: Map<object, number>): string {
   switch (typeof value) {
     case "string":
@@ -64,7 +64,7 @@ function printContainer(container: object, seen: Map<object, number>): string {
     case "bytes":
       return `B${Buffer.from(container as Uint8Array).toString("base64")}`;
     case "other":
-      // Those of components never change: the membrane takes no others. Those of drivers may remember where they were.
+      // The membrane allows only stateless expressions in components, but a driver's may depend on `lastIndex`.
       if (container instanceof RegExp) return `${String(container)}${String(container.lastIndex)}`;
       throw new TypeError(`An instance of ${container.constructor.name} is not plain data.`);
   }

@@ -1,20 +1,22 @@
-/** What external nodes have done and seen, as part of explored states: histories by number. */
+/** Interns histories of external events, so that a state can refer to its history by number. */
 import { type ExternalEvent, printInOrder, printLogical } from "../../../runtime/index.ts";
 import type { Reaction } from "./automaton.ts";
 import { canonicalText } from "./canonicalText.ts";
 import { PairTable } from "./pairTable.ts";
 
 /**
- * What is kept of a history where all of it would be too much: states that differ in nothing else count as one. `History`
- * is plain data, and never changed.
+ * An abstraction of histories, for systems whose full histories produce too many states. States that differ only in
+ * histories with equal summaries are merged. `History` must be immutable plain data.
  */
 export interface HistorySummary<History = unknown> {
   readonly initial: History;
-  /** A method, so that a summary of any kind is one of unknown kind. */
+  /**
+   * Returns the summary after `event`. It is a method so that any summary is assignable to `HistorySummary<unknown>`.
+   */
   after(history: History, event: ExternalEvent): History;
 }
 
-/** `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`: equal for equal events, and for no others. */
+/** Prints an event injectively, as in `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`. */
 export function printEvent({ kind, node, other, message, payload }: ExternalEvent): string {
   const text = `${message}(${printInOrder(payload)})`;
   return kind === "sent"
@@ -22,25 +24,23 @@ export function printEvent({ kind, node, other, message, payload }: ExternalEven
     : `${printLogical(node)} received ${text} from ${printLogical(other)}`;
 }
 
-/** Somebody asks for a history that is not kept. */
+/** Reports that an invariant read a history that is not recorded. */
 export class HistoryError extends Error {
   override readonly name = "HistoryError";
 }
 
 export interface Histories {
-  /** How many there are so far. */
   readonly size: number;
   readonly bytes: number;
-  /** The history after what an instance has done. */
+  /** Returns the number of the history that extends `history` by the events of `reaction`. */
   after(history: number, reaction: Reaction): number;
-  /** All that happened. */
+  /** @throws HistoryError unless full histories are recorded. */
   eventsOf(history: number): readonly ExternalEvent[];
 }
 
-/** The first history is number 0. */
+/** The number of the empty history. */
 export const NO_HISTORY = 0;
 
-/** Nothing is kept. */
 export class OmittedHistories implements Histories {
   readonly size = 1;
   readonly bytes = 0;
@@ -54,7 +54,7 @@ export class OmittedHistories implements Histories {
   }
 }
 
-/** All of it is kept, in order: each history is an earlier one and an event. */
+/** Stores full histories as a trie: each history is an earlier history followed by one event. */
 export class RecordedHistories implements Histories {
   readonly #longer = new PairTable();
   readonly #afterReaction = new PairTable();
@@ -109,7 +109,6 @@ export class RecordedHistories implements Histories {
   }
 }
 
-/** A summary is kept. */
 export class SummarisedHistories<History> implements Histories {
   readonly #summary: HistorySummary<History>;
   readonly #after = new PairTable();

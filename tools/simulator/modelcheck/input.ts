@@ -8,7 +8,7 @@ import {
 } from "../../../runtime/index.ts";
 import { nameOf, type PendingTimer } from "../host/simulatedClock.ts";
 
-/** What can happen to one instance. */
+/** An event at one instance. */
 export type Input =
   | { readonly kind: "arrival"; readonly message: Incoming }
   | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement }
@@ -17,9 +17,9 @@ export type Input =
   /** A repeated timer fires. */
   | { readonly kind: "fire"; readonly handler: string }
   | { readonly kind: "expire"; readonly timer: PendingTimer }
-  /** A sync ends, and covers so many more records. */
+  /** A sync completes, and makes `records` more records stable. */
   | { readonly kind: "sync"; readonly records: number }
-  /** The process dies, and so many records that no sync has covered survive; another one takes its place at once. */
+  /** The process crashes and restarts immediately. `survivors` unsynced records survive. */
   | { readonly kind: "crash"; readonly survivors: number };
 
 /** `Leader/leader-1#main.0 handles propose({ id: "b1" }) from Client/client-1` */
@@ -45,7 +45,10 @@ export function printInput(input: Input, at: DeployedInstance): string {
   }
 }
 
-/** Equal exactly when the inputs are. Arrivals and acknowledgements have numbers of their own. */
+/**
+ * Returns a key that is equal exactly for equal local inputs. Arrivals and acknowledgements have parcel numbers
+ * instead.
+ */
 export function identifyMove(input: Input): string {
   switch (input.kind) {
     case "arrival":

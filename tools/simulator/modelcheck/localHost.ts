@@ -1,6 +1,6 @@
 /**
- * One instance of an explored system, alive: the real host of the real class, with its storage and its clock. It is a
- * function of its inputs, and tells all that it has become in a text.
+ * Runs one instance for the model checker: the real host and class, with simulated storage and clock. Its state is a
+ * function of its inputs, and `describe` serialises all of it.
  */
 import {
   ComponentHost,
@@ -21,25 +21,25 @@ import { canonicalText } from "./canonicalText.ts";
 import type { Input } from "./input.ts";
 import type { Departure } from "./wire.ts";
 
-/** What limits what an instance does by itself. */
+/** Bounds the moves that an instance makes on its own. */
 export interface LocalLimits {
-  /** How many operations a client issues, and how many of them at a time. */
+  /** The number of operations that a client issues. At most `window` of them are in flight. */
   readonly operations: number;
   readonly window: number;
-  /** Whether clients issue whenever they may, at once, or some time later. */
+  /** True if a client issues an operation as soon as it may, without a separate transition. */
   readonly issuesEagerly: boolean;
-  /** How often each timer fires; Infinity for any number of times. */
+  /** The maximum number of firings of each timer. It may be Infinity. */
   readonly firings: number;
-  /** Whether processes may die. If not, when a sync ends makes no difference: messages are late as well. */
+  /** Without crashes, a slow sync is indistinguishable from a slow message, so syncs complete immediately. */
   readonly mayCrash: boolean;
 }
 
-/** What an instance did with an input. */
+/** The effects of one input. */
 export interface Outcome {
   readonly departures: readonly Departure[];
-  /** What external nodes saw and did, in order. */
+  /** The events that external nodes observed, in order. */
   readonly events: readonly ExternalEvent[];
-  /** What went wrong: handlers that threw, messages that nobody takes. */
+  /** Descriptions of handlers that threw, and of rejected or unhandled messages. */
   readonly failures: readonly string[];
 }
 
@@ -52,18 +52,18 @@ export class LocalHost {
   #clock: SimulatedClock;
   #host: ComponentHost;
   #incarnation = 0;
-  /** Start or recovery handlers that have not run. */
+  /** Start or recovery handlers that have not run yet. */
   #unstarted: readonly string[];
-  /** How often each timer has fired. */
+  /** The number of firings, by timer name. */
   readonly #fired = new Map<string, number>();
   #issued = 0;
   readonly #inFlight = new Set<string>();
-  /** Of what is being performed. */
+  /** The effects of the current input. */
   #departures: Departure[] = [];
   #events: ExternalEvent[] = [];
   #failures: string[] = [];
 
-  /** @throws Error when the class cannot be constructed. */
+  /** @throws Error if the class cannot be constructed. */
   constructor(deployment: Deployment, instance: DeployedInstance, limits: LocalLimits) {
     this.#deployment = deployment;
     this.#limits = limits;
@@ -73,7 +73,7 @@ export class LocalHost {
     this.#unstarted = this.#host.startHandlers;
   }
 
-  /** What it does before anything else. It has not heard of anybody, so it might as well do that at once. */
+  /** Runs the start handlers. They depend on no input, so running them first loses no behaviour. */
   start(): Outcome {
     this.#ensureStarted();
     return this.#end();
@@ -109,7 +109,7 @@ export class LocalHost {
     return this.#end();
   }
 
-  /** What it may do next by itself, but for dying. */
+  /** The enabled local inputs, except crashes. */
   get moves(): readonly Input[] {
     const moves: Input[] = [];
     if (!this.#limits.issuesEagerly && this.#mayIssue) moves.push({ kind: "request" });
@@ -124,27 +124,26 @@ export class LocalHost {
     return moves;
   }
 
-  /** How many records no sync has covered. */
   get unsynced(): number {
     return this.#storage.length - this.#storage.stable;
   }
 
-  /** Whether it can die: it has lived, or is coming back. */
+  /** True for an internal instance that has started or is recovering. */
   get mayCrash(): boolean {
     return !this.isExternal && (this.#unstarted.length === 0 || this.#incarnation > 0);
   }
 
-  /** Whether a timer is set that would fire, if it had not fired as often as it may. */
+  /** True if a pending timer has used up its firings. */
   get isTruncated(): boolean {
     return this.#clock.pending.some((timer) => !this.#mayFire(nameOf(timer)));
   }
 
-  /** Of a client: whether all of its operations have been issued, and are complete. */
+  /** False only for a client with unissued or incomplete operations. */
   get isDone(): boolean {
     return !this.#host.issuesOperations || (this.#issued === this.#limits.operations && this.#inFlight.size === 0);
   }
 
-  /** All that it has become: instances with equal texts do the same with the same inputs. */
+  /** Serialises the local state. Instances with equal texts react equally to equal inputs. */
   describe(): string {
     const { fields, runtime } = this.#host.describe();
     const gate = this.#host.channels?.stopped.map(describeMessage);
@@ -161,14 +160,14 @@ export class LocalHost {
     ]);
   }
 
-  /** The node as invariants see it. What it looks like later does not show. */
+  /** Returns a view for invariants. Reading every field now prevents the lazy view from showing later changes. */
   inspect(): object {
     const view = this.#host.look();
     for (const name of Object.keys(view)) Reflect.get(view, name);
     return view;
   }
 
-  /** What each crash that could strike now would leave. */
+  /** Describes the durable state that each possible crash would leave. */
   #describeLog(): unknown {
     const { stable, length } = this.#storage;
     const records = this.#storage.recordsFrom(0);
@@ -193,11 +192,11 @@ export class LocalHost {
       onFailure: ({ handler, error }) => this.#failures.push(`${handler} threw ${String(error)}`),
       onRejected: (rejection) => this.#failures.push(rejection),
       onDeadLetter: ({ to, handler, reason }) => {
-        // A message to an id that nobody has is lost in every system.
+        // A message to an unknown id is lost in the original system too.
         if (to === this.instance.node) this.#failures.push(`No instance handles ${handler}: ${reason}`);
       },
     });
-    // A process is up when the first thing that it writes down is stable.
+    // A process is up only once its first record is stable.
     this.#storage.endSync(this.#storage.length);
     return [host, clock];
   }
@@ -220,12 +219,12 @@ export class LocalHost {
     this.#settle();
   }
 
-  /** Handles what it was given, and then what has waited for that. */
+  /** Handles `incoming`, then the parked messages that it unblocks. */
   #handle(incoming: Incoming): void {
     if (this.isExternal) this.#receive(incoming);
     else this.#host.deliver(incoming);
     this.#settle();
-    this.#ensureStarted(); // it may have been stopped until now
+    this.#ensureStarted(); // The instance may have been stopped until now.
     for (const woken of this.#host.channels?.takeWoken() ?? []) this.#handle(woken);
   }
 
@@ -242,7 +241,7 @@ export class LocalHost {
     if (typeof completed === "string") this.#inFlight.delete(completed);
   }
 
-  /** What can only be late is not. */
+  /** Performs the moves that the limits do not treat as separate transitions. */
   #settle(): void {
     if (!this.#limits.mayCrash) this.#storage.endSync(this.#storage.length);
     if (this.#limits.issuesEagerly) while (this.#mayIssue) this.#request();

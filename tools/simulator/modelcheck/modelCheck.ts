@@ -1,4 +1,4 @@
-/** All states that a system can be in, rewritten or not: invariants are asked about each, once. */
+/** An explicit-state model checker for original and rewritten systems. */
 import {
   deploy,
   type Deployment,
@@ -18,65 +18,91 @@ import { eventsOf, type Step, type World } from "./world.ts";
 import { WorldSnapshot } from "./worldSnapshot.ts";
 
 export interface ModelCheckOptions extends StateSpaceOptions {
-  /** Absent: the system is explored as written. */
+  /**
+   * The rewrite to check.
+   *
+   * @defaultValue the original system
+   */
   readonly rewritten?: RewrittenSystem | undefined;
-  /** The number of partitions of every partitioned component, instead of what the routing table says. */
+  /**
+   * The number of partitions of every partitioned component.
+   *
+   * @defaultValue the counts in the routing table
+   */
   readonly partitions?: number | undefined;
-  /** How many clients; what the system says about its simulation unless said, or 2. */
+  /**
+   * The number of clients.
+   *
+   * @defaultValue the system's `simulation.clients`, or 2
+   */
   readonly clients?: number | undefined;
   /**
-   * What is asked of each state; all invariants of the system that can be asked unless said. Those over histories have to
-   * hold of unfinished ones as well, and need `history: "recorded"`. Those over nodes cannot be asked of a rewritten system:
-   * its nodes are several instances, and between the fragments of an activation no node is in a state that the system as
-   * written knows.
+   * The invariants to check in each state.
+   *
+   * A history invariant must also hold for incomplete histories, and requires `history: "recorded"`. A node invariant
+   * cannot be checked on a rewritten system: between the fragments of an activation, the instances of a node do not
+   * correspond to any state of the original.
+   *
+   * @defaultValue all applicable invariants of the system
    */
   readonly invariants?: readonly (Invariant | SnapshotInvariant)[] | undefined;
-  /** Whether it is a violation that a handler throws, or that nobody takes a message. `violations` unless said. */
+  /**
+   * Determines whether a throwing handler or an unhandled message is a violation.
+   *
+   * @defaultValue "violations"
+   */
   readonly failures?: "violations" | "tolerated" | undefined;
   readonly bound?: Bound | undefined;
-  /** Whether states are kept whole, rather than 64 bits of each. */
+  /**
+   * Stores complete states instead of 64-bit fingerprints.
+   *
+   * @defaultValue false
+   */
   readonly exact?: boolean | undefined;
-  /** Hears of the search about once a second, and at its end. */
+  /** Called about once per second, and when the search ends. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
+/** A progress report of {@link modelCheck}. `seconds` is the time since the search began. */
 export interface Progress extends SearchProgress {
   readonly seconds: number;
-  /** Since it was heard of before. */
+  /** The rate since the previous report. */
   readonly statesPerSecond: number;
 }
 
-/** A step of a trace. */
+/** One transition of a counterexample. */
 export interface TraceStep {
   readonly description: string;
-  /** What external nodes saw of it. */
+  /** The events that external nodes observed in this transition. */
   readonly events: readonly ExternalEvent[];
 }
 
+/** A counterexample. */
 export interface Violation {
-  /** The name of the invariant that does not hold, or what failed. */
+  /** The name of the violated invariant, or a description of the failure. */
   readonly invariant: string;
-  /** A shortest way there, from the beginning. */
+  /** A shortest path from the initial state to the violation. */
   readonly trace: readonly TraceStep[];
 }
 
+/** The verdict and statistics of {@link modelCheck}. */
 export interface ModelCheckResult {
-  /** `bound reached`: there are states that were not visited, and none of the others violates anything. */
+  /** `bound reached` means that no visited state is a violation, but unvisited states remain. */
   readonly verdict: "exhausted" | "violated" | "bound reached";
-  /** Which bound it was. */
+  /** The bound that stopped the search, if any. */
   readonly bound: keyof Bound | undefined;
-  /** States, of which no two are the same. */
+  /** The number of distinct states. */
   readonly distinct: number;
-  /** Initial states, and transitions out of each distinct state that was visited. */
+  /** The number of transitions out of the expanded states, plus one for the initial state. */
   readonly generated: number;
-  /** Transitions on the longest of the shortest ways from the initial state. */
+  /** The greatest distance of a state from the initial state, in transitions. */
   readonly depth: number;
   readonly violation: Violation | undefined;
-  /** States that nothing follows although operations are not complete, and a shortest way to one. */
+  /** The number of terminal states with incomplete operations, and a shortest path to one. */
   readonly deadlocks: { readonly count: number; readonly trace: readonly TraceStep[] | undefined };
-  /** That two states were taken for one, of all that there are; 0 when they were kept whole. About. */
+  /** The estimated probability that any two states shared a fingerprint. It is 0 with `exact: true`. */
   readonly collisionProbability: number;
-  /** What the automaton of instances consists of; see tools/simulator/modelcheck/automaton.ts. */
+  /** The sizes of the model checker's memoisation tables. */
   readonly tableSizes: {
     readonly localStates: number;
     readonly reactions: number;
@@ -91,15 +117,19 @@ const PROGRESS_INTERVAL_MS = 1_000;
 const TWO_TO_64 = 2 ** 64;
 
 /**
- * Explores a system breadth first: everything that can happen, in every order, with the real classes in the real runtime,
- * within what the options allow. States are told apart by all that any instance holds, the history, and what is under way,
- * which is a multiset, but for the order that `@Fifo` handlers rely on.
+ * Visits every reachable state of a system breadth first, within the limits of `options`, and checks the invariants in
+ * each. The real classes run on the real runtime.
  *
- * Start handlers run before everything else. Repeated timers and one-shot timers may fire at any time.
+ * A state consists of the local state of every instance, the history, and the messages in flight. These messages form a
+ * multiset, except that messages to `@Fifo` handlers are ordered. Start handlers run first, and timers may fire at any
+ * time.
  *
- * @throws HostCallError when code of the system asks the host for time or chance.
- * @throws Error when the rewritten system does not fit, a class cannot be constructed, or is no function of its inputs, and
- *   when an invariant cannot be asked.
+ * @throws HostCallError if a handler reads the clock, draws a random number or performs I/O.
+ * @throws Error if the rewrite does not match the system, a class cannot be constructed or has hidden state, or an
+ *   invariant is not applicable.
+ * @example
+ * const { verdict, violation } = modelCheck(lockServer, { clients: 2, bound: { states: 5_000_000 } });
+ * if (verdict === "violated") console.log(violation?.trace.map(({ description }) => description));
  */
 export function modelCheck(system: SystemDefinition, options: ModelCheckOptions = {}): ModelCheckResult {
   const { rewritten, partitions, clients = system.simulation?.clients ?? 2, onProgress, exact = false } = options;
@@ -145,7 +175,7 @@ function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<Mod
   };
 }
 
-/** Goes a path again, and says what happens on it. */
+/** Follows a path again to describe its transitions. */
 function retrace(world: World, path: Path): readonly TraceStep[] {
   const trace: TraceStep[] = [];
   let words = new Uint32Array();
@@ -164,7 +194,7 @@ function retrace(world: World, path: Path): readonly TraceStep[] {
   return trace;
 }
 
-/** @throws Error when an invariant cannot be asked. */
+/** @throws Error if a requested invariant is not applicable. */
 function invariantsFor(
   system: SystemDefinition,
   options: ModelCheckOptions,
@@ -190,14 +220,13 @@ function isOverNodes(invariant: Invariant | SnapshotInvariant): invariant is Sna
   return "always" in invariant;
 }
 
-/** Asks the invariants. */
 class InvariantChecker {
   readonly #deployment: Deployment;
   readonly #world: World;
   readonly #overNodes: readonly SnapshotInvariant[];
   readonly #overHistories: readonly Invariant[];
   readonly #reportsFailures: boolean;
-  /** Histories that every invariant holds of. */
+  /** Histories that are known to satisfy every invariant. */
   readonly #validHistories = new Set<number>();
 
   constructor(

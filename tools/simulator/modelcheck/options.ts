@@ -1,4 +1,3 @@
-/** What is explored, and by which rules. */
 import type { Deployment } from "../../../runtime/index.ts";
 import {
   OmittedHistories,
@@ -9,38 +8,60 @@ import {
 } from "./histories.ts";
 import { World, type FaultBudget } from "./world.ts";
 
-/** What the states and transitions of a system are. */
+/** Defines the states and transitions of a system. */
 export interface StateSpaceOptions {
-  /** How many operations each client issues; 1 unless said. */
+  /**
+   * The number of operations that each client issues.
+   *
+   * @defaultValue 1
+   */
   readonly operations?: number | undefined;
-  /** How many of its operations may be in flight at a time; 1 unless said. */
+  /**
+   * The maximum number of operations that a client has in flight.
+   *
+   * @defaultValue 1
+   */
   readonly window?: number | undefined;
   /**
-   * Clients issue whenever they may: to issue is a transition of its own. Or at once: when the system starts, and together with
-   * the answer that they have waited for, as clients of published models do. `whenever` unless said.
+   * With `lazy`, issuing an operation is a transition of its own. With `eager`, a client issues at startup and in the
+   * transition that delivers the awaited reply, as the clients of published models do.
+   *
+   * @defaultValue "lazy"
    */
   readonly issue?: "lazy" | "eager" | undefined;
   /**
-   * Every delivery is a transition, also one that changes nothing but that the message is gone: that is how wake-ups get
-   * lost. Or only those that are effective, that is, change a node or send something: what counts in Stateright. Then
-   * histories lack what a client receives and makes nothing of, so that invariants over them are not asked of everything.
-   * `every` unless said.
+   * With `all`, every delivery is a transition, even one whose only effect is to consume the message. Lost wake-ups
+   * arise from such deliveries.
+   *
+   * With `effective`, a delivery is a transition only if it changes a node or sends a message, as in Stateright.
+   * Histories then omit the messages that a client ignores, so history invariants do not see them.
+   *
+   * @defaultValue "all"
    */
   readonly deliveries?: "all" | "effective" | undefined;
   /**
-   * What of the history of external nodes is part of states: all of it in real-time order, nothing, or a summary. `recorded`
-   * unless said.
+   * The history that a state includes: all external events in real-time order, none, or a summary.
+   *
+   * @defaultValue "recorded"
    */
   readonly history?: "recorded" | "omitted" | HistorySummary | undefined;
-  /** How often each timer of each instance may fire, repeated ones and one-shot ones; 1 unless said. May be Infinity. */
+  /**
+   * The maximum number of firings of each repeated or one-shot timer on each instance. It may be Infinity.
+   *
+   * @defaultValue 1
+   */
   readonly firings?: number | undefined;
-  /** How many faults strike in a run; none unless said. */
+  /**
+   * The maximum number of faults of each kind per run.
+   *
+   * @defaultValue no faults
+   */
   readonly faults?: FaultBudget | undefined;
 }
 
 /**
- * @param needsViews whether invariants look at nodes
- * @throws RangeError for limits with which nothing would happen, or that are no whole numbers.
+ * @param needsViews True if an invariant reads node state.
+ * @throws RangeError if a limit is not an integer or is out of range.
  */
 export function createWorld(deployment: Deployment, options: StateSpaceOptions, needsViews: boolean): World {
   const { operations = 1, window = 1, issue = "lazy", firings = 1, faults = {}, deliveries = "all" } = options;

@@ -1,14 +1,13 @@
-/** A map from pairs of numbers to numbers, in typed arrays: for what a Map would need an object, or a text, for each pair. */
+/** A hash map from pairs of numbers to numbers. It uses typed arrays, because a `Map` needs an allocation per key. */
 
 const FIRST_CAPACITY = 1 << 12;
-/** At this share of used places the table grows. */
 const MAX_LOAD = 0.6;
 
 export class PairTable {
   #capacity = FIRST_CAPACITY;
   #first = new Uint32Array(FIRST_CAPACITY);
   #second = new Uint32Array(FIRST_CAPACITY);
-  /** One more than the value; 0 in a free place. */
+  /** Each value plus one, so that 0 marks a free slot. */
   #values = new Uint32Array(FIRST_CAPACITY);
   #size = 0;
 
@@ -16,12 +15,12 @@ export class PairTable {
     return this.#capacity * 12;
   }
 
-  /** The value of a pair; -1 when it has none. */
+  /** Returns the value of a pair, or -1 if it has none. */
   get(first: number, second: number): number {
     return (this.#values[this.#find(first, second)] ?? 0) - 1;
   }
 
-  /** Gives a value to a pair that has none. */
+  /** Adds a pair, which must not be present. */
   add(first: number, second: number, value: number): void {
     if (this.#size >= this.#capacity * MAX_LOAD) this.#grow();
     this.#size++;
@@ -31,7 +30,7 @@ export class PairTable {
     this.#values[slot] = value + 1;
   }
 
-  /** Where a pair is, or would be. */
+  /** Finds the slot that holds a pair, or the free slot where it belongs. */
   #find(first: number, second: number): number {
     const mask = this.#capacity - 1;
     let slot = mix(first, second) & mask;

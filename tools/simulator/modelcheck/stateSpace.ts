@@ -6,19 +6,25 @@ import type { StateNumber, Transition, TransitionSystem } from "./transitionSyst
 import { eventsOf, type Step, type World } from "./world.ts";
 
 /**
- * A deployment as a graph, of which as much is built as somebody looks at.
+ * Returns the state graph of a deployment, which is built lazily as the caller traverses it.
  *
- * An event says what external nodes saw and did in one transition, in order: usually one thing, several when a client answers
- * an answer. Handlers that throw change nothing, and send nothing.
+ * A transition's event lists what external nodes received and sent, in order. There is usually one item, and more when
+ * a client responds to a reply. A handler that throws changes nothing and sends nothing.
  *
- * States have no history unless one is asked for, because whoever follows transitions sees the events. Classes run here and
- * later: whoever looks does so inside of `withoutHostCalls`, which is too slow to be entered for each state.
+ * States omit the history by default, because the caller sees the events on the transitions. Protocol code runs both in
+ * this function and during traversal, so wrap both in `withoutHostCalls`, which is too slow to enter once per state.
+ *
+ * @example
+ * withoutHostCalls(() => {
+ *   const space = createStateSpace(deploy(system, { clients: 1 }), { operations: 2 });
+ *   for (const { event } of space.successors(space.initial)) console.log(event);
+ * });
  */
 export function createStateSpace(deployment: Deployment, options: StateSpaceOptions = {}): StateSpace {
   return new StateSpace(deployment, options);
 }
 
-/** What {@link createStateSpace} gives: a transition system that says how large it has become. */
+/** A lazily built transition system that reports its size. {@link createStateSpace} returns one. */
 export class StateSpace implements TransitionSystem {
   readonly initial: StateNumber;
   readonly #world: World;
@@ -31,12 +37,12 @@ export class StateSpace implements TransitionSystem {
     this.initial = initial;
   }
 
-  /** How many states have been seen so far. */
+  /** The number of states discovered so far. */
   get size(): number {
     return this.#store.size;
   }
 
-  /** How much memory it takes, about. */
+  /** An estimate of the memory in use. */
   get bytes(): number {
     return this.#store.bytes + this.#world.bytes;
   }

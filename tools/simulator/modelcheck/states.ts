@@ -1,27 +1,26 @@
 /**
- * Sets of states. A state is a list of words of 32 bits. The sets live in typed arrays that grow, because a `Set` of V8 ends
- * at 2^24 members, and takes a multiple of the memory.
+ * Sets of states, where a state is a list of 32-bit words. They use typed arrays, because V8's `Set` is limited to 2^24
+ * members and needs several times the memory.
  */
 
 export interface States {
   readonly size: number;
   readonly bytes: number;
-  /** How many bytes the set needs at once for one state more. */
+  /** The number of bytes that adding one state may allocate. */
   readonly bytesToAdd: number;
   has(words: Uint32Array, length: number): boolean;
-  /** Adds a state; false when it is there already. */
+  /** Adds a state, and returns false if it was already present. */
   add(words: Uint32Array, length: number): boolean;
 }
 
 const FIRST_CAPACITY = 1 << 14;
-/** At this share of used places a table grows. */
 const MAX_LOAD = 0.7;
 
-/** Two hashes of a state, 64 bits in all, left here: a function gives one number at no cost. */
+/** The 64-bit result of `hash`. Returning two numbers would allocate. */
 let upper = 0;
 let lower = 0;
 
-/** MurmurHash3's way of mixing (Appleby, public domain), in two lanes that take part in each other. */
+/** Hashes a state with the mixing steps of MurmurHash3 (Appleby, public domain), in two interdependent lanes. */
 function hash(words: Uint32Array, length: number): void {
   let a = 0x9e3779b9 ^ length;
   let b = 0x85ebca6b;
@@ -56,13 +55,13 @@ function finish(hashed: number): number {
 }
 
 /**
- * Keeps 64 bits of each state. Two states whose bits are the same count as one, which for n states of m that were generated
- * has a probability of about n(m - n)/2^64: what TLC reports as its optimistic estimate.
+ * Stores a 64-bit fingerprint of each state. With n distinct states among m generated ones, the probability of a
+ * collision is about n(m - n)/2^64. TLC reports the same figure as its optimistic estimate.
  */
 export class FingerprintSet implements States {
   #capacity = FIRST_CAPACITY;
   #upper = new Uint32Array(FIRST_CAPACITY);
-  /** Both are 0 in a free place. */
+  /** A free slot is 0 in both arrays. */
   #lower = new Uint32Array(FIRST_CAPACITY);
   #size = 0;
 
@@ -129,13 +128,13 @@ export class FingerprintSet implements States {
   }
 }
 
-/** Keeps states whole, by number: exact, and they can be read again. */
+/** Stores and numbers complete states, so that membership is exact and states can be read back. */
 export class StateStore implements States {
   #capacity = FIRST_CAPACITY;
-  /** One more than the number; 0 in a free place. */
+  /** Each state's number plus one, so that 0 marks a free slot. */
   #slots = new Uint32Array(FIRST_CAPACITY);
   #words = new Uint32Array(FIRST_CAPACITY);
-  /** Where each state begins; one more at the end. */
+  /** The offset of each state in the word array, followed by the end of the last. */
   #starts = new Uint32Array(FIRST_CAPACITY);
   #size = 0;
 
@@ -162,7 +161,7 @@ export class StateStore implements States {
     return this.#size > before;
   }
 
-  /** The number of a state. A new one gets the next. */
+  /** Returns the number of a state, and adds the state if it is new. */
   numberOf(words: Uint32Array, length: number): number {
     if (this.#isFull) this.#grow();
     const slot = this.#slotOf(words, length);
@@ -172,7 +171,7 @@ export class StateStore implements States {
     return this.#append(words, length);
   }
 
-  /** The words of a state; not to be changed. */
+  /** Returns a view of a state's words, which the caller must not modify. */
   read(number: number): Uint32Array {
     if (number >= this.#size) throw new Error(`There is no state ${String(number)}.`);
     return this.#words.subarray(this.#starts[number], this.#starts[number + 1]);
@@ -182,7 +181,7 @@ export class StateStore implements States {
     return this.#size >= this.#capacity * MAX_LOAD;
   }
 
-  /** Where a state is, or would be. */
+  /** Finds the slot that holds a state, or the free slot where it belongs. */
   #slotOf(words: Uint32Array, length: number): number {
     hash(words, length);
     const mask = this.#capacity - 1;
@@ -222,10 +221,10 @@ export class StateStore implements States {
   }
 }
 
-/** States are shorter than this many words: more is under way nowhere. */
+/** An assumed bound on the length of a state, used only to estimate memory. */
 const MAX_STATE_WORDS = 1 << 12;
 
-/** A copy of an array that is twice as long, at least. */
+/** Returns a copy of `array` with at least twice its length and at least `least` elements. */
 export function enlarged<A extends Uint32Array | Uint16Array>(array: A, least: number): A {
   const copy = new (array.constructor as new (length: number) => A)(Math.max(2 * array.length, least));
   copy.set(array);

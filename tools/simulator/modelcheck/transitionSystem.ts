@@ -1,24 +1,25 @@
-/** A system as a graph: states, and what leads from one to another. What explores states knows no more of a system. */
+/** The interface between a system and the algorithms that search its state graph. */
 
-/** A whole state, by number: equal states have equal numbers. */
+/** Identifies a global state. Equal states have equal numbers. */
 export type StateNumber = number;
 
-/** One thing that can happen in a state. */
+/** An edge of the state graph. */
 export interface Transition {
   readonly to: StateNumber;
-  /** What external nodes see of it, as text: equal texts are equal events. Undefined when they see nothing. */
+  /** The events that external nodes observe, or undefined for an internal transition. Equal texts are equal events. */
   readonly event: string | undefined;
-  /** For people: `leader handles propose from client-1`. */
+  /** Returns a readable description, such as `leader handles propose from client-1`. */
   readonly describe: () => string;
 }
 
+/** A labelled state graph. */
 export interface TransitionSystem {
   readonly initial: StateNumber;
-  /** All that can happen in a state, timers included; in an order that depends on nothing but the state. */
+  /** Returns all transitions out of a state, including timer firings, in an order that depends only on the state. */
   successors(state: StateNumber): readonly Transition[];
   /**
-   * Whether the system has come to rest: nothing is under way and no operation is left to issue. Repeated timers may still
-   * fire. A state that nothing leads out of, and that is not at rest, has been cut off by a limit.
+   * Tests whether no message is in flight and no operation remains to be issued. Repeated timers may still fire. A
+   * state that has no successors and is not quiescent was truncated by a limit.
    */
   isQuiescent(state: StateNumber): boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * What can be under way in an explored system, by number: equal messages have equal numbers, so that the network is a
- * multiset of numbers. What keeps its order on the way from one instance to another is under way as one thing, a queue.
+ * Interns in-flight messages as numbered parcels, so that the network is a multiset of numbers. All FIFO messages on
+ * one link form a single parcel, which is a queue.
  */
 import {
   type Acknowledgement,
@@ -12,26 +12,25 @@ import {
 } from "../../../runtime/index.ts";
 import type { Input } from "./input.ts";
 
-/** Something that leaves an instance. */
 export type Departure =
   | { readonly kind: "message"; readonly outgoing: Outgoing }
   | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement };
 
-/** What the explorer has to know of something that is under way, by its number. */
+/** A message, an acknowledgement or a queue of messages in flight. */
 export interface Parcel {
-  /** The number of the instance that it goes to. */
+  /** The number of the receiving instance. */
   readonly destination: number;
-  /** The number of what arrives first: of itself, but for queues. */
+  /** The parcel that arrives first: the head of a queue, or else this parcel. */
   readonly head: number;
-  /** What is under way when that has arrived; undefined when nothing is. */
+  /** The parcel that remains in flight after the head arrives, if any. */
   readonly rest: number | undefined;
-  /** The link that it keeps its order on; -1 for none. */
+  /** The link on which the parcel is ordered, or -1 if it is unordered. */
   readonly link: number;
-  /** The number of the node that it never leaves; -1 when it goes from one node to another. */
+  /** The number of the node that contains both sender and receiver, or -1 for a message between nodes. */
   readonly localTo: number;
-  /** Whether it is sent again until it has arrived, and may so arrive twice: forwards that are acknowledged, and that. */
+  /** True for acknowledged forwards and their acknowledgements, which are delivered at least once. */
   readonly isReliable: boolean;
-  /** What arrives; of queues what arrives first. */
+  /** The input that the head delivers. */
   readonly input: Input;
 }
 
@@ -40,7 +39,7 @@ export class Wire {
   readonly #fifoHandlers: ReadonlyMap<string, ReadonlySet<string>>;
   readonly #numbers = new Map<string, number>();
   readonly #parcels: Parcel[] = [];
-  /** By number, of queues: what is in them. */
+  /** The messages of each queue, by the queue's parcel number. */
   readonly #queues = new Map<number, readonly number[]>();
 
   constructor(deployment: Deployment) {
@@ -48,7 +47,7 @@ export class Wire {
     this.#fifoHandlers = findFifoHandlers(deployment);
   }
 
-  /** How many things have been under way so far. Numbers are below. */
+  /** The number of distinct parcels. Parcel numbers are smaller than it. */
   get size(): number {
     return this.#parcels.length;
   }
@@ -59,14 +58,13 @@ export class Wire {
     return parcel;
   }
 
-  /** The number of something that leaves `origin`. */
   numberOf(departure: Departure, origin: DeployedInstance): number {
     return departure.kind === "message"
       ? this.#numberOfMessage(departure.outgoing, origin)
       : this.#numberOfAcknowledgement(departure.acknowledgement, origin);
   }
 
-  /** The queue that there is when a message follows a queue on the same link. */
+  /** Returns the queue that results from appending `message` to `queue`. */
   enqueue(queue: number, message: number): number {
     return this.#numberOfQueue([...(this.#queues.get(queue) ?? [queue]), message]);
   }
@@ -99,7 +97,7 @@ export class Wire {
     }));
   }
 
-  /** A queue of one is that one. */
+  /** Interns a queue. A queue of one message has that message's number. */
   #numberOfQueue(messages: readonly number[]): number {
     const [first, ...others] = messages;
     if (first === undefined) throw new Error("A queue is empty.");
@@ -120,7 +118,9 @@ export class Wire {
   }
 }
 
-/** By role: the handlers that rely on order. Rewritten components carry no markers, their roles do. */
+/**
+ * Finds the `@Fifo` handlers of each role. It reads the role's class, because rewritten components lack the decorator.
+ */
 function findFifoHandlers(deployment: Deployment): ReadonlyMap<string, ReadonlySet<string>> {
   return new Map(
     [...deployment.roles.values()].map(({ name, roleClass }) => {

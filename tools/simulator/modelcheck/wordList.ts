@@ -1,6 +1,6 @@
 import { enlarged } from "./states.ts";
 
-/** A list of numbers that only grows, four bytes each. */
+/** A growable list of unsigned 32-bit integers. */
 export class WordList {
   #words = new Uint32Array(1 << 12);
   #length = 0;
@@ -22,7 +22,7 @@ export class WordList {
     this.#words[this.#length++] = word;
   }
 
-  /** The first `length` of `words`. */
+  /** Appends the first `length` elements of `words`. */
   pushAll(words: Uint32Array, length: number): void {
     const end = this.#length + length;
     if (end > this.#words.length) this.#words = enlarged(this.#words, end);
@@ -30,12 +30,12 @@ export class WordList {
     this.#length = end;
   }
 
-  /** Not to be kept: what it shows changes. */
+  /** Returns a view that is valid only until the list changes. */
   slice(from: number, to: number): Uint32Array {
     return this.#words.subarray(from, to);
   }
 
-  /** Forgets everything, and keeps the memory. */
+  /** Empties the list without releasing its memory. */
   clear(): void {
     this.#length = 0;
   }

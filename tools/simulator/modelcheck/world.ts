@@ -1,6 +1,6 @@
 /**
- * The whole of an explored system, as words of 32 bits: the local state of each instance, the history, what is left of the
- * faults that may strike, and what is under way, in the order of its numbers.
+ * Encodes a global state as 32-bit words: the local state of each instance, the history, the remaining fault budget,
+ * and the parcels in flight in ascending order.
  */
 import type { DeployedInstance, DeployedNode, Deployment, ExternalEvent } from "../../../runtime/index.ts";
 import { Automaton, type LocalState, type Reaction } from "./automaton.ts";
@@ -10,13 +10,25 @@ import type { LocalLimits } from "./localHost.ts";
 import { enlarged } from "./states.ts";
 import { Wire } from "./wire.ts";
 
-/** How often each kind of fault may strike in a run. Nothing strikes unless said. */
+/** The maximum number of faults of each kind per run, from 0 to 1023. */
 export interface FaultBudget {
-  /** Messages that never arrive. What never arrives might as well be late, so this matters only to who looks at rest. */
+  /**
+   * Maximum messages dropped per run. Loss is indistinguishable from delay, so this affects only quiescence checks.
+   *
+   * @defaultValue 0
+   */
   readonly losses?: number;
-  /** Nodes that die, with all of their instances, and come back with what was stable. */
+  /**
+   * Maximum node crashes per run. All instances of the node crash together and restart from their logs.
+   *
+   * @defaultValue 0
+   */
   readonly crashes?: number;
-  /** Forwards between instances of one node that arrive twice, as they may when they are sent again. */
+  /**
+   * Maximum duplicate deliveries per run, on the at-least-once channels between the instances of a node.
+   *
+   * @defaultValue 0
+   */
   readonly duplicates?: number;
 }
 
@@ -24,25 +36,24 @@ export interface WorldOptions {
   readonly limits: LocalLimits;
   readonly histories: Histories;
   readonly faults: FaultBudget;
-  /** Whether a delivery that changes no node and sends nothing is a transition. */
+  /** True if a delivery that changes no node and sends nothing is a transition. */
   readonly idleDeliveries: boolean;
-  /** Whether invariants look at nodes. */
+  /** True if an invariant reads node state. */
   readonly needsViews: boolean;
 }
 
-/** What led to the state that a visitor is shown. */
+/** The transition that led to a visited state. */
 export interface Step {
   readonly describe: () => string;
-  /** What instances did in it. */
   readonly reactions: readonly Reaction[];
-  /** Whether only a repeated timer has fired, or a fault has struck: so much can happen in a system that has come to rest. */
+  /** True for a fault or the firing of a repeated timer, which may occur even in a quiescent system. */
   readonly isIncidental: boolean;
 }
 
-/** Takes a state, in the first so many words of an array that is used again, and how it came about. */
+/** Receives a state as the first `length` elements of `words`. The array is reused after the call. */
 export type Visitor = (words: Uint32Array, length: number, step: Step) => void;
 
-/** Each kind of fault has so many bits of a word. */
+/** The width of each fault counter within the budget word. */
 const BITS = 10;
 const MAX_FAULTS = 2 ** BITS - 1;
 const [LOSS, CRASH, DUPLICATE] = [1, 1 << BITS, 1 << (2 * BITS)];
@@ -55,11 +66,11 @@ export class World {
   readonly #idleDeliveries: boolean;
   readonly #budget: number;
   readonly #instances: number;
-  /** Where the history is among the words; the faults follow, and then what is under way. */
+  /** The index of the history word. The fault budget and the parcels follow it. */
   readonly #history: number;
   #next = new Uint32Array(64);
   #length = 0;
-  /** Nodes that may crash. */
+  /** The instances of each node that may crash. */
   readonly #nodes: readonly (readonly DeployedInstance[])[];
 
   constructor(deployment: Deployment, { limits, histories, faults, idleDeliveries, needsViews }: WorldOptions) {
@@ -76,7 +87,7 @@ export class World {
       .map((node) => instancesOf(deployment, node));
   }
 
-  /** How many words a state has at least. */
+  /** The length of a state with no parcels in flight. */
   get width(): number {
     return this.#instances + 2;
   }
@@ -85,7 +96,7 @@ export class World {
     return this.automaton.bytes + this.histories.bytes + 500 * this.wire.size;
   }
 
-  /** The state in which every instance has started: nothing else can happen to it before. */
+  /** Visits the state in which every instance has run its start handlers. */
   visitInitial(visit: Visitor): void {
     this.#length = this.width;
     this.#next[this.#history] = 0;
@@ -95,7 +106,7 @@ export class World {
     visit(this.#next, this.#length, { describe: () => "all instances start", reactions, isIncidental: false });
   }
 
-  /** Shows all states that a state leads to, in an order that depends on nothing else. */
+  /** Visits all successors of a state, in an order that depends only on the state. */
   visitSuccessors(words: Uint32Array, visit: Visitor): void {
     const faults = words[this.#history + 1] ?? 0;
     const losses = faults & MAX_FAULTS;
@@ -121,7 +132,6 @@ export class World {
     if (((faults >>> BITS) & MAX_FAULTS) > 0) for (const instances of this.#nodes) this.#crash(words, instances, visit);
   }
 
-  /** The local state of an instance in a state. */
   localState(words: Uint32Array, instance: DeployedInstance): LocalState {
     return this.automaton.state(words[instance.number] ?? 0);
   }
@@ -130,13 +140,13 @@ export class World {
     return words[this.#history] ?? 0;
   }
 
-  /** Whether all clients have issued all of their operations, and had their answers. */
+  /** Tests whether all clients have issued and completed all of their operations. */
   isDone(words: Uint32Array): boolean {
     for (let i = 0; i < this.#instances; i++) if (!this.automaton.state(words[i] ?? 0).isDone) return false;
     return true;
   }
 
-  /** Whether something is left undone only because of a limit: nobody knows what would follow. */
+  /** Tests whether a limit prevents a pending timer from firing, so that the state's true successors are unknown. */
   isTruncated(words: Uint32Array): boolean {
     for (let i = 0; i < this.#instances; i++) if (this.automaton.state(words[i] ?? 0).isTruncated) return true;
     return false;
@@ -165,7 +175,7 @@ export class World {
     this.#emit([], () => `lost: ${this.#print(input, destination)}`, true, visit);
   }
 
-  /** A node dies, whatever of what its instances have not synced survives. */
+  /** Visits one successor for each combination of unsynced records that survive the crash of a node. */
   #crash(words: Uint32Array, instances: readonly DeployedInstance[], visit: Visitor): void {
     let survivals: readonly (readonly number[])[] = [[]];
     for (const instance of instances) {
@@ -216,7 +226,7 @@ export class World {
     for (const number of reaction.sent) this.#send(number);
   }
 
-  /** Puts something on its way: behind what is under way on the same link, if order counts there. */
+  /** Adds a parcel to the network. A FIFO message joins the queue on its link. */
   #send(number: number): void {
     const { link } = this.wire.parcel(number);
     if (link >= 0) {
@@ -242,14 +252,13 @@ export class World {
     this.#next.copyWithin(at, at + 1, this.#length--);
   }
 
-  /** What was under way inside of a node is lost with it. */
+  /** Drops the parcels in flight between the instances of a crashed node. */
   #dropLocalParcels(node: DeployedNode): void {
     for (let at = this.#length - 1; at >= this.width; at--)
       if (this.wire.parcel(this.#next[at] ?? 0).localTo === node.number) this.#remove(at);
   }
 }
 
-/** What external nodes see of a step. */
 export function eventsOf({ reactions }: Step): readonly ExternalEvent[] {
   return reactions.flatMap(({ events }) => events);
 }

@@ -3,7 +3,7 @@ import type { NodeSnapshot, Snapshot } from "../../../decorators/snapshot.ts";
 import { type Deployment, type ExternalEvent, roleOf } from "../../../runtime/index.ts";
 import type { World } from "./world.ts";
 
-/** An explored state of a system as written, as invariants see it. */
+/** Presents a global state of the original system to invariants. */
 export class WorldSnapshot implements Snapshot {
   readonly #deployment: Deployment;
   readonly #world: World;
@@ -28,7 +28,7 @@ export class WorldSnapshot implements Snapshot {
       const only = deployed.instances.get(id)?.[0]?.[0];
       const view = only && this.#world.localState(this.#words, only).view;
       if (view === undefined) throw new Error(`No view of ${name}/${id} was recorded.`);
-      return view as NodeSnapshot<Role>; // the class of the instance is that of the role
+      return view as NodeSnapshot<Role>; // The instance's class is the role's class.
     });
   }
 }

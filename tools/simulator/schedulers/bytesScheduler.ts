@@ -1,9 +1,9 @@
-/** Choices read from a string of bytes, for fuzzers: each string is a run, and similar strings are similar runs. */
+/** Reads choices from bytes, for fuzzers. Every byte string is a valid run, and similar strings are similar runs. */
 import type { Scheduler, Concern } from "./scheduler.ts";
 
 /**
- * Whose each byte is, by its place in the string, over and over: concerns read bytes of their own, so that a byte more or
- * less for one does not shift the others.
+ * Assigns byte positions to concerns, cyclically. Each concern reads only its own bytes, so an extra choice in one
+ * concern does not shift the others.
  */
 const READERS: readonly Concern[] = [
   "schedule",
@@ -16,7 +16,13 @@ const READERS: readonly Concern[] = [
   "workload",
 ];
 
-/** Where a concern's bytes have ended its first alternative is chosen. A choice among more than 256 takes two bytes. */
+/**
+ * Creates a scheduler that reads its choices from `bytes`. A choice among more than 256 alternatives takes two bytes.
+ * After the last byte, it chooses the first alternative.
+ *
+ * @example
+ * simulate({ deployment, operations: 4, scheduler: bytesScheduler(Uint8Array.of(3, 0, 7)) });
+ */
 export function bytesScheduler(bytes: Uint8Array): Scheduler {
   const next: Record<Concern, number> = { schedule: -1, network: -1, workload: -1, faults: -1 };
   const read = (concern: Concern): number => {
@@ -32,7 +38,12 @@ export function bytesScheduler(bytes: Uint8Array): Scheduler {
   };
 }
 
-/** A string of bytes of this length. */
+/**
+ * Returns `length` random bytes.
+ *
+ * @example
+ * const bytes = drawBytes(streamsOf(1).strategy, 512);
+ */
 export function drawBytes(draw: (n: number) => number, length: number): Uint8Array {
   return Uint8Array.from({ length }, () => draw(256));
 }

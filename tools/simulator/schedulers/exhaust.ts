@@ -1,27 +1,39 @@
-/** All runs that differ in their choices, one after another, by backtracking. */
+/** Enumerates all sequences of choices by backtracking (stateless model checking). */
 import type { Scheduler, Concern } from "./scheduler.ts";
 
 export interface ExhaustOptions {
-  /** Whose choices are tried; of others the first alternative is taken. Only those of the schedule unless said. */
+  /**
+   * The concerns whose choices are enumerated. Other concerns always take the first alternative.
+   *
+   * @defaultValue ["schedule"]
+   */
   readonly concerns?: readonly Concern[] | undefined;
-  /** After so many runs it is over; 1,000,000 unless said. */
+  /**
+   * The maximum number of runs.
+   *
+   * @defaultValue 1,000,000
+   */
   readonly runs?: number | undefined;
-  /** Choices of a run beyond so many are not tried: its first alternatives are taken. No bound unless said. */
+  /**
+   * The number of choices per run that are enumerated. Later choices take the first alternative.
+   *
+   * @defaultValue unbounded
+   */
   readonly choices?: number | undefined;
   /**
-   * Asked before each choice that no earlier run has made: whether the state that the run is in now has been met before, by another
-   * run, or earlier. Then all that can come of it has been tried or will be, and the run ends here.
+   * Called before each choice that no earlier run has reached. It returns true if the current state has occurred
+   * before, in this run or another. The run is then pruned, because the state's successors are covered elsewhere.
    */
   readonly wasSeen?: (() => boolean) | undefined;
 }
 
 export interface ExhaustResult {
-  /** Those that ended where a state had been met before included. */
+  /** The number of runs, including pruned ones. */
   readonly runs: number;
   readonly pruned: number;
   /**
-   * Whether there is no other run within the bounds. Never when runs with a bound of choices ended where a state had been met
-   * before: that may have been nearer to the bound, where less was tried.
+   * True if every run within the bounds was covered. It is false if runs were pruned while `choices` was bounded,
+   * because the earlier visit to a state may have had fewer choices left.
    */
   readonly isComplete: boolean;
 }
@@ -34,10 +46,11 @@ interface Decision {
 class RevisitedState extends Error {}
 
 /**
- * Calls `run` with one scheduler after another until each sequence of choices has been made. The run has to be a function
- * of its choices.
+ * Calls `run` once for each possible sequence of choices.
  *
- * @throws Error when it is not.
+ * @throws Error if `run` is not a deterministic function of its choices.
+ * @example
+ * const { runs, isComplete } = exhaust((scheduler) => simulate({ deployment, operations: 1, scheduler }));
  */
 export function exhaust(run: (scheduler: Scheduler) => void, options: ExhaustOptions = {}): ExhaustResult {
   const { concerns = ["schedule"], runs: maxRuns = 1_000_000, choices = Infinity, wasSeen } = options;
@@ -77,7 +90,7 @@ function completes(run: (scheduler: Scheduler) => void, scheduler: Scheduler): b
   }
 }
 
-/** The last choice that has an alternative left takes it, and those after it are open. */
+/** Advances the last choice that has an untried alternative, and returns false if there is none. */
 function advance(path: Decision[]): boolean {
   for (let last = path.at(-1); last !== undefined; last = path.at(-1)) {
     if (++last.chosen < last.n) return true;

@@ -1,41 +1,57 @@
 /**
- * Fuzzing guided by coverage, as AFL does it (M. Zalewski, "Technical whitepaper for afl-fuzz", 2014): strings of bytes
- * that show something new are kept, and changed a little for the next run.
+ * Coverage-guided fuzzing, after M. Zalewski, "Technical whitepaper for afl-fuzz", 2014. Inputs that reach new coverage
+ * join a corpus, and later inputs are mutations of it.
  */
 import type { SimulatedRun } from "../trace/run.ts";
 import { drawBytes } from "./bytesScheduler.ts";
 import { pick, streamsOf, type Draw } from "./streams.ts";
 
 export interface FuzzedRun {
-  /** What the run has shown, such as {@link edgesOf}. */
+  /** The features that the run covered, such as those from {@link edgesOf}. */
   readonly coverage: Iterable<string>;
   readonly isFailure: boolean;
 }
 
 export interface FuzzOptions {
   readonly seed: number;
-  /** At most. */
+  /** The maximum number of runs. */
   readonly runs: number;
-  /** Of the strings that it starts with; 512 unless said. */
+  /**
+   * The length of fresh inputs, in bytes.
+   *
+   * @defaultValue 512
+   */
   readonly length?: number;
-  /** Has to be a function of the bytes. */
+  /** Runs one input. It must be deterministic. */
   readonly run: (bytes: Uint8Array) => FuzzedRun;
 }
 
 export interface FuzzResult {
-  /** The first string whose run failed. */
+  /** The first input whose run failed. */
   readonly failing: Uint8Array | undefined;
   readonly runs: number;
-  /** The strings that showed something new. */
+  /** The inputs that reached new coverage. */
   readonly corpus: readonly Uint8Array[];
-  /** How much has been shown. */
+  /** The number of distinct features covered. */
   readonly covered: number;
 }
 
-/** One run in so many has a string that nobody has changed from another one. */
+/** One input in this many is random rather than a mutation. */
 const FRESH = 8;
 
-/** Ends with the first run that fails. */
+/**
+ * Fuzzes `run` until a run fails or the maximum number of runs is reached.
+ *
+ * @example
+ * const { failing } = fuzz({
+ *   seed: 1,
+ *   runs: 1000,
+ *   run(bytes) {
+ *     const run = simulate({ deployment, operations: 4, scheduler: bytesScheduler(bytes) });
+ *     return { coverage: edgesOf(run), isFailure: run.problems.length > 0 };
+ *   },
+ * });
+ */
 export function fuzz({ seed, runs: maxRuns, length = 512, run }: FuzzOptions): FuzzResult {
   const draw = streamsOf(seed).strategy;
   const corpus: Uint8Array[] = [];
@@ -76,7 +92,7 @@ const MUTATIONS: readonly Mutation[] = [
   },
 ];
 
-/** Those that were found last have been tried least. */
+/** Mutates an input from the corpus. It favours recent inputs, which have been tried least. */
 function mutate(draw: Draw, corpus: readonly Uint8Array[]): Uint8Array {
   const recent = draw(2) === 0 ? corpus.slice(-8) : corpus;
   let bytes = pick(draw, recent);
@@ -84,7 +100,12 @@ function mutate(draw: Draw, corpus: readonly Uint8Array[]): Uint8Array {
   return bytes;
 }
 
-/** What follows what at one instance: a handler there, and the one that ran there before. */
+/**
+ * Returns the coverage of a run: the pairs of handlers that ran consecutively on one instance.
+ *
+ * @example
+ * const covered = edgesOf(simulate(options)).size;
+ */
 export function edgesOf({ activations }: SimulatedRun): ReadonlySet<string> {
   const edges = new Set<string>();
   const previous = new Map<number, string>();

@@ -1,38 +1,42 @@
 /**
- * Probabilistic concurrency testing for message passing: B. K. Ozkan, R. Majumdar, F. Niksic, M. T. Befrouei, G. Weissenbacher,
- * "Randomized testing of distributed systems with probabilistic guarantees", OOPSLA 2018 (PCTCP), after S. Burckhardt,
- * P. Kothari, M. Musuvathi, S. Nagarakatte, "A randomized scheduler with probabilistic guarantees of diagnostic bugs",
- * ASPLOS 2010 (PCT).
+ * Probabilistic concurrency testing for message passing: B. K. Ozkan, R. Majumdar, F. Niksic, M. T. Befrouei, G.
+ * Weissenbacher, "Randomized testing of distributed systems with probabilistic guarantees", OOPSLA 2018 (PCTCP). It
+ * extends the PCT algorithm of S. Burckhardt, P. Kothari, M. Musuvathi and S. Nagarakatte, ASPLOS 2010.
  *
- * Events are put on chains as they come up, each after one that caused it. Chains have random priorities, and what is
- * next is the event of the highest one; at `depth - 1` random moments the highest chain is made the lowest. A mistake
- * that shows when `depth` events come in a certain order is found with a probability of at least
- * 1 / (chains × events ^ (depth - 1)), however improbable that order is for who chooses each event by itself.
+ * Events are assigned to causal chains as they become enabled. Chains have random priorities, and the event on the
+ * highest chain runs next. At `depth - 1` random steps, the highest chain is demoted. A bug that needs `depth` events
+ * in a particular order is found with probability at least 1 / (chains × events ^ (depth - 1)), however unlikely that
+ * order is under uniform scheduling.
  */
 import type { Alternative, Scheduler } from "./scheduler.ts";
 import { streamsOf, type Draw } from "./streams.ts";
 
 export interface PctOptions {
-  /** How many events have to come in a certain order; at least 1. */
+  /** The number of events whose order the targeted bugs depend on. It is at least 1. */
   readonly depth: number;
-  /** About how many events a run has. */
+  /** The expected number of events in a run. */
   readonly events: number;
 }
 
 interface Chain {
   priority: number;
-  /** The id of its last event. */
+  /** The id of the chain's last event. */
   last: number;
 }
 
-/** Priorities that chains start with are drawn from so many, above those of the chains that have been made low. */
+/** The range of initial priorities, all of which exceed those of demoted chains. */
 const PRIORITIES = 2 ** 30;
 /**
- * All messages arrive some day, so what has a low priority is not left behind for ever: a run that is so many times as
- * long as was said goes on by chance.
+ * Every message must arrive eventually, so a run that exceeds its expected length by this factor continues uniformly.
  */
 const FAIRNESS_FACTOR = 4;
 
+/**
+ * Creates a PCT scheduler, which targets bugs that depend on the order of `depth` events.
+ *
+ * @example
+ * simulate({ deployment, operations: 4, scheduler: pctScheduler(1, { depth: 3, events: 200 }) });
+ */
 export function pctScheduler(seed: number, options: PctOptions): Scheduler {
   const streams = streamsOf(seed);
   const events = new ChainedEvents(streams.strategy, options);
@@ -47,7 +51,7 @@ class ChainedEvents {
   readonly #draw: Draw;
   readonly #depth: number;
   readonly #end: number;
-  /** The moments at which priorities change, and what the highest one becomes then. */
+  /** Maps each change point to the priority that the highest chain is demoted to. */
   readonly #changes = new Map<number, number>();
   readonly #chains = new Map<number, Chain>();
   #latest: number | undefined;
@@ -72,8 +76,8 @@ class ChainedEvents {
   }
 
   /**
-   * What has not been there before was caused by what happened last. It follows that on its chain, unless something else
-   * does; then it begins a chain.
+   * Returns the chain of an event. A new event was caused by the latest one, so it extends that event's chain, unless
+   * another event already has. It then begins a new chain.
    */
   #chainOf(id: number): Chain {
     const known = this.#chains.get(id);

@@ -1,21 +1,29 @@
 /**
  * Partial order sampling: X. Yuan, J. Yang, R. Gu, "Partial order aware concurrency sampling", CAV 2018.
  *
- * Each event gets a random priority when it comes up, and the highest is next. Events that race with it, here those at
- * the same place, get new ones then: so that of events that do not commute each order is about as likely as any other,
- * however many steps that have nothing to do with them lie between.
+ * Each event receives a random priority when it becomes enabled, and the highest runs next. The events that race with
+ * it, which are those at the same instance, then receive new priorities. All orders of conflicting events are thus
+ * about equally likely, however many independent events lie between them.
  */
 import type { Alternative, Scheduler } from "./scheduler.ts";
 import { streamsOf, type Draw } from "./streams.ts";
 
 const PRIORITIES = 2 ** 30;
 
+/**
+ * Creates a scheduler that samples the orders of conflicting events about uniformly.
+ *
+ * @example
+ * simulate({ deployment, operations: 4, scheduler: posScheduler(1) });
+ */
 export function posScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const priorities = new Map<number, number>();
   return {
     choose(n, concern, alternatives) {
-      return alternatives === undefined ? streams[concern](n) : chooseByPriority(alternatives, priorities, streams.strategy);
+      return alternatives === undefined
+        ? streams[concern](n)
+        : chooseByPriority(alternatives, priorities, streams.strategy);
     },
   };
 }

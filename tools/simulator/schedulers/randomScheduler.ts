@@ -1,18 +1,23 @@
 import type { Alternative, Scheduler } from "./scheduler.ts";
 import { pick, streamsOf, type Draw, type Streams } from "./streams.ts";
 
-/** Arrivals are more frequent than the rest, so that a run is more than its beginning. */
+/** Arrivals outweigh other events, so that operations make progress before new ones begin. */
 const ARRIVAL_WEIGHT = 3;
-/** Timers are considered in one step of so many, or when nothing else can happen. */
+/** Timers are considered in one of this many steps, and whenever no other event is enabled. */
 const TIMER_RARITY = 4;
-/** How often a message is slow, one in so many; 0 for never. Drawn for each run, since uniform delays hide deep bugs. */
+/**
+ * One in this many messages is slow; 0 means none. Each run draws its own value, because uniform delays hide deep bugs.
+ */
 const SLOWNESS = [0, 8, 2] as const;
-/** A slow message is considered once in so many arrivals, and when nothing else has to arrive. */
+/** Slow messages are considered for one of this many arrivals, and whenever no other message is in flight. */
 const SLOW_DELIVERY_RATE = 8;
 
 /**
- * Chooses uniformly; which event is next, by what keeps a run going: it is rather a message that arrives than anything
- * else, messages may be slow, and timers fire now and then.
+ * Creates a seeded random scheduler. When it chooses the next event, it favours arrivals, delays some messages and
+ * fires timers occasionally. All other choices are uniform.
+ *
+ * @example
+ * simulate({ deployment, operations: 4, scheduler: randomScheduler(1) });
  */
 export function randomScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
@@ -28,7 +33,7 @@ class RandomEvents {
   readonly #schedule: Draw;
   readonly #network: Draw;
   readonly #slowness: number;
-  /** By the ids of arrivals. */
+  /** Indexed by arrival id. */
   readonly #slow: boolean[] = [];
 
   constructor({ schedule, network }: Streams) {

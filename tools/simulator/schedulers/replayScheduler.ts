@@ -1,6 +1,12 @@
 import type { Scheduler, Choices, Concern } from "./scheduler.ts";
 
-/** Remembers what another scheduler chose. */
+/**
+ * Wraps a scheduler and records its choices in `choices`, for {@link replayScheduler}.
+ *
+ * @example
+ * const { scheduler, choices } = recordChoices(randomScheduler(1));
+ * simulate({ deployment, operations: 4, scheduler });
+ */
 export function recordChoices(scheduler: Scheduler): { readonly scheduler: Scheduler; readonly choices: Choices } {
   const choices: Record<Concern, number[]> = { schedule: [], network: [], workload: [], faults: [] };
   return {
@@ -16,9 +22,11 @@ export function recordChoices(scheduler: Scheduler): { readonly scheduler: Sched
 }
 
 /**
- * Repeats recorded choices, whoever made them. A choice that does not fit (a shrunk recording leads elsewhere) is taken
- * modulo `n`, and where the recording has ended, or a concern is missing, the first alternative is chosen, so that every
- * list of numbers is a run.
+ * Creates a scheduler that replays recorded choices. Any list of numbers is a valid run, which shrinking relies on: an
+ * out-of-range choice is reduced modulo `n`, and a missing choice selects the first alternative.
+ *
+ * @example
+ * simulate({ deployment, operations: 4, scheduler: replayScheduler({ schedule: [0, 2, 1] }) });
  */
 export function replayScheduler(choices: Partial<Choices>): Scheduler {
   const next: Record<Concern, number> = { schedule: 0, network: 0, workload: 0, faults: 0 };

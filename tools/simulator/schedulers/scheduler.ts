@@ -1,47 +1,48 @@
 /**
- * Every decision of a simulated run is a choice among n, made here. Exploring differently (by priorities, from a
- * recording, exhaustively) means choosing differently, and nothing else.
+ * A scheduler makes every decision of a simulated run, as a choice among n alternatives. Search strategies (random,
+ * priority-based, replayed, exhaustive) differ only in their schedulers.
  */
 
-/** What a choice is about. Concerns are independent: another choice in one does not shift the others. */
+/** The subjects of choices. Concerns are independent: an extra choice in one does not shift the others. */
 export const CONCERNS = ["schedule", "network", "workload", "faults"] as const;
 export type Concern = (typeof CONCERNS)[number];
 
 /**
- * - `arrival`: a message arrives
- * - `resend`: something that was lost is sent again
+ * - `arrival`: a packet arrives
+ * - `resend`: a lost packet is retransmitted
  * - `operation`: a client issues its next operation
  * - `start`: a process runs its start handlers
- * - `sync`: a disk has written what it was given
- * - `heal`: the faults are over, and everything is repaired
- * - `timer`, `oneShot`: a timer fires, repeated or not
+ * - `sync`: a disk completes a sync
+ * - `heal`: slow syncs may complete, or all faults are repaired
+ * - `timer`, `oneShot`: a repeated or one-shot timer fires
  */
 export type EventKind = "arrival" | "resend" | "operation" | "start" | "sync" | "heal" | "timer" | "oneShot";
 
-/** An event that can happen next: what schedulers that follow a strategy choose by. */
+/** An enabled event, with the attributes that a scheduling strategy may use. */
 export interface Alternative {
-  /** The same in each choice in which this event could happen, and of no other event. Not in any order. */
+  /** Identifies the event for as long as it is enabled. Alternatives are not sorted by id. */
   readonly id: number;
   readonly kind: EventKind;
-  /** The number of the instance at which it happens, if it happens at one: events at one place are those that may conflict. */
+  /** The number of the instance at which the event occurs, if any. Only events at the same instance can conflict. */
   readonly place: number | undefined;
-  /** Of an arrival: the number of the instance that sent it. */
+  /** For an arrival, the number of the sending instance. */
   readonly origin?: number | undefined;
-  /** Of an arrival: whether it passes between two components of one node. */
+  /** For an arrival, true if it passes between two components of one node. */
   readonly isForward?: boolean | undefined;
-  /** What it runs there, if that has a name. */
+  /** The name of the handler that the event runs, if any. */
   readonly handler?: string | undefined;
 }
 
+/** Resolves the nondeterminism of a simulated run. A scheduler is stateful, so create one per run. */
 export interface Scheduler {
   /**
-   * A number from 0 to `n - 1`. `n` is at least 1.
+   * Returns an integer from 0 to `n - 1`, where `n` is at least 1.
    *
-   * @param alternatives What there is to choose from, `n` of them, when it is the next event of the run. Schedulers that have no
-   *   opinion about events need not look. The first one is what happens if nothing is out of the ordinary.
+   * @param alternatives The `n` enabled events, if the choice selects the next event. A scheduler may ignore them. The
+   *   first is the default, which an undisturbed run would take.
    */
   choose(n: number, concern: Concern, alternatives?: readonly Alternative[]): number;
 }
 
-/** The choices of a run: for each concern in order. Enough to repeat the run. */
+/** The choices of a run, in order for each concern. They suffice to replay the run. */
 export type Choices = { readonly [C in Concern]: readonly number[] };

@@ -1,18 +1,24 @@
-/** Chance, from a seed. */
+/** Seeded pseudorandom streams. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import type { JumpableRandomGenerator } from "pure-rand/types/JumpableRandomGenerator";
 import { CONCERNS, type Concern } from "./scheduler.ts";
 
-/** A number from 0 to `n - 1`, each as likely as the others. Where there is one only, nothing is drawn. */
+/** Draws uniformly from 0 to `n - 1`. It consumes no randomness if `n` is 1. */
 export type Draw = (n: number) => number;
 
 /**
- * A stream for each concern, and one for what a strategy draws for itself; each far away from the others on one
- * sequence, so that another draw from one does not shift the others.
+ * One stream per concern, and one for a strategy's own decisions. They are distant subsequences of one generator, so an
+ * extra draw from one does not shift the others.
  */
 export type Streams = { readonly [Name in Concern | "strategy"]: Draw };
 
+/**
+ * Creates independent random streams from a 32-bit seed.
+ *
+ * @example
+ * const index = streamsOf(1).workload(10);
+ */
 export function streamsOf(seed: number): Streams {
   const [schedule, network, workload, faults, strategy] = [...CONCERNS, "strategy"].map((_, index) =>
     drawFrom(streamOf(seed, index)),
@@ -31,10 +37,9 @@ function streamOf(seed: number, index: number): JumpableRandomGenerator {
 }
 
 /**
- * What the generator draws first is linear in what it is given, and seeds are mostly small: given these as they are it would
- * begin with a few of all beginnings, and always with the same for every fourth or eighth seed, which is what the schedulers and
- * the ways of spreading keys go by. So the bits are mixed before, as MurmurHash3 does at its end (Appleby, public domain),
- * and no two seeds become one.
+ * Mixes the bits of a seed with the bijective finaliser of MurmurHash3 (Appleby, public domain). The generator's first
+ * outputs are linear in its seed, and seeds are mostly small. Unmixed, they would cover few initial draws and repeat
+ * them every fourth or eighth seed, the same periods with which the verifier rotates schedulers and routing salts.
  */
 function scatter(seed: number): number {
   let bits = seed | 0;
@@ -43,7 +48,6 @@ function scatter(seed: number): number {
   return bits ^ (bits >>> 16);
 }
 
-/** One of several; there is at least one. */
 export function pick<T>(draw: Draw, alternatives: readonly T[]): T {
   const picked = alternatives[draw(alternatives.length)];
   if (picked === undefined) throw new Error("There is nothing to pick from.");

@@ -1,18 +1,19 @@
 /**
- * Swarm testing: A. Groce, C. Zhang, E. Eide, Y. Chen, J. Regehr, "Swarm testing", ISSTA 2012. Each run has a
- * configuration of its own, drawn from its seed: which handlers, nodes and links are slow or fast, how often timers fire
- * and clients issue, whether old or new events go first. What takes a rare mix is common in some of the runs; an even
- * mix in all of them would never show it. (Kinds of faults are drawn for each run whoever chooses: see faults.ts.)
+ * Swarm testing: A. Groce, C. Zhang, E. Eide, Y. Chen, J. Regehr, "Swarm testing", ISSTA 2012.
+ *
+ * Each run draws its own configuration: which handlers, instances and links are slow or fast, how often timers fire and
+ * clients issue, and whether old or new events go first. A combination that is rare under one uniform mix is then
+ * common in some runs. `FaultProfile` varies faults in the same way, under every scheduler.
  */
 import type { Alternative, Scheduler, EventKind } from "./scheduler.ts";
 import { pick, streamsOf, type Draw } from "./streams.ts";
 
-/** How much more, or less, likely an event is for one of its traits. */
+/** The neutral weight. Each trait of an event scales the event's weight relative to it. */
 const ORDINARY = 32;
 const UNEVEN = [1, 1, ORDINARY, ORDINARY, 32 * ORDINARY] as const;
 const RATES = [1, 8, ORDINARY, 4 * ORDINARY] as const;
 
-/** Which end of the events that may happen is tried first, and in how many of so many steps. */
+/** A run may prefer the oldest or the newest event, except in one of `DISORDER_RATE` steps. */
 const ORDERS = ["any", "any", "oldest", "newest"] as const;
 const DISORDER_RATE = 4;
 
@@ -24,6 +25,12 @@ const TRAITS: readonly Trait[] = [
   ({ origin, place }) => (origin === undefined ? undefined : `${String(origin)}>${String(place)}`),
 ];
 
+/**
+ * Creates a scheduler whose biases are drawn from `seed`, so that different seeds stress different orders.
+ *
+ * @example
+ * simulate({ deployment, operations: 4, scheduler: swarmScheduler(1) });
+ */
 export function swarmScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new SwarmedEvents(streams.strategy, streams.schedule);
@@ -35,7 +42,7 @@ export function swarmScheduler(seed: number): Scheduler {
 }
 
 class SwarmedEvents {
-  /** Of the configuration. */
+  /** Draws the run's configuration. */
   readonly #configure: Draw;
   readonly #draw: Draw;
   readonly #traits: readonly { readonly trait: Trait; readonly weights: Map<string | number, number> }[];
@@ -67,7 +74,7 @@ class SwarmedEvents {
     return weights.findIndex((weight) => (left -= weight) < 0);
   }
 
-  /** The oldest or newest of the events that are most likely. */
+  /** Returns the oldest or newest of the events with the greatest weight. */
   #first(alternatives: readonly Alternative[], weights: readonly number[]): number {
     const heaviest = Math.max(...weights);
     const sign = this.#order === "oldest" ? 1 : -1;
@@ -94,5 +101,5 @@ class SwarmedEvents {
   }
 }
 
-/** What one event may weigh, so that sums are whole numbers that chance can be drawn from. */
+/** Caps the weight of an event, so that sums remain integers that the generator can draw from. */
 const MAX_WEIGHT = 2 ** 20;

@@ -1,13 +1,13 @@
-/** Accesses to the state of nodes, as the recorder keeps them. */
+/** The recorded reads and writes of node state. */
 import type { CellAspect, DeployedInstance, DeployedNode } from "../../../runtime/index.ts";
 
 /**
- * A piece of the state of a logical node: the same object for every copy and partition of it. `parent` is the cell
- * whose replacement replaces this one too.
+ * A logical cell of a node's state. All replicas and partitions of it share one `Cell` object. Overwriting `parent`
+ * also overwrites this cell.
  */
 export interface Cell {
   readonly node: DeployedNode;
-  /** The field that it is a piece of; empty for whether a timer is set. */
+  /** The field that contains the cell, or the empty string for a timer. */
   readonly field: string;
   /** `votes["b1"].size` */
   readonly name: string;
@@ -17,23 +17,30 @@ export interface Cell {
 
 /**
  * - `read`: observed the cell
- * - `write`: replaced what it held
- * - `commute`: changed it in a way that commutes with other such changes
+ * - `write`: overwrote the cell
+ * - `commute`: changed the cell in a way that commutes with other such changes
  */
 export type AccessKind = "read" | "write" | "commute";
 
+/** One read or write of a cell by a handler. */
 export interface Access {
   readonly cell: Cell;
-  /** Where the copy is that was accessed. */
+  /** The instance that holds the accessed replica. */
   readonly instance: DeployedInstance;
   readonly kind: AccessKind;
-  /** What was observed, or is there now. */
+  /** The value read or written, as text. */
   readonly value: string;
-  /** The position among all accesses of the run. */
+  /** The access's position among all accesses of the run. */
   readonly sequence: number;
 }
 
-/** The changes of a step, without those that leave a plain value as the step has just read it: these leave no record. */
+/**
+ * Returns the changes among a step's accesses. It omits writes of the primitive value that the step has just read,
+ * because they produce no log record.
+ *
+ * @example
+ * const fields = changesOf(fragment.accesses).map(({ cell }) => cell.field);
+ */
 export function changesOf(accesses: readonly Access[]): readonly Access[] {
   return accesses.filter(({ cell, kind, value }, index) => {
     if (kind === "read") return false;
@@ -47,7 +54,13 @@ function lastAccessBefore(accesses: readonly Access[], index: number, cell: Cell
   return undefined;
 }
 
-/** Whether what was observed has parts: then it may differ from something that reads the same. */
+/**
+ * Tests whether a printed value contains a bracket. Such a value may be composite, so equal texts do not imply equal
+ * values.
+ *
+ * @example
+ * isContainer('["a", "b"]'); // true
+ */
 export function isContainer(value: string): boolean {
   return /[[{(]/.test(value);
 }

@@ -1,15 +1,14 @@
-/** Numbers for what may happen in a run: an event has one from when it can first happen until it does. */
+/** Assigns ids to events. An event has one id from when it is first enabled until it occurs. */
 export class EventIds {
   #next = 0;
   readonly #ids = new Map<object, number>();
   readonly #objects = new Map<number, object>();
 
-  /** Of a new event. */
   next(): number {
     return this.#next++;
   }
 
-  /** Of the event that has not happened yet, and which this object stands for. */
+  /** Returns the id of the pending event that `object` represents. */
   of(object: object): number {
     const known = this.#ids.get(object);
     if (known !== undefined) return known;
@@ -19,7 +18,7 @@ export class EventIds {
     return id;
   }
 
-  /** An event happens. What its object stands for from now on is another one. */
+  /** Notes that an event has occurred, so that its object next represents a new event. */
   retire(id: number): void {
     const object = this.#objects.get(id);
     if (object === undefined) return;

@@ -1,9 +1,9 @@
-/** What a handler observed of a cell, as text: comparable, and readable in a report. */
+/** Prints the values that handlers observe, for comparison and for reports. */
 import type { CellAspect } from "../../../runtime/index.ts";
 
 /**
- * Text that differs when what was observed differs. Of a container only its kind is observed by who obtains it: its
- * content has cells of its own. Of an order it is the list of the keys.
+ * Prints an observed value so that different observations have different texts. Obtaining a container observes only its
+ * kind, because its contents have their own cells. Observing an order yields the list of keys.
  */
 export function printObserved(value: unknown, aspect: CellAspect): string {
   if (aspect === "order" && Array.isArray(value)) return `[${value.map(printStep).join(", ")}]`;
@@ -14,7 +14,7 @@ export function printObserved(value: unknown, aspect: CellAspect): string {
   return Array.isArray(value) ? "an array" : "a record";
 }
 
-/** A key, or a primitive value. Keeps `1`, `"1"` and `1n` apart; -0 is 0 as a key, and as a value the difference cannot be seen by comparing. */
+/** Prints a key or a primitive. `1`, `"1"` and `1n` differ, but -0 prints as 0, because keys and `===` equate them. */
 export function printStep(value: unknown): string {
   switch (typeof value) {
     case "string":

@@ -10,15 +10,14 @@ import type { Access, AccessKind, Cell } from "./access.ts";
 import { printObserved, printStep } from "./observed.ts";
 import { nameOf, type PendingTimer } from "../host/simulatedClock.ts";
 
-/** Collects the accesses of handlers, in the order in which they happen, with the cells that they name. */
+/** Records the accesses of handlers in order, and interns their cells. */
 export class Recorder {
   #sequence = 0;
   #accesses: Access[] = [];
   readonly #cells = new Map<DeployedNode, Map<string, Cell>>();
-  /** The cells of pieces, by what they are pieces of and the last step to them: names are long, and take long to make. */
+  /** Caches cells by parent and key, because building their names is slow. */
   readonly #children = new Map<Cell, Map<CellStep, Cell>>();
 
-  /** What the host of an instance reports to. */
   observerFor(instance: DeployedInstance): StateObserver {
     return {
       onRead: (path, aspect, value) => this.#add(instance, path, aspect, "read", value),
@@ -28,15 +27,14 @@ export class Recorder {
   }
 
   /**
-   * Something happened to a one-shot timer. Whether it is set is a cell of the node like any other: arming, clearing and
-   * firing it do not commute.
+   * Records an access to a one-shot timer. A timer is an ordinary cell: setting, clearing and firing it do not commute.
    */
   timer(instance: DeployedInstance, timer: PendingTimer, kind: "read" | "write", value: string): void {
     const cell = this.#intern(instance.node, "", `timer ${nameOf(timer)}`, "value", undefined);
     this.#push(instance, cell, kind, value);
   }
 
-  /** What was accessed since the last call. */
+  /** Removes and returns the accesses recorded since the previous call. */
   take(): Access[] {
     const accesses = this.#accesses;
     this.#accesses = [];

@@ -1,4 +1,4 @@
-/** A simulated run, as the recorder saw it. */
+/** The record of a simulated run. */
 import type {
   DeadLetter,
   DeployedInstance,
@@ -11,135 +11,139 @@ import type {
 import type { Access } from "./access.ts";
 import type { PendingTimer } from "../host/simulatedClock.ts";
 
-/** A message between logical nodes. It exists from when it leaves: what waits for stable storage is none yet. */
+/** A message between logical nodes. It exists once it is released, and not while it waits for a sync. */
 export interface LogicalMessage {
-  /** Messages that leave later have higher ids. */
+  /** Ids increase in the order of sending. */
   readonly id: number;
   readonly from: DeployedNode;
   readonly to: DeployedNode;
   readonly handler: string;
-  /** Of one that leaves in fragments: what the receiver has made of them, once it has arrived. */
+  /** For a fragmented message, this becomes the receiver's merged payload on arrival. */
   payload: Uint8Array;
-  /** The activation that sent it; undefined when an external node did. */
+  /** The sending activation, or undefined if an external node sent the message. */
   readonly sender: Activation | undefined;
-  /** Where it left, and among how many steps of the run. */
+  /** The sending instance. */
   readonly origin: DeployedInstance;
-  /** The step of the run in which it left. */
+  /** The step in which the message was released. */
   readonly sentAt: number;
 }
 
-/** What started an activation. */
+/** The event that started an activation. */
 export type Cause =
   | { readonly kind: "message"; readonly message: LogicalMessage }
   /**
-   * `atRest`: nothing was under way, and nothing but timers could happen any more. `timer` is there when it was a
-   * one-shot timer, which had been set.
+   * `atQuiescence` is true if no message was in flight and only timers were enabled. `timer` identifies a one-shot
+   * timer.
    */
   | { readonly kind: "timer"; readonly atQuiescence: boolean; readonly timer?: PendingTimer }
   | { readonly kind: "start" }
-  /** The node came back with its durable state. */
+  /** The node restarted with its durable state. */
   | { readonly kind: "recover" };
 
 /**
- * One execution of an original handler on one message (or of a timer, start or recovery handler), in as many fragments
- * as the rewrite makes of it. A recovery handler has a fragment on every partition.
+ * One execution of an original handler on one message, timer, start or recovery. A rewrite may run it as several
+ * fragments. A recovery handler has a fragment on every partition.
  */
 export interface Activation {
-  /** The message's id; everything else that starts an activation draws from the same numbers. */
+  /** The id of the consumed message. Other activations take their ids from the same sequence. */
   readonly id: number;
   readonly node: DeployedNode;
-  /** How often the node had come back when it began. */
+  /** The node's incarnation when the activation began. */
   readonly incarnation: number;
   readonly handler: string;
   readonly cause: Cause;
   /** In real-time order. */
   readonly fragments: Fragment[];
-  /** Fragments that a crash has undone: as far as anybody can tell they never ran. */
+  /** Fragments that a crash has undone, so that they have no observable effect. */
   readonly undone: Fragment[];
-  /** Fragments that a crash has undone, and that the same instance has run again when it came back. */
+  /** Fragments that a crash has undone, and that the same instance ran again after its restart. */
   readonly redone: Fragment[];
-  /** How many forwards of it were lost, so that fragments are missing. */
+  /** The number of lost forwards, each of which leaves a fragment missing. */
   lostForwards: number;
-  /** Whether one of them was on a stateful channel: a crash came before it was applied. */
+  /** True if a crash discarded one of its forwards on a reliable channel, or undid some of its fragments. */
   isInterrupted: boolean;
-  /** Where these would have been applied. */
+  /** The destinations of the forwards that a crash discarded. */
   readonly missed: DeployedInstance[];
 }
 
-/** A part of an activation that ran without interruption, on one instance. */
+/** An uninterrupted piece of an activation, on one instance. */
 export interface Fragment {
   readonly instance: DeployedInstance;
-  /** How often the node had come back when it ran. */
+  /** The node's incarnation when the fragment ran. */
   readonly incarnation: number;
-  /** The handler that ran: the activation's, or an internal one. */
+  /** The handler that ran, which is the activation's handler or an internal one. */
   readonly handler: string;
-  /** The step of the run in which it ran. */
+  /** The step in which the fragment ran. */
   readonly at: number;
   readonly accesses: readonly Access[];
-  /** To other nodes, as far as they left. Forwards to components of the same node show as further fragments. */
+  /** The messages to other nodes that were released. Forwards appear as further fragments instead. */
   readonly sent: LogicalMessage[];
-  /** What the handler threw; its writes and messages are not here, for they did not happen. */
+  /** The error that the handler threw. A failed fragment has no writes and no messages. */
   readonly failure: { readonly error: unknown } | undefined;
   readonly durability: Durability;
 }
 
-/** What has become of the durable state that a fragment wrote or read, and of what it sent. */
+/** The fate of the durable state that a fragment accessed, and of its messages. */
 export interface Durability {
-  /** Up to where the log of its instance has to survive; undefined when the fragment touched nothing durable. */
+  /**
+   * The log position that must survive for the fragment to be durable, or undefined if it accessed no durable state.
+   */
   readonly position: number | undefined;
   readonly wroteRecord: boolean;
-  /** What it appended to journals. */
+  /** The entries that the fragment appended to journals. */
   readonly appended: readonly JournalEntry[];
-  /** The step in which the last of it was stable; undefined when it never was. */
+  /** The step in which the log became stable up to `position`, if it did. */
   stableAt: number | undefined;
-  /** A crash came first. */
+  /** True if the process crashed before the log was stable up to `position`. */
   lost: boolean;
-  /** Nothing was left of it, so that the fragment might as well never have run. */
+  /** True if the crash left no effect of the fragment, as if it had never run. */
   undone: boolean;
-  /** Messages and forwards that have not left yet, and never will when the process has died. */
+  /** The number of messages and forwards not yet released. After a crash, they never are. */
   held: number;
-  /** Whether anything that it sent, forwards included, has left. */
+  /** True if any of the fragment's messages or forwards was released. */
   hasSent: boolean;
 }
 
-/** Something that an external node did or saw, with the message. */
+/** An external node's sending or receipt of a message. */
 export interface ExternalStep {
   readonly event: ExternalEvent;
   readonly message: LogicalMessage;
-  /** The step of the run in which it happened. */
+  /** The step in which the event occurred. */
   readonly at: number;
 }
 
-/** A logical node lost its volatile state, and came back with what was stable. */
+/** A logical node lost its volatile state and recovered from stable storage. */
 export interface Restart {
   readonly node: DeployedNode;
   /** The incarnation that ended. */
   readonly ended: number;
-  /** The step of the run in which it came back. */
+  /** The step in which the node restarted. */
   readonly at: number;
 }
 
+/** The numbers of client operations in a run, over all clients. */
 export interface OperationCounts {
   readonly issued: number;
   readonly completed: number;
 }
 
+/** The numbers of faults that occurred in a run. */
 export interface FaultCounts {
-  /** Processes that died. */
+  /** Processes that crashed. */
   readonly crashes: number;
-  /** Logical nodes that came back from their durable state. */
+  /** Logical nodes that restarted from their durable state. */
   readonly restarts: number;
-  /** Processes that were replaced while the rest of their nodes went on. */
+  /** Processes that were replaced while the rest of their node kept running. */
   readonly replacements: number;
   /** Messages and forwards that did not arrive. */
   readonly losses: number;
-  /** Crashes that left a part of a record on the disk. */
+  /** Crashes that left a partial record on disk. */
   readonly tornWrites: number;
-  /** Syncs that a slow disk held up. */
+  /** Syncs that a slow disk delayed. */
   readonly slowSyncs: number;
-  /** How often nodes, or parts of them, were cut off from others. */
+  /** Network partitions that isolated nodes or instances. */
   readonly partitions: number;
-  /** How often a node, or a part of one, failed to send or to receive anything for a while. */
+  /** Periods in which a node or an instance failed to send or receive. */
   readonly omissions: number;
 }
 
@@ -154,54 +158,56 @@ export const NO_FAULTS: FaultCounts = {
   omissions: 0,
 };
 
-/** What channels inside of nodes did. Counts of forwards and messages. */
+/** Counts of the traffic on the channels inside nodes. */
 export interface ChannelCounts {
-  /** Forwards, by what their channel promises. */
+  /** Forwards, by the delivery guarantee of their channel. */
   readonly once: number;
   readonly repeatable: number;
   readonly ordered: number;
   readonly acknowledged: number;
-  /** Forwards that came early, and had to wait for earlier ones. */
+  /** Forwards that arrived out of order and waited for earlier ones. */
   readonly stalled: number;
   /** Forwards that were handled a second time. */
   readonly repeated: number;
-  /** Messages that had to wait until forwards had been applied. */
+  /** Messages that waited until forwards were acknowledged. */
   readonly held: number;
-  /** Messages that had to wait for an entry that another part feeds. */
+  /** Messages that waited for state from another component. */
   readonly parked: number;
 }
 
+/** The durable state of one instance. */
 export interface StoredByInstance {
   readonly instance: DeployedInstance;
   readonly fields: DurableFields;
 }
 
-/** What coordinators and stopped partitions did. */
+/** Counts of the work of coordinators and their partitions. */
 export interface CoordinationCounts {
-  /** Activations that every partition of a component takes part in, as far as they reached the coordinator. */
+  /** Rounds begun, one for each activation that reached a coordinator. */
   readonly begun: number;
-  /** Of these, those that were decided. */
+  /** Rounds decided. */
   readonly decided: number;
-  /** That began while an earlier one of the same component was not decided. */
+  /** Rounds that began while an earlier round of the same component was undecided. */
   readonly overlapping: number;
-  /** Commits that were repeated after a node had come back. */
+  /** Commits that were repeated after a restart. */
   readonly repeated: number;
-  /** Messages that a stopped partition kept for later. */
+  /** Messages that a stopped partition deferred. */
   readonly stopped: number;
-  /** Messages that were put together from fragments. */
+  /** Messages that were merged from fragments. */
   readonly merged: number;
 }
 
+/** The result of `simulate`: everything that happened in the run, and its final state. */
 export interface SimulatedRun {
   readonly deployment: Deployment;
-  /** Whether nothing can happen any more. If not it was cut off, and what is missing means nothing. */
+  /** True if no event is enabled. Otherwise the run was truncated, and the absence of an event proves nothing. */
   readonly isQuiescent: boolean;
   readonly steps: number;
   /** In the order in which their first fragments ran. */
   readonly activations: readonly Activation[];
-  /** What waits, at the end, for state that it never found; no fragment of these has run. In the order of arrival. */
+  /** The messages that are still parked or deferred at the end, as activations without fragments. */
   readonly parked: readonly Activation[];
-  /** Partitions that handle nothing, at the end, but what their coordinator says. */
+  /** The partitions that are still stopped at the end, waiting for their coordinator. */
   readonly stopped: readonly DeployedInstance[];
   /** In real-time order. */
   readonly external: readonly ExternalStep[];
@@ -209,42 +215,42 @@ export interface SimulatedRun {
   readonly restarts: readonly Restart[];
   readonly operations: OperationCounts;
   readonly faults: FaultCounts;
-  /** Messages between components of one node. */
+  /** The number of messages between components of one node. */
   readonly forwards: number;
   readonly channels: ChannelCounts;
   readonly coordination: CoordinationCounts;
-  /** One-shot timers that are set when the run is over, by node. */
+  /** The one-shot timers that are pending at the end, by node. */
   readonly pendingTimers: ReadonlyMap<DeployedNode, readonly PendingTimer[]>;
-  /** What the instances of a node have stored when the run is over: a node, and each of its instances that stores anything. */
+  /** The final durable state of each instance that has any, by node. */
   readonly durable: ReadonlyMap<DeployedNode, readonly StoredByInstance[]>;
-  /** One sentence about each message whose payload or sender its handler did not accept. */
+  /** One sentence for each message whose payload or sender failed input validation. */
   readonly rejections: readonly string[];
-  /** What went wrong outside of handlers of roles: messages that nobody handles, drivers that threw. */
+  /** Failures outside the handlers of roles, such as unhandled messages and drivers that threw. */
   readonly problems: readonly string[];
-  /** Of everything that happened, payloads included. */
+  /** A digest of all events of the run, including payloads. */
   readonly hash: string;
 }
 
-/** What a step did. One that failed changed nothing and sent nothing. */
+/** The effects of one step. A failed step changes nothing and sends nothing. */
 export interface Step {
   readonly accesses: readonly Access[];
-  /** What left at once. What has to wait for stable storage leaves in {@link Stage.sync}. */
+  /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
   readonly sent: readonly Outgoing[];
-  /** How many messages have to wait. */
+  /** The number of messages not yet released. */
   readonly held: number;
   readonly deadLetters: readonly DeadLetter[];
-  /** What the handler returned. */
+  /** The handler's return value. */
   readonly returned: unknown;
   readonly failure: { readonly error: unknown } | undefined;
   /**
-   * Up to where the log of the instance has to survive, that what the step wrote and read of durable state does: to the
-   * last record of every durable field that it touched. Undefined when it touched none.
+   * The log position that must survive for the step to be durable: the end of the latest record of any durable field
+   * that it read or wrote. It is undefined if the step accessed no durable state.
    */
   readonly position: number | undefined;
-  /** Whether it wrote a record: durable state that it changed, or entries of journals. */
+  /** True if the step logged changes to durable fields or journal entries. */
   readonly wroteRecord: boolean;
   readonly appended: readonly JournalEntry[];
 }
 
-/** Durable fields with what they hold, plain; without those that are not durable. */
+/** The values of an instance's durable fields as plain data, by field name. */
 export type DurableFields = ReadonlyMap<string, unknown>;

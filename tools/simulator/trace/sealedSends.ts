@@ -1,12 +1,13 @@
-/** Messages that leave in fragments, one from each partition: they exist once the last fragment has left. */
+/**
+ * Tracks messages that are sent as one fragment per partition. Such a message exists once its last fragment is sent.
+ */
 import type { DeployedInstance, Outgoing } from "../../../runtime/index.ts";
 import type { LogicalMessage } from "./run.ts";
 
-/** A message of which fragments are under way. */
 export interface SealedSend {
   /** By partition. */
   readonly fragments: Map<number, Outgoing>;
-  /** There when every partition has sent its fragment. */
+  /** Defined once every partition has sent its fragment. */
   message: LogicalMessage | undefined;
 }
 
@@ -14,17 +15,17 @@ export class SealedSends {
   readonly #sends = new Map<string, SealedSend>();
   #completed = 0;
 
-  /** How many messages have left as a whole. */
+  /** The number of messages whose fragments have all been sent. */
   get completed(): number {
     return this.#completed;
   }
 
-  /** A fragment leaves. Gives what it is a fragment of. */
+  /** Records a fragment, and returns the send that it belongs to. */
   add(outgoing: Outgoing, origin: DeployedInstance): SealedSend {
     const name = nameOf(outgoing, origin);
     const known = this.#sends.get(name);
     const partition = outgoing.fragment?.part ?? 0;
-    // What is sent twice is another message, of which there is nothing else.
+    // A second fragment from the same partition begins a separate message.
     const send =
       known === undefined || known.fragments.has(partition) ? { fragments: new Map(), message: undefined } : known;
     send.fragments.set(partition, outgoing);
@@ -32,7 +33,7 @@ export class SealedSends {
     return send;
   }
 
-  /** The fragments by partition, if the message has none to come. */
+  /** Returns the fragments in partition order, or undefined if some are missing. */
   complete(send: SealedSend): readonly Outgoing[] | undefined {
     const fragments = [...send.fragments].sort(([a], [b]) => a - b).map(([, outgoing]) => outgoing);
     if (fragments.length < (fragments[0]?.fragment?.of ?? 1)) return undefined;

@@ -1,16 +1,16 @@
 import { createHash, type Hash } from "node:crypto";
 import { type DeployedInstance, type Outgoing, printInstance } from "../../../runtime/index.ts";
 
-/** Digests what happens in a run, step by step: the same seed must give the same digest. */
+/** Hashes the events of a run. The same seed must always give the same digest. */
 export class Trace {
   readonly #hash: Hash = createHash("sha256");
 
-  /** An instance handled a message, fired a timer, or issued an operation. */
+  /** Records that an instance handled a message, fired a timer or issued an operation. */
   step(instance: DeployedInstance, handler: string, messageId: number): void {
     this.#hash.update(`${printInstance(instance)} ${handler} ${String(messageId)}\n`);
   }
 
-  /** Something happened that no instance did. */
+  /** Records any other event. The text is never displayed, and rewording it changes the hash of every affected run. */
   note(event: string): void {
     this.#hash.update(`! ${event}\n`);
   }

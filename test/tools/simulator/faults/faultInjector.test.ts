@@ -30,7 +30,7 @@ function run(name: Name, seed: number, faults: FaultOptions | undefined = true):
   return simulate({ deployment: deployments[name], operations: 4, scheduler: randomScheduler(seed), faults });
 }
 
-/** The fragments as they ran. */
+/** Returns the fragments in execution order. */
 function inOrder(activations: SimulatedRun["activations"]): readonly Fragment[] {
   const first = ({ accesses }: Fragment): number => accesses[0]?.sequence ?? -1;
   return activations.flatMap(({ fragments }) => fragments).sort((a, b) => first(a) - first(b));
@@ -41,7 +41,7 @@ function fragmentsOf({ activations }: SimulatedRun): readonly Fragment[] {
 }
 
 describe("a run with faults", () => {
-  it("is a function of its seed, and repeated by its choices", () => {
+  it("is determined by its seed, and can be replayed from its choices", () => {
     for (const seed of [1, 2, 3]) {
       const { hash } = run("vault", seed);
       expect(run("vault", seed).hash).toBe(hash);
@@ -52,7 +52,7 @@ describe("a run with faults", () => {
     }
   });
 
-  it("has the schedule of the run without them, as long as none happens", () => {
+  it("has the schedule of the fault-free run if no fault occurs", () => {
     for (const seed of [1, 2, 3]) {
       expect(run("voting", seed, {}).hash).toBe(run("voting", seed, false).hash);
       expect(run("vault", seed, {}).hash).toBe(run("vault", seed, false).hash);
@@ -68,7 +68,7 @@ describe("a run with faults", () => {
     expect(calm.operations.completed).toBe(8);
   });
 
-  it("has the faults that were asked for, at rates that differ between runs", () => {
+  it("injects only the requested faults, at rates that vary between runs", () => {
     const losses = SEEDS.map((seed) => run("voting", seed, { losses: true }).faults);
     expect(losses.every(({ crashes }) => crashes === 0)).toBe(true);
     expect(losses.some((faults) => faults.losses > 5)).toBe(true);
@@ -78,7 +78,7 @@ describe("a run with faults", () => {
     expect(crashes.some((faults) => faults.crashes === 0)).toBe(true);
   });
 
-  it("ends with everything up and every link clean, so that what was only delayed arrives", () => {
+  it("ends with all faults repaired, so delayed messages arrive", () => {
     for (const seed of SEEDS) {
       const { operations } = run("voting", seed, { clogs: true });
       expect({ seed, ...operations }).toEqual({ seed, issued: 8, completed: 8 });
@@ -87,13 +87,14 @@ describe("a run with faults", () => {
 });
 
 describe("stable storage", () => {
-  it("is waited for: nothing leaves before what it depends on is stable", () => {
+  it("holds each message until the records that it depends on are stable", () => {
     let waited = 0;
     for (const seed of SEEDS) {
       for (const { durability, sent } of fragmentsOf(run("vault", seed))) {
         if (durability.position === undefined) continue;
         for (const { sentAt, handler } of sent) {
-          const early = sentAt < (durability.stableAt ?? Infinity) ? [`seed ${String(seed)}: ${handler} left early`] : [];
+          const early =
+            sentAt < (durability.stableAt ?? Infinity) ? [`seed ${String(seed)}: ${handler} left early`] : [];
           expect(early).toEqual([]);
         }
         waited += sent.length;
@@ -102,7 +103,7 @@ describe("stable storage", () => {
     expect(waited).toBeGreaterThan(200);
   });
 
-  it("loses in a crash only what nobody has heard of", () => {
+  it("loses only fragments that have released no message", () => {
     const lost = SEEDS.flatMap((seed) =>
       fragmentsOf(run("repliesDecoupled", seed)).filter(({ durability }) => durability.lost),
     );
@@ -111,8 +112,8 @@ describe("stable storage", () => {
   });
 });
 
-describe("a part without volatile state", () => {
-  it("is replaced alone, and what it forgot never happened", () => {
+describe("an instance without volatile state", () => {
+  it("is replaced alone, and its lost fragments are undone", () => {
     let undone = 0;
     for (const seed of SEEDS) {
       const { activations, restarts } = run("counters", seed);
@@ -127,8 +128,8 @@ describe("a part without volatile state", () => {
   });
 });
 
-describe("a node that comes back", () => {
-  it("does so in a new incarnation, which no fragment of an older activation reaches", () => {
+describe("a restarted node", () => {
+  it("begins a new incarnation, in which no fragment of an older activation runs", () => {
     for (const seed of SEEDS) {
       const { activations, restarts, faults } = run("repliesDecoupled", seed);
       expect(restarts.map(({ ended }) => ended)).toEqual(restarts.map((_, index) => index));
@@ -138,7 +139,7 @@ describe("a node that comes back", () => {
     }
   });
 
-  it("recovers once, on every partition that a crash does not keep from it, before each does anything else", () => {
+  it("runs its recovery handler first and once on each partition, unless another crash interrupts it", () => {
     let recoveries = 0;
     let interrupted = 0;
     for (const seed of SEEDS) {
@@ -168,7 +169,7 @@ describe("a node that comes back", () => {
 });
 
 describe("one-shot timers", () => {
-  it("fire after they were set, and never after they were cleared, or lost with a crash", () => {
+  it("fire only while they are set, and never after being cleared or lost in a crash", () => {
     let fired = 0;
     for (const seed of SEEDS) {
       for (const faults of [true, false]) {
@@ -188,7 +189,7 @@ describe("one-shot timers", () => {
     expect(fired).toBeGreaterThan(100);
   });
 
-  it("have all fired at rest, unless they are set again and again", () => {
+  it("have all fired at quiescence, unless they are set repeatedly", () => {
     for (const seed of SEEDS) {
       const { pendingTimers } = run("leases", seed);
       expect([seed, [...pendingTimers.values()].flat().map(nameOfTimer)]).toEqual([seed, []]);

@@ -1,4 +1,3 @@
-/** Simulated code does not reach the host: neither its clocks and chance, nor its files, networks and processes. */
 import { spawnSync } from "node:child_process";
 import { randomBytes, randomInt } from "node:crypto";
 import { lookup } from "node:dns";
@@ -13,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { HostCallError, withHostTraps, withoutHostCalls } from "../../../../tools/simulator/index.ts";
 
-/** Those that would leave something behind are never let through here. */
+/** Calls with side effects run only while they are trapped. */
 const CALLS: readonly (readonly [call: string, use: () => unknown])[] = [
   ["Date.now()", () => Date.now()],
   ["new Date()", () => new Date()],
@@ -58,13 +57,13 @@ const CALLS: readonly (readonly [call: string, use: () => unknown])[] = [
   ["FinalizationRegistry()", () => new FinalizationRegistry(() => undefined)],
 ];
 
-it.each(CALLS)("%s is refused by name, also when the error is caught", (call, use) => {
+it.each(CALLS)("rejects %s by name, even if the error is caught", (call, use) => {
   expect(() => withoutHostCalls(use)).toThrow(HostCallError);
   const hidden = (): void => {
     try {
       use();
     } catch {
-      // hides it from the caller, but not from the simulator
+      // This hides the error from the caller, but not from the simulator.
     }
   };
   expect(() => withoutHostCalls(hidden)).toThrow(`${call} was called by a handler`);
@@ -74,7 +73,7 @@ const HARMLESS = CALLS.filter(([call]) =>
   /^(Date|new Date|Math|performance|process\.(hr|up|cwd)|crypto|os|fs\.\w+Sync|WeakRef|Intl)/.test(call),
 );
 
-it.each(HARMLESS)("%s works afterwards, and while nothing is simulated", (_call, use) => {
+it.each(HARMLESS)("allows %s outside a simulation", (_call, use) => {
   expect(() => withoutHostCalls(use)).toThrow(HostCallError);
   expect(use).not.toThrow();
   withHostTraps(() => {
@@ -84,13 +83,13 @@ it.each(HARMLESS)("%s works afterwards, and while nothing is simulated", (_call,
   });
 });
 
-it("gives every function back as it was", () => {
+it("restores every trapped function", () => {
   const before = [Date, Math.random, setTimeout, readFileSync, WeakRef];
   withoutHostCalls(() => undefined);
   expect([Date, Math.random, setTimeout, readFileSync, WeakRef]).toEqual(before);
 });
 
-it("leaves alone what is a function of its inputs, and what is seen by nobody", () => {
+it("allows deterministic calls without external effects", () => {
   const seen = withoutHostCalls(() => {
     return [
       new Date(0).toISOString(),
@@ -111,7 +110,7 @@ it("leaves alone what is a function of its inputs, and what is seen by nobody", 
   ]);
 });
 
-it("says which of several calls came first", () => {
+it("reports the first of several calls", () => {
   const several = (): void => {
     try {
       Math.random();

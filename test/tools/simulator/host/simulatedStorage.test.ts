@@ -5,7 +5,7 @@ import { skipChecksums } from "../../../support/runtimeMutants.ts";
 const record = (n: number): Uint8Array => new Uint8Array([n]);
 const content = (storage: SimulatedStorage<string>): number[] => storage.recover().map((bytes) => bytes[0] ?? -1);
 
-it("calls back when a sync ends that covers what was asked for, in order, and not before", () => {
+it("runs callbacks in order, once a sync covers their position", () => {
   const storage = new SimulatedStorage("owner");
   const called: string[] = [];
   storage.append(record(1));
@@ -22,7 +22,7 @@ it("calls back when a sync ends that covers what was asked for, in order, and no
   expect(storage.syncPoints).toEqual([]);
 });
 
-it("shares a sync among all who asked meanwhile", () => {
+it("completes all pending requests with one sync", () => {
   const storage = new SimulatedStorage("owner");
   const called: number[] = [];
   for (let n = 0; n < 3; n++) {
@@ -33,7 +33,7 @@ it("shares a sync among all who asked meanwhile", () => {
   expect(called).toEqual([0, 1, 2]);
 });
 
-it("forgets in a crash who was waiting", () => {
+it("drops pending callbacks in a crash", () => {
   const storage = new SimulatedStorage("owner");
   let called = false;
   storage.append(record(1));
@@ -43,7 +43,7 @@ it("forgets in a crash who was waiting", () => {
   expect([called, content(storage)]).toEqual([false, [1]]);
 });
 
-it("recovers from the last snapshot that is left", () => {
+it("recovers from the last surviving snapshot", () => {
   const storage = new SimulatedStorage("owner");
   storage.append(record(1));
   storage.snapshot(record(2));
@@ -55,7 +55,7 @@ it("recovers from the last snapshot that is left", () => {
   expect(content(storage)).toEqual([2, 3]);
 });
 
-it("keeps in a crash what is stable, and of the rest a prefix", () => {
+it("retains all stable records and a prefix of the others in a crash", () => {
   fc.assert(
     fc.property(fc.nat({ max: 8 }), fc.nat({ max: 8 }), fc.nat({ max: 12 }), (length, stable, survivors) => {
       const storage = new SimulatedStorage("owner");
@@ -70,7 +70,7 @@ it("keeps in a crash what is stable, and of the rest a prefix", () => {
   );
 });
 
-it("remembers who caused each record", () => {
+it("records the owner of each record", () => {
   const storage = new SimulatedStorage("a");
   storage.append(record(1));
   storage.owner = "b";
@@ -81,7 +81,7 @@ it("remembers who caused each record", () => {
 
 const TAILS = ["nothing", "zeros", "noise", "later records"] as const;
 
-/** A log of records and snapshots, some of it stable, and a crash that tears what is written next. */
+/** A partly stable log of records and snapshots, and a crash that tears the next record. */
 const torn = fc.record({
   entries: fc.array(fc.record({ snapshot: fc.boolean(), bytes: fc.uint8Array({ minLength: 1, maxLength: 6 }) }), {
     minLength: 1,
@@ -93,11 +93,11 @@ const torn = fc.record({
   tail: fc.constantFrom(...TAILS),
 });
 
-it("has, after a crash that tore a record at any byte, what was whole before that, and nothing else", () => {
+it("recovers exactly the intact records after a tear at any byte", () => {
   fc.assert(
     fc.property(torn, ({ entries, stable, survivors, offset, tail }) => {
       const storage = new SimulatedStorage("owner");
-      storage.snapshot(record(0)); // as processes begin
+      storage.snapshot(record(0)); // Every process begins with a snapshot.
       storage.endSync(1);
       for (const { snapshot, bytes } of entries) {
         if (snapshot) storage.snapshot(bytes);
@@ -114,7 +114,7 @@ it("has, after a crash that tore a record at any byte, what was whole before tha
   );
 });
 
-it("has what a flawed reader makes of a torn record, if the reader trusts it", () => {
+it("exposes a torn record to a reader that skips checksums", () => {
   const storage = new SimulatedStorage("owner");
   storage.snapshot(record(0));
   storage.endSync(1);
@@ -124,7 +124,7 @@ it("has what a flawed reader makes of a torn record, if the reader trusts it", (
   expect(storage.recordsFrom(1)).toEqual([Buffer.from([1, 2, 0, 0])]);
 });
 
-it("ends no sync while it is busy", () => {
+it("completes no sync while it is busy", () => {
   const storage = new SimulatedStorage("owner");
   storage.append(record(1));
   storage.isBusy = true;

@@ -1,8 +1,8 @@
 import { GrowSet } from "riven";
 import { canonicalText } from "../../../../tools/simulator/modelcheck/canonicalText.ts";
 
-describe("the text of a state", () => {
-  it("keeps apart what a handler can tell apart", () => {
+describe("canonicalText", () => {
+  it("distinguishes values that a handler can distinguish", () => {
     const shared = { a: 1 };
     const advanced = /a/g;
     advanced.lastIndex = 1;
@@ -42,12 +42,12 @@ describe("the text of a state", () => {
     expect(new Set(states.map(canonicalText)).size).toBe(states.length);
   });
 
-  it("is the same for what nobody can tell apart", () => {
+  it("equates indistinguishable values", () => {
     const [one, other] = [{ list: [1, 2] }, { list: [1, 2] }];
     expect(canonicalText(new Map([["x", one]]))).toBe(canonicalText(new Map([["x", other]])));
   });
 
-  it("is refused to what may do anything", () => {
+  it("rejects values that are not plain data", () => {
     expect(() => canonicalText({ call: () => 1 })).toThrow("A function is not plain data.");
     expect(() => canonicalText([new Date(0)])).toThrow("An instance of Date is not plain data.");
     expect(() => canonicalText(Symbol("s"))).toThrow("A symbol is not plain data.");

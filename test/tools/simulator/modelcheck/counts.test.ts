@@ -1,4 +1,4 @@
-/** Counts of states that others have published for well-known models, and the rules under which ours are the same. */
+/** Reproduces the published state counts of well-known models. */
 import { modelCheck, type ModelCheckResult, type ModelCheckOptions } from "../../../../tools/simulator/index.ts";
 import { dieHard } from "../../../fixtures/explorer/dieHard.ts";
 import { increment } from "../../../fixtures/explorer/increment.ts";
@@ -15,9 +15,10 @@ function counts({ verdict, distinct, generated, depth }: ModelCheckResult): Coun
 }
 
 /**
- * Stateright (examples/*.rs, `unique_state_count`): an unordered network that duplicates nothing; each client puts when the
- * system starts, and gets in the very step in which it has its answer; what a `LinearizabilityTester` remembers is part of a
- * state; a delivery that changes no actor and sends nothing is no transition, and its message stays where it is.
+ * The semantics of Stateright (examples/*.rs, `unique_state_count`). The network is unordered and does not duplicate.
+ * Each client puts at startup, and gets in the step that delivers the reply. States include the data of a
+ * `LinearizabilityTester`. A delivery that changes no actor and sends nothing is not a transition, and its message
+ * stays in flight.
  */
 const STATERIGHT: ModelCheckOptions = {
   clients: 2,
@@ -27,7 +28,7 @@ const STATERIGHT: ModelCheckOptions = {
   history: linearizabilityTester,
 };
 
-describe("Stateright counts as many states", () => {
+describe("the state count matches Stateright's", () => {
   it.each([
     ["single-copy-register, 2 clients and 1 server", singleCopyRegister(1), 93],
     ["linearizable-register (ABD), 2 clients and 2 servers", sharedRegister(2), 544],
@@ -42,17 +43,17 @@ describe("Stateright counts as many states", () => {
 });
 
 /**
- * TLC counts the initial state as depth 1. Where an action of a specification cannot be taken, a timer of ours fires all the
- * same, and changes nothing: so of what was generated only DieHard, in which every action can always be taken, compares.
+ * TLC counts the initial state as depth 1. Where a TLA+ action is disabled, the corresponding timer still fires without
+ * effect. The generated counts are therefore comparable only for DieHard, whose actions are always enabled.
  */
 const TLA: ModelCheckOptions = { clients: 1, operations: 0, firings: Infinity };
 
-describe("TLC counts as many states", () => {
+describe("the state count matches TLC's", () => {
   it("in DieHard: 97 generated, 16 distinct, depth 8", () => {
     expect(counts(modelCheck(dieHard(), TLA))).toEqual({ verdict: "exhausted", distinct: 16, generated: 97, depth: 7 });
   });
 
-  it("in TwoPhase with 3 resource managers: 288 distinct, depth 11; Stateright's 2pc as well", () => {
+  it("in TwoPhase with 3 resource managers, as in Stateright's 2pc: 288 distinct, depth 11", () => {
     expect(counts(modelCheck(twoPhaseCommit(3), TLA))).toMatchObject({
       verdict: "exhausted",
       distinct: 288,
@@ -66,7 +67,7 @@ describe("Stateright's increment", () => {
     expect(modelCheck(increment(2).system, TLA)).toMatchObject({ verdict: "exhausted", distinct: 13 });
   });
 
-  it("loses an increment after both have read, and then written", () => {
+  it("loses an increment when both threads read before either writes", () => {
     const { system, fin } = increment(2);
     const { verdict, violation } = modelCheck(system, { ...TLA, invariants: [fin] });
     expect(verdict).toBe("violated");

@@ -1,4 +1,4 @@
-/** What a class keeps where `describe` does not look must not make two states one: that would pass for "exhausted". */
+/** State that `describe` cannot read must not merge distinct states, which would give a false "exhausted" verdict. */
 import { On, peer, Role, self, type Ref } from "riven";
 import { modelCheck, type ModelCheckResult } from "../../../../tools/simulator/index.ts";
 import { instances, system, type Invariant } from "../../../../runtime/system/system.ts";
@@ -18,7 +18,7 @@ class Server {
   }
 }
 
-/** Says with each operation what it has heard first. */
+/** Includes the first word that it received in each request. */
 abstract class Listener extends Client {
   private readonly self = self();
   private readonly server = peer(() => Server);
@@ -75,14 +75,17 @@ function checkWith(driver: Driver, invariants: readonly Invariant[] = []): Model
   return modelCheck(listening, { clients: 1, operations: 2, invariants });
 }
 
-test.each(["left", "right"])("what clients keep in the open is explored: they hear %s first", (word) => {
-  const never: Invariant = {
-    name: "never reports the word",
-    holds: (history) => history.every(({ payload }) => (payload as { readonly first?: string }).first !== word),
-  };
-  expect(checkWith(Open, [never]).verdict).toBe("violated");
-});
+test.each(["left", "right"])(
+  "tracks a client's ordinary fields, and finds the run in which %s arrives first",
+  (word) => {
+    const never: Invariant = {
+      name: "never reports the word",
+      holds: (history) => history.every(({ payload }) => (payload as { readonly first?: string }).first !== word),
+    };
+    expect(checkWith(Open, [never]).verdict).toBe("violated");
+  },
+);
 
-test.each([WithPrivateField, WithClosure])("%p is refused, for its states cannot be told apart", (driver) => {
+test.each([WithPrivateField, WithClosure])("rejects %p, whose states cannot be distinguished", (driver) => {
   expect(() => checkWith(driver)).toThrow("Client/client-1#main.0 is not in the same state after the same inputs.");
 });

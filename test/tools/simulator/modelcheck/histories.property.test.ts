@@ -1,4 +1,4 @@
-/** Whatever external nodes see in a simulated run, they can see in the system that is explored. */
+/** Every history of a simulated run must be a path in the model checker's state space. */
 import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
 import {
   createStateSpace,
@@ -29,7 +29,7 @@ interface Case {
   readonly seeds?: number;
 }
 
-/** As often as timers fire in a simulated run, at most. */
+/** These limits cover the simulator's largest window and number of firings. */
 const OPTIONS: StateSpaceOptions = { window: 2, firings: 7 };
 const CASES: readonly (readonly [string, Case])[] = [
   ["voting", { system: voting, rewritten: rewrittenVoting }],
@@ -47,7 +47,7 @@ describe.each(CASES)("%s", (_, { system, rewritten, operations = 1, clients = 2,
   it.each([
     ["original", deploy(system, { clients })],
     ["rewritten", deploy(system, { rewritten, clients })],
-  ])("is explored with all that is simulated, %s", (_variant, deployment) => {
+  ])("contains every simulated history of the %s system", (_variant, deployment) => {
     const space = createStateSpace(deployment, { ...OPTIONS, operations });
     for (let seed = 1; seed <= seeds; seed++) expectInStateSpace(space, deployment, operations, seed);
   });
@@ -63,10 +63,10 @@ function expectInStateSpace(space: StateSpace, deployment: Deployment, operation
     );
 }
 
-/** In one transition a client may see and do several things, but no more than so many. */
+/** The maximum number of external events in one transition. */
 const AT_ONCE = 4;
 
-/** How many of the events can follow each other. */
+/** Returns the length of the longest prefix of `events` that is a path in the state space. */
 function follow(space: StateSpace, events: readonly string[]): number {
   const reached = events.map(() => new Set<StateNumber>());
   reached[0]?.add(space.initial);

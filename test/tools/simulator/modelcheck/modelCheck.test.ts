@@ -89,7 +89,7 @@ class Appending extends Counting {
   }
 }
 
-/** Says what nobody listens to. */
+/** Also sends a message that has no effect. */
 class SendingNoOps extends Counting {
   private readonly listener = peer(() => Counter);
 
@@ -103,7 +103,7 @@ const sendingNoOps = system({ name: "muttering", roles: [instances(Counter, 1)],
 const counting = system({ name: "counting", roles: [instances(Counter, 1)], clients: { driver: Counting } });
 const appending = system({ name: "talking", roles: [instances(Counter, 1)], clients: { driver: Appending } });
 
-/** Counts never repeat. A history that is not finished satisfies that as well. */
+/** Counts never repeat. This also holds for incomplete histories. */
 const countsOnce: Invariant = {
   name: "no count is given twice",
   holds: (history) => {
@@ -116,8 +116,8 @@ const countsOnce: Invariant = {
 
 const FEW: ModelCheckOptions = { clients: 2, operations: 1, firings: 0 };
 
-describe("exploring", () => {
-  it("ends when every state was visited, as written and rewritten", () => {
+describe("modelCheck", () => {
+  it("exhausts the states of the original and the rewritten system", () => {
     for (const rewritten of [undefined, rewrittenVoting]) {
       const result = modelCheck(voting, { clients: 1, operations: 2, rewritten });
       expect(result).toMatchObject({ verdict: "exhausted", violation: undefined, bound: undefined });
@@ -126,26 +126,26 @@ describe("exploring", () => {
     }
   });
 
-  it("tells how it goes", () => {
+  it("reports progress", () => {
     const received: Progress[] = [];
     const { distinct } = modelCheck(counting, { ...FEW, onProgress: (progress) => received.push(progress) });
     expect(received.at(-1)).toMatchObject({ distinct, queue: 0 });
   });
 
-  it("shows operations that are never complete, with a shortest way there", () => {
+  it("reports deadlocks, with a shortest trace", () => {
     const { verdict, deadlocks } = modelCheck(voting, { clients: 1, rewritten: votingWithForgetfulBroadcaster });
     expect(verdict).toBe("exhausted");
     expect(deadlocks.count).toBeGreaterThan(0);
     expect(deadlocks.trace?.at(-1)?.description).toMatch(/^Leader\/leader#collector\.\d handles voted/);
   });
 
-  it("counts a delivery that has no effect as a transition, unless it is told otherwise", () => {
+  it("counts a delivery without effect as a transition by default", () => {
     const options: ModelCheckOptions = { clients: 1, issue: "eager", firings: 0 };
     const [all, effective] = [
       modelCheck(counting, options),
       modelCheck(counting, { ...options, deliveries: "effective" }),
     ];
-    // The operation, and its answer; at the end the client takes that, and is another.
+    // The three states are: request in flight, reply in flight, and operation complete.
     expect([all.distinct, all.generated]).toEqual([3, 3]);
     expect([effective.distinct, effective.generated]).toEqual([3, 3]);
     const idle: ModelCheckOptions = { ...options, clients: 2, operations: 1 };
@@ -156,7 +156,7 @@ describe("exploring", () => {
 });
 
 describe("bounds", () => {
-  it("end it, and say so", () => {
+  it("stop the search, and appear in the result", () => {
     expect(modelCheck(counting, { ...FEW, bound: { states: 5 } })).toMatchObject({
       verdict: "bound reached",
       bound: "states",
@@ -169,14 +169,11 @@ describe("bounds", () => {
     });
   });
 
-  it.each([{ operations: -1 }, { operations: 1.5 }, { window: 0 }])(
-    "are no bounds when nothing could happen within them: %j",
-    (limits) => {
-      expect(() => modelCheck(voting, limits)).toThrow("must be an integer");
-    },
-  );
+  it.each([{ operations: -1 }, { operations: 1.5 }, { window: 0 }])("reject the invalid limit %j", (limits) => {
+    expect(() => modelCheck(voting, limits)).toThrow("must be an integer");
+  });
 
-  it("are no bounds for what is smaller", () => {
+  it("have no effect on a smaller state space", () => {
     const { distinct, depth } = modelCheck(counting, FEW);
     expect(modelCheck(counting, { ...FEW, bound: { states: distinct, depth: depth + 1 } })).toMatchObject({
       verdict: "exhausted",
@@ -186,7 +183,7 @@ describe("bounds", () => {
 });
 
 describe("invariants", () => {
-  it("hold, or come with a shortest way to where they do not", () => {
+  it("hold, or are reported with a shortest trace", () => {
     expect(modelCheck(counting, { ...FEW, invariants: [countsOnce, Counter.losesNothing] }).verdict).toBe("exhausted");
     const { violation } = modelCheck(counting, { ...FEW, firings: 1, invariants: [Counter.losesNothing] });
     expect(violation?.invariant).toBe("nothing volatile is lost");
@@ -199,12 +196,12 @@ describe("invariants", () => {
     expect(violation?.trace[1]?.events).toMatchObject([{ kind: "sent", message: "increment" }]);
   });
 
-  it("do not hold when they throw, and see the history", () => {
+  it("can read the history, and are violated if they throw", () => {
     const { violation } = modelCheck(counting, { ...FEW, invariants: [Counter.alwaysThrows] });
     expect(violation?.invariant).toBe("always throws: Error: 1 counters, 0 events");
   });
 
-  it("are refused where they cannot be asked", () => {
+  it("are rejected if they are not applicable", () => {
     expect(() => modelCheck(voting, { rewritten: rewrittenVoting, invariants: [Counter.losesNothing] })).toThrow(
       "nothing volatile is lost reads node state, so it cannot be checked on a rewritten system.",
     );
@@ -227,7 +224,7 @@ describe("handlers that throw", () => {
     expect(violation?.trace.at(-1)?.description).toMatch(/handles proposeVote/);
   });
 
-  it("are tolerated on demand, and do nothing", () => {
+  it("have no effect if failures are tolerated", () => {
     const { verdict, deadlocks } = modelCheck(voting, { ...options, failures: "tolerated" });
     expect(verdict).toBe("exhausted");
     expect(deadlocks.count).toBeGreaterThan(0);
@@ -235,14 +232,14 @@ describe("handlers that throw", () => {
 });
 
 describe("the network", () => {
-  it("keeps the order that handlers rely on, and no other", () => {
+  it("orders only the FIFO messages of one sender", () => {
     const ordered = modelCheck(appending, { clients: 1, firings: 0, invariants: [Counter.receivesInOrder] });
     expect(ordered.verdict).toBe("exhausted");
     const mixed = modelCheck(appending, { clients: 2, firings: 0, invariants: [Counter.receivesInOrder] });
     expect(mixed.violation?.invariant).toBe("words come in order");
   });
 
-  it("keeps it between instances, so two proxies have no order", () => {
+  it("orders messages per pair of instances, so two proxies can reorder them", () => {
     const inOrder: Invariant = {
       name: "the log has no gaps",
       holds: (history) =>
@@ -258,7 +255,7 @@ describe("the network", () => {
     );
   });
 
-  it("may bring forwards on channels twice, and nobody notices", () => {
+  it("duplicates forwards without changing the set of histories", () => {
     const options: ModelCheckOptions = { ...FEW, rewritten: relayed };
     const once = modelCheck(bank, options);
     const twice = modelCheck(bank, { ...options, faults: { duplicates: 1 } });
@@ -267,7 +264,7 @@ describe("the network", () => {
     expect(twice.tableSizes.histories).toBe(once.tableSizes.histories);
   });
 
-  it("loses as many messages as it may", () => {
+  it("loses messages within the budget", () => {
     expect(modelCheck(counting, { ...FEW, faults: { losses: 1 } }).deadlocks.count).toBeGreaterThan(0);
     expect(() => modelCheck(counting, { ...FEW, faults: { losses: -1 } })).toThrow(
       "The number of losses must be from 0 to 1023, not -1.",
@@ -276,7 +273,7 @@ describe("the network", () => {
 });
 
 describe("crashes", () => {
-  it("lose what is volatile, and not what is durable", () => {
+  it("lose volatile state and preserve durable state", () => {
     const options: ModelCheckOptions = { ...FEW, faults: { crashes: 1 } };
     expect(modelCheck(counting, { ...options, invariants: [Counter.losesNothing] }).violation?.invariant).toBe(
       "nothing volatile is lost",
@@ -284,7 +281,7 @@ describe("crashes", () => {
     expect(modelCheck(counting, { ...options, invariants: [countsOnce] }).verdict).toBe("exhausted");
   });
 
-  it("may lose what no sync has covered, so messages wait for that", () => {
+  it("may lose unsynced records, so replies wait for a sync", () => {
     const { verdict, violation } = modelCheck(counting, {
       ...FEW,
       clients: 1,
@@ -340,22 +337,22 @@ function systemWith(role: typeof Leaking | typeof ClockReader): SystemDefinition
   return system({ name: "with", roles: [instances(role, 1)], clients: { driver: Driver } });
 }
 
-describe("classes that are no functions of their inputs", () => {
-  it("are found out when they keep something elsewhere", () => {
+describe("nondeterministic classes", () => {
+  it("are rejected if they have hidden state", () => {
     expect(() => modelCheck(systemWith(Leaking), { clients: 2, firings: 2 })).toThrow(
       "Leaking/leaking-1#main.0 is not in the same state after the same inputs.",
     );
   });
 
-  it("are found out when they ask the host", () => {
+  it("are rejected if they call the host", () => {
     expect(() => modelCheck(systemWith(ClockReader), { clients: 1 })).toThrow(HostCallError);
   });
 });
 
-describe("an explored system", () => {
+describe("a state space", () => {
   const space = withoutHostCalls(() => createStateSpace(deploy(counting, { clients: 1 }), { firings: 1 }));
 
-  it("gives for a state the same successors whenever it is asked", () => {
+  it("returns the same successors on every call", () => {
     const [first, second] = withoutHostCalls(() => [space.successors(space.initial), space.successors(space.initial)]);
     expect(first.map(({ to, event }) => [to, event])).toEqual(second.map(({ to, event }) => [to, event]));
     expect(first.map(({ event }) => event)).toEqual([
@@ -364,7 +361,7 @@ describe("an explored system", () => {
     ]);
   });
 
-  it("is at rest when nothing but repeated timers is left", () => {
+  it("is quiescent when only repeated timers are enabled", () => {
     withoutHostCalls(() => {
       let state = space.initial;
       const quiescence: boolean[] = [];

@@ -5,11 +5,11 @@ import { modelCheck } from "../../../../tools/simulator/index.ts";
 import { instances, system, type SystemDefinition } from "../../../../runtime/system/system.ts";
 import { checkNaively } from "./naive.ts";
 
-/** What a node does, by what it has seen last: made up. */
+/** A generated reaction, which a node selects by its state and input. */
 interface Rule {
   readonly writes: number;
   readonly remembers: boolean;
-  /** How many others it tells, and whether it answers to the client. */
+  /** The number of other nodes to notify. */
   readonly fanOut: number;
   readonly answers: boolean;
   readonly throws: boolean;
@@ -100,8 +100,8 @@ const rule: fc.Arbitrary<Rule> = fc.record({
   throws: fc.nat({ max: 9 }).map((n) => n === 0),
 });
 
-describe("the explorer", () => {
-  it("finds the states, the transitions and the depth that running everything anew finds", () => {
+describe("modelCheck", () => {
+  it("agrees with a naive model checker on states, transitions and depth", () => {
     const systems = fc.record({
       rules: fc.array(rule, { minLength: 1, maxLength: 3 }),
       starts: fc.boolean(),
@@ -117,7 +117,7 @@ describe("the explorer", () => {
         const options = { clients, ...bounds, failures: "tolerated" } as const;
         const { verdict, distinct, generated, depth } = modelCheck(subject, options);
         expect(verdict).toBe("exhausted");
-        if (distinct > 400) return; // too many to run everything anew
+        if (distinct > 400) return; // Too large for the naive checker.
         expect({ distinct, generated, depth }).toEqual(checkNaively(deploy(subject, { clients }), bounds));
         expect(modelCheck(subject, { ...options, exact: true })).toMatchObject({ distinct, generated, depth });
       }),

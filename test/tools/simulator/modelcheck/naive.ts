@@ -1,6 +1,6 @@
 /**
- * A second explorer, to compare the first with: each state is reached by running all of the system anew, and told apart by
- * what its nodes look like. It knows systems as written, messages, operations and repeated timers, and nothing else.
+ * A reference model checker. It reaches each state by rerunning the whole system, and identifies states by inspecting
+ * the nodes. It supports only original systems with messages, operations and repeated timers.
  */
 import type { Deployment } from "../../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../../runtime/wire/message.ts";
@@ -20,7 +20,7 @@ export interface NaiveCounts {
   readonly depth: number;
 }
 
-/** Chosen among all that could happen next, one after another. */
+/** The index of the alternative taken at each step. */
 type Choices = readonly number[];
 
 export function checkNaively(deployment: Deployment, options: NaiveOptions): NaiveCounts {
@@ -89,7 +89,7 @@ class Run {
     return canonicalText([nodes, clients, [...this.#fired].sort(), this.#history, this.#network.map(print).sort()]);
   }
 
-  /** What can happen next: equal messages are one. */
+  /** The enabled transitions. Equal messages count once. */
   get alternatives(): readonly (() => void)[] {
     const alternatives: (() => void)[] = [];
     const distinct = new Map(this.#network.map((message) => [print(message), message]));

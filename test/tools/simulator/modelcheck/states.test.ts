@@ -4,7 +4,7 @@ import { FingerprintSet, StateStore } from "../../../../tools/simulator/modelche
 
 const state = fc.array(fc.nat({ max: 3 }), { maxLength: 5 });
 
-/** As many states as make every table grow. */
+/** Enough states to resize every table. */
 const MANY = 25_000;
 
 function manyStates(): Uint32Array[] {
@@ -15,13 +15,13 @@ describe.each([
   ["fingerprints", () => new FingerprintSet()],
   ["whole states", () => new StateStore()],
 ])("a set of %s", (_, create) => {
-  it("has what was added, as a Set has it", () => {
+  it("behaves like a Set", () => {
     fc.assert(
       fc.property(fc.array(state, { maxLength: 60 }), (states) => {
         const set = create();
         const expected = new Set<string>();
         for (const words of states) {
-          const scratch = Uint32Array.of(...words, 9, 9, 9); // more than the state
+          const scratch = Uint32Array.of(...words, 9, 9, 9); // The array is longer than the state.
           const isKnown = expected.has(words.join());
           expect(set.has(scratch, words.length)).toBe(isKnown);
           expect(set.add(scratch, words.length)).toBe(!isKnown);
@@ -32,7 +32,7 @@ describe.each([
     );
   });
 
-  it("grows", () => {
+  it("retains its members when it resizes", () => {
     const set = create();
     for (const words of manyStates()) set.add(words, words.length);
     expect(set.size).toBe(MANY);
@@ -42,8 +42,8 @@ describe.each([
   });
 });
 
-describe("a store of states", () => {
-  it("gives each its number, and gives it back", () => {
+describe("StateStore", () => {
+  it("numbers states consecutively and reads them back", () => {
     const store = new StateStore();
     const states = manyStates();
     expect(states.every((words, number) => store.numberOf(words, words.length) === number)).toBe(true);
@@ -53,8 +53,8 @@ describe("a store of states", () => {
   });
 });
 
-describe("a table of pairs", () => {
-  it("knows what a Map knows, however large it gets", () => {
+describe("PairTable", () => {
+  it("retains its entries when it resizes", () => {
     const table = new PairTable();
     for (let i = 0; i < MANY; i++) table.add(i >>> 3, i & 7, i);
     for (let i = 0; i < MANY; i++) if (table.get(i >>> 3, i & 7) !== i) throw new Error(`${String(i)} is gone.`);

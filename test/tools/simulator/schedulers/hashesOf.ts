@@ -1,4 +1,4 @@
-/** What happens in runs of several systems, under every scheduler, as digests. */
+/** Computes the trace hashes of several samples under every scheduler. */
 import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";
@@ -12,7 +12,6 @@ export interface Digest {
   readonly hash: string;
 }
 
-/** In this order, or in the opposite one. */
 export async function hashesOf(order: "forwards" | "backwards"): Promise<readonly Digest[]> {
   const loaded = await Promise.all(SAMPLES.map(async (name) => ({ name, ...(await loadSample(name)) })));
   const runs = loaded.flatMap(({ name, system, rewritten }) =>

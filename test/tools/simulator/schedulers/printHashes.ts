@@ -1,4 +1,4 @@
-/** Prints the digests as another process has them: with other things in memory, and in the opposite order. */
+/** Prints the trace hashes from a separate process, with a different heap and the opposite run order. */
 import { hashesOf } from "./hashesOf.ts";
 
 const ballast = Array.from({ length: 100_000 }, (_, i) => ({ [`key${i % 97}`]: i }));

@@ -1,11 +1,11 @@
 /**
- * The same seed gives the same run: in one process again, and in another one, which has other things in memory and runs
- * the others first. What the runs are is not written down anywhere, for each change of a sample changes it.
+ * A seed must give the same run when it is repeated, and in a process with a different heap and run order. The hashes
+ * are not stored, because every change to a sample changes them.
  */
 import { execFileSync } from "node:child_process";
 import { hashesOf, type Digest } from "./hashesOf.ts";
 
-it("has the same trace hash, under every scheduler, whenever and wherever it runs", async () => {
+it("gives the same trace hash for a seed under every scheduler, in any process and order", async () => {
   const digests = await hashesOf("forwards");
   expect(await hashesOf("forwards")).toEqual(digests);
   const printed = execFileSync(

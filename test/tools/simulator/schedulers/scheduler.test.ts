@@ -1,4 +1,4 @@
-/** What holds of every scheduler, and what each one promises. */
+/** Tests the properties that all schedulers share, and the guarantee of each. */
 import fc from "fast-check";
 import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
 import {
@@ -30,7 +30,7 @@ const EVENTS: fc.Arbitrary<readonly Alternative[]> = fc.uniqueArray(
   { selector: ({ id }) => id, minLength: 1, maxLength: 12 },
 );
 
-/** A question to a scheduler. */
+/** One call of `choose`. */
 type Query = { readonly concern: Concern; readonly n: number } | readonly Alternative[];
 
 const QUERIES: fc.Arbitrary<readonly Query[]> = fc.array(
@@ -49,7 +49,7 @@ function answers(scheduler: Scheduler, queries: readonly Query[]): readonly numb
 describe.each(SCHEDULERS)("%s", (name) => {
   const create = (seed: number): Scheduler => createScheduler(name, seed);
 
-  it("answers in range, and as its seed says", () => {
+  it("chooses in range, and deterministically for a seed", () => {
     fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
         const chosen = answers(create(seed), queries);
@@ -63,10 +63,10 @@ describe.each(SCHEDULERS)("%s", (name) => {
     );
   });
 
-  it("draws for each concern from a stream of its own", () => {
+  it("uses a separate stream for each concern", () => {
     fc.assert(
       fc.property(fc.nat(), QUERIES, fc.constantFrom(...CONCERNS), (seed, queries, concern) => {
-        // Which message of several is slow is drawn from the network's; what happens next is no matter of the others.
+        // Event choices are excluded, because they may draw from the network's stream.
         const isSelected = (query: Query): boolean => !isEvents(query) && query.concern === concern;
         const selected = queries.filter(isSelected);
         const others = queries.filter((query) => isSelected(query) || (!isEvents(query) && query.concern !== concern));
@@ -76,7 +76,7 @@ describe.each(SCHEDULERS)("%s", (name) => {
     );
   });
 
-  it("leaves the workload and the faults as they are, whatever it chooses from", () => {
+  it("makes the same workload and fault choices regardless of the events", () => {
     fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
         for (const concern of ["workload", "faults"] as const) {
@@ -88,7 +88,7 @@ describe.each(SCHEDULERS)("%s", (name) => {
     );
   });
 
-  it("is repeated by a recording", () => {
+  it("can be replayed from a recording", () => {
     const recording = recordChoices(create(5));
     const system = [chain("a", 4), chain("b", 4), chain("c", 4)];
     const played = play(recording.scheduler, system);
@@ -96,7 +96,7 @@ describe.each(SCHEDULERS)("%s", (name) => {
   });
 });
 
-/** How many of so many seeds satisfy what is asked of the order of events. */
+/** Returns the fraction of seeds whose event order satisfies a predicate. */
 function share(
   seeds: number,
   create: (seed: number) => Scheduler,
@@ -116,12 +116,12 @@ describe("PCT", () => {
   const events = chains * length;
 
   it.each<[number, readonly string[]]>([
-    // All of one chain before anything of another.
+    // One chain completes before another begins.
     [1, ["a8", "b1"]],
-    // One chain is interrupted at one moment, and goes on after all of another.
+    // One chain is preempted at a given point, and resumes after another completes.
     [2, ["a3", "b1", "b8", "a4"]],
     [3, ["a3", "b1", "b3", "a4", "a8", "b4"]],
-  ])("finds what takes %s ordered events as often as is guaranteed", (depth, names) => {
+  ])("finds a bug of depth %s with at least the guaranteed probability", (depth, names) => {
     const guaranteed = 1 / (chains * events ** (depth - 1));
     const seeds = Math.min(8_000, Math.ceil(40 / guaranteed));
     const found = share(
@@ -133,7 +133,7 @@ describe("PCT", () => {
     expect(found).toBeGreaterThanOrEqual(guaranteed);
   });
 
-  it("puts what was caused by an event on the chain of that, and goes on by chance when a run is longer than was said", () => {
+  it("chains events to their causes, and becomes uniform when a run exceeds its expected length", () => {
     const forked: ToyEvent = { name: "root", causes: [chain("x", 5), chain("y", 5)] };
     for (let seed = 1; seed <= 50; seed++) {
       const order = play(pctScheduler(seed, { depth: 1, events: 11 }), [forked]).join(" ");
@@ -146,7 +146,7 @@ describe("PCT", () => {
 });
 
 describe("POS", () => {
-  it("shows every order of a few racing events, about equally often, whatever lies beside them", () => {
+  it("samples all orders of racing events about equally, despite independent events", () => {
     const racing = ["p", "q", "r", "s"].map((name) => ({ name, place: 1 }));
     const beside = [chain("x", 20), chain("y", 20)].map((event) => ({ ...event, place: 2 }));
     const counts = new Map<string, number>();
@@ -159,7 +159,7 @@ describe("POS", () => {
     expect(Math.min(...counts.values())).toBeGreaterThan(seeds / 24 / 2);
   });
 
-  it("meets one event late among many racing ones as often as early", () => {
+  it("schedules one of many racing events last with a fair probability", () => {
     const system: readonly ToyEvent[] = [
       { name: "late", place: 1 },
       ...Array.from({ length: 9 }, (_, i) => ({ name: `${i}`, place: 1 })),
@@ -169,14 +169,14 @@ describe("POS", () => {
   });
 });
 
-it("a swarm starves some handlers in some of its runs", () => {
+it("swarm scheduling starves some handlers in some runs", () => {
   const system = [...Array.from({ length: 30 }, (_, i) => ({ name: `many${i}` })), { name: "rare" }];
   const last = share(1000, swarmScheduler, (order) => order.at(-1) === "rare", system);
   expect(last).toBeGreaterThan(2 / system.length);
 });
 
-describe("bytes", () => {
-  it("are a run, whatever they are, and the first alternatives where they have ended", () => {
+describe("bytesScheduler", () => {
+  it("accepts any bytes, and chooses the first alternative after the last one", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         expect(play(bytesScheduler(bytes), [chain("a", 10), chain("b", 10)])).toHaveLength(20);
@@ -185,14 +185,14 @@ describe("bytes", () => {
     expect(play(bytesScheduler(new Uint8Array()), [chain("a", 3), chain("b", 1)])).toEqual(["a1", "b1", "a2", "a3"]);
   });
 
-  it("reach more alternatives than a byte can count", () => {
+  it("chooses among more than 256 alternatives", () => {
     const bytes = Uint8Array.from({ length: 16 }, (_, i) => (i === 0 || i === 2 ? 3 : 0));
     expect(bytesScheduler(bytes).choose(1000, "schedule")).toBe(3 * 256 + 3);
   });
 });
 
 describe("fuzzing", () => {
-  /** Fails when the first eight choices of a schedule count up, which takes chance a million times a million runs. */
+  /** Fails if the first eight schedule choices count up, which a random input does with probability 16^-8. */
   const countUp = (bytes: Uint8Array): { readonly coverage: readonly string[]; readonly isFailure: boolean } => {
     const scheduler = bytesScheduler(bytes);
     let right = 0;
@@ -200,7 +200,7 @@ describe("fuzzing", () => {
     return { coverage: [`${right}`], isFailure: right === 8 };
   };
 
-  it("goes by what is new, and is a function of its seed", () => {
+  it("follows new coverage, and is deterministic for a seed", () => {
     const options = { seed: 1, runs: 100_000, length: 32, run: countUp };
     const { failing, runs, corpus } = fuzz(options);
     if (failing === undefined) throw new Error("Nothing was found.");
@@ -211,10 +211,10 @@ describe("fuzzing", () => {
   });
 });
 
-describe("exhaustion", () => {
+describe("exhaust", () => {
   const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
 
-  it.each([1, 2, 3, 4, 5, 6])("shows each order of %s events once", (n) => {
+  it.each([1, 2, 3, 4, 5, 6])("enumerates each order of %s events once", (n) => {
     const orders = new Set<string>();
     const names = Array.from({ length: n }, (_, i) => ({ name: `${i}` }));
     const seen = exhaust((scheduler) => orders.add(play(scheduler, names).join(" ")));
@@ -227,7 +227,7 @@ describe("exhaustion", () => {
     expect(runs).toBe(70);
   });
 
-  it("ends runs in states that have been met, and meets all the same", () => {
+  it("prunes revisited states and still reaches every state", () => {
     const states = new Set<string>();
     const met = new Set<string>();
     let state: string[] = [];
@@ -256,14 +256,14 @@ describe("exhaustion", () => {
         },
       },
     );
-    // A state is how far each chain has come; the first one, of which both are at the beginning, is not entered by a choice.
+    // A state is the progress of each chain. No choice leads to the initial state, so it is not counted.
     expect(states.size).toBe(24);
     expect(isComplete).toBe(true);
     expect(pruned).toBeGreaterThan(0);
     expect(runs).toBeLessThan(70);
   });
 
-  it("keeps to its bounds, and tries what it was told to", () => {
+  it("respects its bounds, and enumerates only the requested concerns", () => {
     const query = (concern: Concern) => (scheduler: Scheduler) => void scheduler.choose(3, concern);
     expect(exhaust(query("faults"))).toEqual({ runs: 1, pruned: 0, isComplete: true });
     expect(exhaust(query("faults"), { concerns: ["faults"] }).runs).toBe(3);
@@ -276,7 +276,7 @@ describe("exhaustion", () => {
     expect(exhaust((scheduler) => play(scheduler, many), { choices: 2 }).runs).toBe(56);
   });
 
-  it("does not claim to have tried everything when it met states where few choices were left", () => {
+  it("reports an incomplete search if it pruned under a bound on choices", () => {
     const met = new Set<string>();
     const outcomes = new Set<number>();
     let state = "";
@@ -286,7 +286,7 @@ describe("exhaustion", () => {
         const isShort = scheduler.choose(2, "schedule") === 1;
         state = "detour";
         if (!isShort) scheduler.choose(2, "schedule");
-        state = "end"; // with one choice left, or none
+        state = "end"; // One choice remains, or none.
         outcomes.add(scheduler.choose(2, "schedule"));
       },
       { choices: 2, wasSeen: () => met.size === met.add(state).size },
@@ -295,7 +295,7 @@ describe("exhaustion", () => {
     expect([...outcomes, isComplete]).toEqual([0, false]);
   });
 
-  it("notices a run that is no function of its choices", () => {
+  it("rejects a nondeterministic run", () => {
     let n = 3;
     expect(() => exhaust((scheduler) => [scheduler.choose(2, "schedule"), scheduler.choose(n++, "schedule")])).toThrow(
       "The run is not deterministic",

@@ -1,15 +1,15 @@
-/** A system that is nothing but events, for schedulers to choose from. */
+/** A minimal system of events, for testing schedulers. */
 import type { Alternative, Scheduler } from "../../../../tools/simulator/index.ts";
 
 export interface ToyEvent {
   readonly name: string;
-  /** Where it happens; nowhere in particular unless said. */
+  /** The instance at which the event occurs, if any. */
   readonly place?: number;
-  /** What can happen once it has. */
+  /** The events that this one enables. */
   readonly causes?: readonly ToyEvent[];
 }
 
-/** The names of the events in the order that the scheduler chooses, until nothing is left to happen. */
+/** Runs all events, and returns their names in the order that the scheduler chose. */
 export function play(scheduler: Scheduler, initial: readonly ToyEvent[], onStep?: () => void): readonly string[] {
   const happened: string[] = [];
   let ids = 0;
@@ -30,7 +30,7 @@ export function play(scheduler: Scheduler, initial: readonly ToyEvent[], onStep?
   return happened;
 }
 
-/** Events that cause one another, one after the other. */
+/** Creates a sequence of events in which each enables the next. */
 export function chain(name: string, length: number): ToyEvent {
   let event: ToyEvent = { name: `${name}${length}` };
   for (let i = length - 1; i >= 1; i--) event = { name: `${name}${i}`, causes: [event] };

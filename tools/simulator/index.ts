@@ -8,7 +8,6 @@ export type {
   InterceptorFactory,
   SimulatedProcess,
 } from "./interceptor.ts";
-export { PASS_THROUGH } from "./interceptor.ts";
 export type { Alternative, Scheduler, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
 export { bytesScheduler, drawBytes } from "./schedulers/bytesScheduler.ts";
 export { exhaust, type ExhaustResult, type ExhaustOptions } from "./schedulers/exhaust.ts";

@@ -47,8 +47,6 @@ import {
   type LogicalAddress,
 } from "../../../runtime/index.ts";
 import {
-  PASS_THROUGH,
-  type Interceptor,
   changesOf,
   SimulatedCluster,
   withoutHostCalls,
@@ -108,21 +106,11 @@ export interface QuiescentOriginal {
   readonly starts: StartHandlers;
 }
 
-/** Releases outputs without waiting for the log, so that each step can be compared. `DurableHistory` checks the waiting. */
-const RELEASE_AT_ONCE: Interceptor = {
-  ...PASS_THROUGH,
-  execute({ storage }, next) {
-    const result = next();
-    storage.notifyWaiters(storage.length);
-    return result;
-  },
-};
-
 /** Performs the actions in order on fresh nodes of the original, until the observer stops the replay. */
 export function replayOriginal(original: Deployment, actions: readonly ReplayAction[], observer: ReplayObserver): void {
   withoutHostCalls(() => {
     const internal = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
-    const cluster = new SimulatedCluster<Activation>(original, internal, RELEASE_AT_ONCE);
+    const cluster = new SimulatedCluster<Activation>(original, internal, { waitsForSync: false });
     const initially = new Map(internal.map((instance) => [instance, cluster.durableFields(instance)]));
     const starts = new StartHandlers();
     for (const instance of internal) starts.begin(instance, cluster.startHandlers(instance));

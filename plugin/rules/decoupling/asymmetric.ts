@@ -44,7 +44,7 @@ import { verdict, type DecouplingStep, type DecouplingRule, type HandlerSlice, t
 import type { Split } from "../split.ts";
 import { prepareReturns } from "./splitCode.ts";
 import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
-import { askedFor, cannotMove, describeSplit } from "../wording.ts";
+import { requestedAt, cannotMove, describeSplit } from "../wording.ts";
 
 export const asymmetric: DecouplingRule = {
   name: "asymmetric decoupling",
@@ -81,8 +81,8 @@ function findOwner({ role, others, returned }: DecouplingStep): OtherComponent |
   );
   const uses = ({ handlers }: OtherComponent): boolean =>
     handlers.some((name) => findHandler(role, name)?.body?.members.some((member) => fields.has(member)) === true);
-  const [fragment, second] = others.length === 1 ? others : others.filter(uses);
-  return second === undefined ? fragment : undefined;
+  const [owner, second] = others.length === 1 ? others : others.filter(uses);
+  return second === undefined ? owner : undefined;
 }
 
 function refuseSeveralOwners(step: DecouplingStep): Diagnostic {
@@ -94,7 +94,7 @@ function refuseSeveralOwners(step: DecouplingStep): Diagnostic {
     findHandler(step.role, name)?.nameSpan ?? step.role.nameSpan,
     {
       label: "this handler would not take effect atomically",
-      related: askedFor(fragment?.request, `\`${step.component}\``),
+      related: requestedAt(fragment?.request, `\`${step.component}\``),
       scenario: [
         `a client that queries ${names(step.others.map((other) => other.name))} could find \`${name}\` applied in one and not yet in another.`,
       ],

@@ -40,7 +40,7 @@ import { findHandler, type Handler } from "../../model/protocol.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
 import { statelessFragments, type DecouplingStep, type DecouplingRule, type HandlerSlice, type MovedFragment } from "../rule.ts";
-import { askedFor, cannotSlice, forwardedValues } from "../wording.ts";
+import { requestedAt, cannotSlice, forwardedValues } from "../wording.ts";
 
 export const functional: DecouplingRule = {
   name: "functional decoupling",
@@ -89,7 +89,7 @@ function refuseOpaqueEffect(step: DecouplingStep, fragment: MovedFragment, handl
       label: "this code may access any field",
       related: [
         ...(isOwn ? [] : [{ message: `the send is in \`${handler.name}\``, span: handler.nameSpan }]),
-        ...askedFor(fragment.request, "the move"),
+        ...requestedAt(fragment.request, "the move"),
       ],
       scenario: [
         `the compiler cannot analyse ${why.why}.`,

@@ -1,10 +1,10 @@
-/** Steps that ask for nothing, for tests of what is said about them. */
+/** Minimal steps, for tests that call a refusal directly. */
 import type { Role } from "../../../plugin/model/protocol.ts";
 import type { DecouplingStep, PartitioningStep } from "../../../plugin/rules/rule.ts";
 import { protocolOf } from "../../support/model.ts";
 
-/** Code of a role goes to `office`. */
-export function decoupling(role: Role): DecouplingStep {
+/** Creates a step that moves nothing to a component named `office`. */
+export function decouplingStep(role: Role): DecouplingStep {
   return {
     protocol: protocolOf(role),
     role,
@@ -19,8 +19,8 @@ export function decoupling(role: Role): DecouplingStep {
   };
 }
 
-/** All of a role is spread over two instances. */
-export function spreading(role: Role): PartitioningStep {
+/** Creates a step that partitions a whole role into two instances. */
+export function partitioningStep(role: Role): PartitioningStep {
   return {
     protocol: protocolOf(role),
     role,

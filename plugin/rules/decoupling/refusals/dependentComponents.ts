@@ -11,7 +11,7 @@ import { findHandler, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { SplitComponent, Split } from "../../split.ts";
-import { askedFor, headline, verbOf } from "../../wording.ts";
+import { requestedAt, headline, verbOf } from "../../wording.ts";
 
 /** Refuses code that stays behind and accesses moved state. This runs before slicing, whose refusals would be less clear. */
 export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[] {
@@ -98,7 +98,7 @@ function refuse({ component }: DecouplingStep, { offending, here, other, there, 
       label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,
       related: [
         { message: `\`${other.handler}\` ${verbOf(other)} \`${field}\` in \`${there}\``, span: other.span },
-        ...askedFor(request, `\`${component}\``),
+        ...requestedAt(request, `\`${component}\``),
       ],
       scenario: [
         `a forward is one-way, so neither component can query the other. Each would have its own \`${field}\` and miss the other's updates.`,

@@ -7,7 +7,7 @@ import { contains } from "../../../model/span.ts";
 import type { DecouplingStep } from "../../rule.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { SplitComponent, Split } from "../../split.ts";
-import { askedFor, headline } from "../../wording.ts";
+import { requestedAt, headline } from "../../wording.ts";
 
 /** Refuses to separate an opaque handler from a handler that uses any field of the class. */
 export function refuseOpaque(
@@ -41,7 +41,7 @@ export function refuseOpaque(
         label: "this code may access any field",
         related: [
           ...(declaration === undefined ? [] : [{ message: use, span: declaration.nameSpan }]),
-          ...askedFor(step.handlers[0]?.request, `\`${step.component}\``),
+          ...requestedAt(step.handlers[0]?.request, `\`${step.component}\``),
         ],
         scenario: [
           `the compiler cannot analyse ${why.why}.`,

@@ -10,7 +10,7 @@ import type { Term } from "../../../model/term.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { DecouplingStep, Verdict } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { addHold, askedFor, cannotMove, columnsBehind, printIn } from "../../wording.ts";
+import { addHold, requestedAt, cannotMove, columnsBehind, printColumn } from "../../wording.ts";
 
 interface Reason {
   readonly code: Code;
@@ -90,7 +90,7 @@ function refuse(step: DecouplingStep, split: Split, blocker: OrderBlocker): Diag
     label,
     related: [
       ...(blocker.other === undefined ? [] : [{ message: otherLabel ?? "", span: blocker.other }]),
-      ...askedFor(moved?.request, `\`${component}\``),
+      ...requestedAt(moved?.request, `\`${component}\``),
     ],
     scenario: [note],
     help: `${help}${alternative}.`,
@@ -150,7 +150,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       };
     case "not-of-key": {
       const handler = findHandler(split.receiver.role, blocker.handler);
-      const value = describeValue(handler, [blocker.term]) ?? "a value outside the key";
+      const value = describeValue(handler, [blocker.term]) ?? "a computed value";
       const key = describeValue(handler, blocker.key);
       return {
         code: "RVN224",
@@ -158,7 +158,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         label: `this ${blocker.in} depends on ${value}`,
         otherLabel: key === undefined ? "the effect runs only once" : `the effect runs once per ${key}`,
         note: `two messages for the same entry can differ in ${value}. The order in which they reach \`${component}\` would decide which one is used.`,
-        help: `add ${value} to the key, or declare with \`@Determines\` that the key determines it`,
+        help: `add that value to the key, or declare with \`@Determines\` that the key determines it`,
       };
     }
     case "edge-triggered": {
@@ -240,6 +240,6 @@ function describeWrite(
 
 /** Names the message columns that the terms are computed from, or returns undefined if there are none. */
 function describeValue(handler: Handler | undefined, terms: readonly Term[]): string | undefined {
-  const columns = new Set(terms.flatMap(columnsBehind).map((column) => printIn(handler, column)));
+  const columns = new Set(terms.flatMap(columnsBehind).map((column) => printColumn(handler, column)));
   return columns.size === 0 ? undefined : names([...columns]);
 }

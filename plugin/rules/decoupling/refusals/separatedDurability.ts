@@ -7,7 +7,7 @@ import { findHandler, findStateField, type Handler, type Role } from "../../../m
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
-import { addHold, askedFor, cannotMove, verbOf } from "../../wording.ts";
+import { addHold, requestedAt, cannotMove, verbOf } from "../../wording.ts";
 
 /**
  * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream component
@@ -110,7 +110,7 @@ function refuse({ receiver }: Split, slice: SplitSlice, write: Effect, reason: R
   const subject = storeOf(write) ?? slice.handler;
   return createDiagnostic("RVN213", cannotMove(subject, receiver.component, reason.summary), write.span, {
     label: `this durable write would run in \`${receiver.component}\``,
-    related: [...reason.related, ...askedFor(slice.fragment.request, "the move")],
+    related: [...reason.related, ...requestedAt(slice.fragment.request, "the move")],
     scenario: [reason.note],
     help: reason.help,
   });

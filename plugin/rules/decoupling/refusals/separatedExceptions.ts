@@ -2,7 +2,7 @@ import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Split } from "../../split.ts";
-import { askedFor, cannotSlice } from "../../wording.ts";
+import { requestedAt, cannotSlice } from "../../wording.ts";
 
 /** Refuses a slice that may throw, unless it is its whole handler. An exception must roll back the entire activation. */
 export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[] {
@@ -11,9 +11,9 @@ export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[]
     .flatMap(({ name, handler, fragment }) =>
       (findHandler(receiver.role, name)?.body?.throws ?? []).map(({ why, span }) =>
         createDiagnostic("RVN206", cannotSlice(handler, receiver.component, "it may throw"), span, {
-          label: why,
-          related: askedFor(fragment.request, "the move"),
-          scenario: [describeLateThrow(handler, receiver.component)],
+          label: "this may throw",
+          related: requestedAt(fragment.request, "the move"),
+          scenario: [`${why}.`, describeLateThrow(handler, receiver.component)],
           help: `compute the value in a local before the moved statement, or add \`${handler}\` to \`moves\`.`,
         }),
       ),

@@ -8,7 +8,7 @@ import type { SendEffect } from "../../../model/effect.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment, OtherComponent } from "../../rule.ts";
-import { addHold, askedFor, cannotMove, cannotSlice } from "../../wording.ts";
+import { addHold, requestedAt, cannotMove, cannotSlice } from "../../wording.ts";
 
 /** A send that reaches, or may reach, a `@Fifo` handler. */
 export interface OrderedSend {
@@ -43,7 +43,7 @@ function refuseSeparatedReceivers(step: DecouplingStep, other: OtherComponent): 
         label: `this \`@Fifo\` handler would run in \`${step.component}\``,
         related: [
           { message: `this \`@Fifo\` handler runs in \`${other.name}\``, span: stayingHandler.nameSpan },
-          ...askedFor(moved.request, "the move"),
+          ...requestedAt(moved.request, "the move"),
         ],
         scenario: [
           `if a node sends \`${a}\` and then \`${b}\`, the messages go to different processes, and \`${b}\` could be handled first.`,
@@ -69,7 +69,7 @@ export function refuseParkedFifo(
       handler.nameSpan,
       {
         label: `messages to this handler would wait for an entry in \`${field}\``,
-        related: askedFor(request, "the move"),
+        related: requestedAt(request, "the move"),
         scenario: [
           `while a \`${name}\` message waits for its entry, a later ordered message from the same sender could overtake it.`,
         ],
@@ -97,10 +97,10 @@ function refuseSeparatedSenders(step: DecouplingStep, other: OtherComponent): re
         related: [
           { message: `\`${otherSend.handler}\` sends to it from \`${other.name}\``, span: otherSend.span },
           { message: "this `@Fifo` handler relies on per-sender order", span: movedSend.target.nameSpan },
-          ...askedFor(step.handlers.find(({ handler }) => handler === movedSend.handler)?.request, "the move"),
+          ...requestedAt(step.handlers.find(({ handler }) => handler === movedSend.handler)?.request, "the move"),
         ],
         scenario: [
-          `the messages would leave two processes, so \`${movedSend.message}\` from \`${movedSend.handler}\` could overtake an earlier \`${otherSend.message}\` from \`${otherSend.handler}\`.`,
+          `the messages would leave two processes, so this \`${movedSend.message}\` message could overtake an earlier \`${otherSend.message}\` message.`,
         ],
         help: `add \`${otherSend.handler}\` to \`moves\`, or make \`${movedSend.target.name}\` independent of order and remove its \`@Fifo\`.`,
       },
@@ -133,7 +133,7 @@ export function refuseOrderedFragment(step: DecouplingStep, fragment: MovedFragm
       label: `this send to \`${target.role}\` must stay in order`,
       related: [
         { message: "this `@Fifo` handler relies on per-sender order", span: target.nameSpan },
-        ...askedFor(fragment.request, "the move"),
+        ...requestedAt(fragment.request, "the move"),
       ],
       scenario: [
         `two forwards from \`${handler.name}\` could overtake each other, and \`${target.role}\` would receive the \`${message}\` messages in reverse order.`,

@@ -3,7 +3,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { askedFor, headline } from "../../wording.ts";
+import { requestedAt, headline } from "../../wording.ts";
 
 /** Refuses ordered forwards that do not all come from one component, because only a single sender defines an order. */
 export function refuseTwoSequences(step: DecouplingStep, split: Split, from: readonly OtherComponent[]): readonly Diagnostic[] {
@@ -20,7 +20,7 @@ export function refuseTwoSequences(step: DecouplingStep, split: Split, from: rea
       slice?.slice.region.span ?? step.role.nameSpan,
       {
         label: `this is forwarded to \`${step.component}\``,
-        related: askedFor(slice?.fragment.request, `\`${step.component}\``),
+        related: requestedAt(slice?.fragment.request, `\`${step.component}\``),
         scenario: [
           `forwards from different components can overtake each other, so \`${step.component}\` could apply ${handlers} in the wrong order.`,
         ],

@@ -6,7 +6,7 @@ import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, findTimer, type Role } from "../../../model/protocol.ts";
 import type { DecouplingStep } from "../../rule.ts";
-import { askedFor, cannotMove, verbOf } from "../../wording.ts";
+import { requestedAt, cannotMove, verbOf } from "../../wording.ts";
 
 /** Two accesses to one field from two components, at least one of them a write. */
 interface Conflict {
@@ -60,7 +60,7 @@ function refuse(step: DecouplingStep, conflict: Conflict, other: string): Diagno
       label: `${describe(moved)} in \`${component}\``,
       related: [
         { message: `${describe(staying)} in \`${other}\``, span: staying.span },
-        ...askedFor(step.handlers.find(({ handler }) => handler === moved.handler)?.request, "the move"),
+        ...requestedAt(step.handlers.find(({ handler }) => handler === moved.handler)?.request, "the move"),
       ],
       scenario: [
         timer === undefined

@@ -6,7 +6,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { LocalUse, Operand } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
-import { askedFor, cannotSlice } from "../../wording.ts";
+import { requestedAt, cannotSlice } from "../../wording.ts";
 import { describeLateThrow } from "./separatedExceptions.ts";
 
 interface Reason {
@@ -31,7 +31,7 @@ export function refuseSlice({ component }: DecouplingStep, fragment: MovedFragme
   const moved = `this ${effect.kind} would move to \`${component}\``;
   return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
     label,
-    related: [...(span === effect.span ? [] : [{ message: moved, span: effect.span }]), ...askedFor(request, "the move")],
+    related: [...(span === effect.span ? [] : [{ message: moved, span: effect.span }]), ...requestedAt(request, "the move")],
     scenario: notes,
     help,
   });
@@ -156,8 +156,8 @@ function mayThrow({ handler, component }: Move, span: Span, why: string): Reason
     code: "RVN206",
     summary: "it may throw",
     span,
-    label: why,
-    notes: [describeLateThrow(handler, component)],
+    label: "this may throw",
+    notes: [`${why}.`, describeLateThrow(handler, component)],
     help: `compute the value in a local before the moved statement, so that \`${handler}\` fails as a whole.`,
   };
 }

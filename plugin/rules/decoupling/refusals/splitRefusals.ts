@@ -8,7 +8,7 @@ import type { Condition, HandlerBody, Region } from "../../../model/effect.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { Split, SplitSlice } from "../../split.ts";
-import { askedFor, cannotSlice } from "../../wording.ts";
+import { requestedAt, cannotSlice } from "../../wording.ts";
 
 /** Asserts that stateful forwards flow in one direction, because a cycle would wait for itself. The planner never creates one. */
 export function assertOneDirection(step: DecouplingStep): void {
@@ -42,7 +42,7 @@ export function refuseTriggers(step: DecouplingStep, split: Split): readonly Dia
     const message = cannotSlice(handler.name, component, `it must run first when the node ${event}`);
     return createDiagnostic("RVN228", message, handler.nameSpan, {
       label: "this handler precedes every message and timer",
-      related: askedFor(fragment.request, "the move"),
+      related: requestedAt(fragment.request, "the move"),
       scenario: [`\`${component}\` could handle ${rival} before the forward arrives, as if \`${handler.name}\` had not run.`],
       help: `add \`${handler.name}\` to \`moves\`, or write one such handler for each component.`,
     });
@@ -101,7 +101,7 @@ function refuseForgotten({ receiver }: Split, slice: SplitSlice, use: StateAcces
     label: `this fragment completes an entry of \`${field}\``,
     related: [
       { message: `another fragment or iteration uses \`${field}\``, span: use.span },
-      ...askedFor(slice.fragment.request, "the move"),
+      ...requestedAt(slice.fragment.request, "the move"),
     ],
     scenario: [
       `\`${receiver.component}\` would forget the entry after this fragment, and the next fragment would not find it. The original node keeps it until \`${slice.handler}\` returns.`,
@@ -116,7 +116,7 @@ function refuseInterleaving({ receiver }: Split, slice: SplitSlice, other: Split
     label: other === undefined ? "this is forwarded once per loop iteration" : "this is one forward",
     related: [
       ...(other === undefined ? [] : [{ message: "this is a separate forward", span: other.slice.region.span }]),
-      ...askedFor(slice.fragment.request, "the move"),
+      ...requestedAt(slice.fragment.request, "the move"),
     ],
     scenario: [
       `\`${receiver.component}\` could handle another message between two forwards of one activation, and see \`${slice.handler}\` partly applied.`,

@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { addHold, askedFor, headline } from "../../wording.ts";
+import { addHold, requestedAt, headline } from "../../wording.ts";
 
 export function refuseStaleAfterReply(
   step: DecouplingStep,
@@ -45,7 +45,7 @@ export function refuseStaleAfterReply(
                 span: found?.span ?? input.nameSpan,
               },
             ]),
-        ...askedFor(slice?.fragment.request ?? step.handlers[0]?.request, `\`${component}\``),
+        ...requestedAt(slice?.fragment.request ?? step.handlers[0]?.request, `\`${component}\``),
       ],
       scenario: [
         `while the forward from \`${forwarder}\` is in flight, ${list(path.map(describeHop), "and then")}.`,

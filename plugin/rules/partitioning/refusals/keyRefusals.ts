@@ -8,7 +8,7 @@ import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
 import type { Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { askedFor, columnsBehind, verbOf } from "../../wording.ts";
+import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
 import { explainColumn } from "./columnRefusals.ts";
 import {
@@ -40,7 +40,7 @@ export function refuseOpaquePartitioning(
     ],
     help: `rewrite this code in the supported subset of TypeScript, or keep \`${handler}\` in an unpartitioned component.`,
   };
-  return refuse(step, refusal, askedFor(step.request, "the partitioning"));
+  return refuse(step, refusal, requestedAt(step.request, "the partitioning"));
 }
 
 /** Refuses a component in which no message has a routing key. */

@@ -6,7 +6,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { askedFor } from "../../wording.ts";
+import { requestedAt } from "../../wording.ts";
 import { quoteKey, refuse, type Refusal } from "./refusal.ts";
 
 type Keys = { readonly [name: string]: readonly KeyTerm[] };
@@ -45,7 +45,7 @@ function refuseSenders(step: PartitioningStep): readonly Diagnostic[] {
   const sends = step.handlers.flatMap((handler) => orderedSends(step.protocol, step.role, handler));
   return sends.map(({ handler, span, target }) => {
     const related = [{ message: `\`${target.role}.${target.name}\` relies on per-sender order`, span: target.nameSpan }];
-    return refuse(step, { ...explainOrderedSend(handler), span, related }, askedFor(step.request, "the partitioning"));
+    return refuse(step, { ...explainOrderedSend(handler), span, related }, requestedAt(step.request, "the partitioning"));
   });
 }
 

@@ -5,7 +5,7 @@ import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Span } from "../../../model/span.ts";
 import type { Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { askedFor, headline } from "../../wording.ts";
+import { requestedAt, headline } from "../../wording.ts";
 
 /** The text of one partitioning diagnostic. */
 export interface Refusal {
@@ -25,7 +25,7 @@ export interface Refusal {
 export function refuse(
   step: PartitioningStep,
   { code, summary, route, span, label, related = [], scenario, help }: Refusal,
-  request: readonly Related[] = askedFor(step.by?.span ?? step.request, "the partitioning"),
+  request: readonly Related[] = requestedAt(step.by?.span ?? step.request, "the partitioning"),
 ): Diagnostic {
   const subject = `cannot partition \`${step.component}\``;
   const byKey = route?.kind === "payload" || route?.kind === "sender" ? `${subject} by ${quoteKey(route)}` : subject;

@@ -1,9 +1,8 @@
-/** Of all that makes a component sensitive to the order, one thing is told: what the rest follows from. */
 import type { OrderBlocker } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { SendEffect } from "../../../../../plugin/model/effect.ts";
 import { refuseOrders } from "../../../../../plugin/rules/decoupling/refusals/orderRefusals.ts";
 import { cell, column, handler, role, freshSpan } from "../../../../support/model.ts";
-import { decoupling } from "../../steps.ts";
+import { decouplingStep } from "../../steps.ts";
 
 const SENT: SendEffect = {
   kind: "send",
@@ -33,41 +32,35 @@ const marked = (marks: "something else" | "nothing"): OrderBlocker => ({
 
 function refuse(...blockers: readonly OrderBlocker[]): ReturnType<typeof refuseOrders>["refusals"][number] {
   const put = handler("put", { columns: ["id", "by"] });
-  if (put.body === undefined) throw new Error("It has one.");
+  if (put.body === undefined) throw new Error("The handler has no body.");
   const node = role([], [{ ...put, body: { ...put.body, effects: [SENT] } }]);
   const split = { slices: [], senders: [], receiver: { component: "office", role: node } };
-  const [refusal, ...others] = refuseOrders(decoupling(node), split, blockers).refusals;
-  if (refusal === undefined || others.length > 0) throw new Error("One thing is told.");
+  const [refusal, ...others] = refuseOrders(decouplingStep(node), split, blockers).refusals;
+  if (refusal === undefined || others.length > 0) throw new Error("Expected exactly one refusal.");
   return refusal;
 }
 
 it.each<[string, string, OrderBlocker, OrderBlocker]>([
-  ["what differs before marks that differ with it", "RVN224", marked("something else"), ofKey],
-  ["marks of two things before a condition that one of them makes true", "RVN219", tested, marked("something else")],
-  ["a condition before marks that follow from it", "RVN217", marked("nothing"), tested],
-])("tells %s", (_what, code, later, first) => {
+  ["a varying payload before the markers that vary with it", "RVN224", marked("something else"), ofKey],
+  ["conflicting markers before an edge-triggered condition", "RVN219", tested, marked("something else")],
+  ["an edge-triggered condition before the markers that follow from it", "RVN217", marked("nothing"), tested],
+])("reports %s", (_what, code, later, first) => {
   expect(refuse(later, first).code).toBe(code);
 });
 
-it("rather tells of what is sent than of the mark beside it, and not of what is wrong with it otherwise", () => {
+it("prefers a send to its done marker only if both have the same kind of blocker", () => {
   const { span } = SENT;
   expect(refuse(once, { ...once, span }).span).toBe(span);
   expect(refuse(once, { ...ofKey, span })).toMatchObject({ code: "RVN222", span: once.span });
 });
 
-it("tells timers from random draws", () => {
+it("gives timers and random draws different codes", () => {
   const one = { ...at, other: undefined };
   expect(refuse({ ...one, kind: "timer" }).code).toBe("RVN203");
   expect(refuse({ ...one, kind: "random" }).code).toBe("RVN225");
 });
 
-it.each([
-  ["payload", "the message"],
-  ["destination", "the destination"],
-  ["key", "the key"],
-  ["value", "the value"],
-  ["timer", "the timer"],
-] as const)("tells where state shows: %s", (place, text) => {
-  const { message } = refuse({ ...at, kind: "state-in-output", cell: votes, in: place });
-  expect(message).toContain(`shows in ${text} of`);
+it.each(["payload", "destination", "key", "value", "timer"] as const)("names the %s as the place where state is exposed", (place) => {
+  const { label } = refuse({ ...at, kind: "state-in-output", cell: votes, in: place });
+  expect(label).toContain(`this ${place} depends on`);
 });

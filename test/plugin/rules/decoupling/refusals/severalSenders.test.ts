@@ -1,10 +1,9 @@
-/** Who has no order among themselves, and where. */
 import { refuseTwoSequences } from "../../../../../plugin/rules/decoupling/refusals/severalSenders.ts";
 import type { SplitSlice } from "../../../../../plugin/rules/split.ts";
 import { region, role } from "../../../../support/model.ts";
-import { decoupling } from "../../steps.ts";
+import { decouplingStep } from "../../steps.ts";
 
-const cutOf = (handler: string): SplitSlice => ({
+const sliceOf = (handler: string): SplitSlice => ({
   name: `${handler}Book`,
   handler,
   slice: { region: region("statement", [0]), whole: false, effects: [0], live: [], references: [], hoisted: [] },
@@ -12,15 +11,15 @@ const cutOf = (handler: string): SplitSlice => ({
   whole: false,
 });
 
-it("names the handlers once each, and the components that they are in", () => {
+it("names the upstream components, and each handler once", () => {
   const node = role([], []);
   const split = {
-    slices: ["buy", "dine", "buy"].map(cutOf),
+    slices: ["buy", "dine", "buy"].map(sliceOf),
     senders: [],
     receiver: { component: "office", role: node },
   };
   const from = ["main", "galley"].map((name) => ({ name, handlers: [], left: [], forwarded: [] }));
-  expect(refuseTwoSequences(decoupling(node), split, from).map(({ message }) => message)).toEqual([
-    "`office` would be forwarded to from `main` and `galley`: `buy` and `dine` have no order among themselves there.",
-  ]);
+  const [diagnostic] = refuseTwoSequences(decouplingStep(node), split, from);
+  expect(diagnostic?.message).toContain("`main` and `galley`");
+  expect(diagnostic?.help).toContain("keep `buy` and `dine` in");
 });

@@ -1,4 +1,3 @@
-/** What is said where all partitions would have to do something together, and cannot. */
 import type { Division } from "../../../../../plugin/analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../../../plugin/analysis/replication/divisionBlockers.ts";
 import type { ReplicationProblem } from "../../../../../plugin/analysis/replication/replicatedHandler.ts";
@@ -8,7 +7,7 @@ import {
   refuseReplication,
 } from "../../../../../plugin/rules/partitioning/refusals/replicationRefusals.ts";
 import { handler, mapField, read, role, freshSpan, write } from "../../../../support/model.ts";
-import { spreading } from "../../steps.ts";
+import { partitioningStep } from "../../steps.ts";
 
 const span = freshSpan();
 const raise = handler("raise", { writes: [write("epoch")] });
@@ -28,7 +27,7 @@ const SEND: SendEffect = {
   kind: "send",
   destination: { kind: "reply" },
   roles: ["Client"],
-  message: "told",
+  message: "result",
   ordinal: 1,
   payload: undefined,
 };
@@ -43,25 +42,25 @@ const ARM: Effect = {
 };
 
 it.each<[string, ReplicationProblem, string, string]>([
-  ["raise", { kind: "throws", site: { why: "it may", span } }, "RVN337", "`raise` changes `epoch`, of which every"],
-  ["trim", { kind: "throws", site: { why: "it may", span } }, "RVN337", "`trim` concerns all entries, so every"],
-  ["trim", { kind: "not-a-union", effect: SEND, column: [] }, "RVN332", "and the payload of `told` is no list"],
-  ["trim", { kind: "not-a-union", effect: SEND, column: ["a", "b"] }, "RVN332", "and `a.b` of `told` is no list"],
-  ["trim", { kind: "timer", effect: ARM }, "RVN338", "happens once on one node"],
-])("tells what is wrong with `%s`: %j", (name, reason, code, text) => {
-  const refusal = refuseReplication(spreading(node), division(raise, trim), { handler: name, span, reason });
+  ["raise", { kind: "throws", site: { why: "it may", span } }, "RVN337", "because it writes `epoch`"],
+  ["trim", { kind: "throws", site: { why: "it may", span } }, "RVN337", "because it uses a whole collection"],
+  ["trim", { kind: "not-a-union", effect: SEND, column: [] }, "RVN332", "the payload is not a plain collection"],
+  ["trim", { kind: "not-a-union", effect: SEND, column: ["a", "b"] }, "RVN332", "`a.b` is not a plain collection"],
+  ["trim", { kind: "timer", effect: ARM }, "RVN338", "must happen once"],
+])("explains why `%s` cannot be replicated: %j", (name, reason, code, text) => {
+  const refusal = refuseReplication(partitioningStep(node), division(raise, trim), { handler: name, span, reason });
   expect(refusal.code).toBe(code);
-  expect(refusal.message).toContain(text);
+  expect([refusal.label, ...refusal.scenario].join("\n")).toContain(text);
 });
 
 it.each<[DivisionBlocker, Division, string, string]>([
-  [{ kind: "initial-entries", field: "rows", span }, division(trim), "RVN340", "and `trim` goes through"],
-  [{ kind: "initial-entries", field: "rows", span }, division(raise, trim), "RVN340", "and `raise` and `trim` go through"],
-  [{ kind: "recovery", handler: trim, effect: SEND, span }, division(raise), "RVN318", "belongs to no entry"],
-  [{ kind: "one-shot", handler: raise, span }, division(raise), "RVN338", "its timer fires on one of them"],
-  [{ kind: "start", handler: raise, span }, division(raise), "RVN338", "one node runs it before anything else"],
-])("tells why state cannot be divided: %j", (blocker, divided, code, text) => {
-  const refusal = refuseDivision(spreading(node), divided, blocker);
+  [{ kind: "initial-entries", field: "rows", span }, division(trim), "RVN340", "`trim` must run on all"],
+  [{ kind: "initial-entries", field: "rows", span }, division(raise, trim), "RVN340", "`raise` and `trim` must run on all"],
+  [{ kind: "recovery", handler: trim, effect: SEND, span }, division(raise), "RVN318", "does not belong to a single partitioned entry"],
+  [{ kind: "one-shot", handler: raise, span }, division(raise), "RVN338", "fires on one partition only"],
+  [{ kind: "start", handler: raise, span }, division(raise), "RVN338", "must run before any message"],
+])("explains why a division is refused: %j", (blocker, divided, code, text) => {
+  const refusal = refuseDivision(partitioningStep(node), divided, blocker);
   expect(refusal.code).toBe(code);
-  expect(refusal.message).toContain(text);
+  expect([refusal.label, ...refusal.scenario].join("\n")).toContain(text);
 });

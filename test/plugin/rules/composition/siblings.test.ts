@@ -1,5 +1,5 @@
-/** Components that are told things by the same one, each at its own pace. */
-import { applySource, codesOf, componentOf } from "../../support/protocolInMemory.ts";
+/** Tests sibling components, which receive forwards from the same upstream component and apply them independently. */
+import { applySource, codesOf, componentOf } from "../../../support/protocolInMemory.ts";
 
 const ferry = `
 @Role({ external: true }) export abstract class Driver {
@@ -25,12 +25,12 @@ const ferry = `
 
 const RAMP = `ramp: { moves: ["permits", "board", "meals", "dine"] }`;
 
-it("must not make known what the other one follows in order, and may not have heard yet", () => {
+it("refuses a sibling whose replies can overtake an ordered forward", () => {
   const applied = applySource(ferry, `plan(Ferry, { ${RAMP}, office: { moves: ["book", "list"] } })`);
   expect(codesOf(applied)).toEqual(["RVN227"]);
 });
 
-it("must not either where one is waited for, and the other one as well", () => {
+it("refuses two siblings that are both acknowledged", () => {
   const list = "@On() pay(m: { car: string }, from: Ref<Driver>): void { from.listed({ cars: [...this.bill] }); }";
   const source = ferry
     .replace("private sold", "private readonly bill: string[] = [];\n  private sold")
@@ -40,15 +40,15 @@ it("must not either where one is waited for, and the other one as well", () => {
   expect(codesOf(applySource(source, `plan(Ferry, { ${held} })`))).toEqual(["RVN227"]);
 });
 
-it("may do so when what is told is held back until the other one has heard", () => {
+it("accepts the sibling if its forwards are held until the ordered one is applied", () => {
   const applied = applySource(ferry, `plan(Ferry, { ${RAMP}, office: { moves: ["book", "list"], hold: true } })`);
   expect(codesOf(applied)).toEqual([]);
   expect(componentOf(applied, "Ferry", "office").forwards).toMatchObject([{ channel: "acknowledged" }]);
 });
 
-it("may hear in any order where both only collect", () => {
-  const apart = `ramp: { moves: ["permits", "board"] }, galley: { moves: ["meals", "dine"] }`;
-  const applied = applySource(ferry, `plan(Ferry, { ${apart} })`);
+it("accepts two monotone siblings", () => {
+  const siblings = `ramp: { moves: ["permits", "board"] }, galley: { moves: ["meals", "dine"] }`;
+  const applied = applySource(ferry, `plan(Ferry, { ${siblings} })`);
   expect(codesOf(applied)).toEqual([]);
   expect(componentOf(applied, "Ferry", "galley").forwards).toMatchObject([{ channel: "repeatable" }]);
 });

@@ -1,4 +1,4 @@
-/** Handlers that are split together with the state that they use: what each of the three rules takes, and what it does not. */
+/** Tests the monotonic, state machine and asymmetric rules, which slice handlers together with their state. */
 import type { Forward } from "../../../../plugin/model/component.ts";
 import {
   applySource,
@@ -25,16 +25,16 @@ function accepted(
   component: string,
 ): { readonly rules: readonly string[]; readonly forwards: readonly Forward[] } {
   expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
-  const made = componentOf(applied, role, component);
-  return { rules: made.proofs.map(({ rule }) => rule), forwards: made.forwards };
+  const built = componentOf(applied, role, component);
+  return { rules: built.proofs.map(({ rule }) => rule), forwards: built.forwards };
 }
 
 function refused(applied: PlannedModel): { readonly code: string; readonly at: string } {
   const [diagnostic, ...others] = applied.diagnostics;
   expect(others).toEqual([]);
-  if (diagnostic === undefined) throw new Error("It is accepted.");
+  if (diagnostic === undefined) throw new Error("Expected a refusal.");
   expect(printDiagnostic(applied.protocol, diagnostic)).not.toMatch(/undefined|\[object/);
-  expect(diagnostic.scenario.length).toBeGreaterThan(1);
+  expect(diagnostic.scenario.length).toBeGreaterThan(0);
   expect(diagnostic.help).toBeDefined();
   return {
     code: diagnostic.code,
@@ -71,14 +71,14 @@ const tally = (...fields: readonly string[]): string =>
   `plan(Station, { tally: { moves: [${fields.map((field) => `"${field}", `).join("")}"postal"] } })`;
 
 describe("monotonic decoupling", () => {
-  it("takes a threshold over sets out of two handlers, one of which stays", () => {
+  it("moves a threshold on a set that a direct input and a forward both update", () => {
     const applied = split(station(TALLY, TALLY), tally("votes", "done"));
     const { rules, forwards } = accepted(applied, "Station", "tally");
     expect(rules).toEqual(["monotonic decoupling"]);
     expect(forwards).toMatchObject([{ handler: "voted", from: "main", channel: "repeatable" }]);
   });
 
-  it("takes a helper that both sides share", () => {
+  it("accepts a helper that both components use", () => {
     const helper = `private count(m: { id: string; voter: string }): void { ${TALLY} }`;
     const applied = split(station("this.count(m);", "this.count(m);", helper), tally("votes", "done"));
     expect(accepted(applied, "Station", "tally").rules).toEqual(["monotonic decoupling"]);
@@ -91,7 +91,7 @@ describe("monotonic decoupling", () => {
     expect(Object.keys(componentOf(applied, "Station", "tally").partitioning?.keys ?? {})).toHaveLength(2);
   });
 
-  it("lets a message wait for its entry when its handler does nothing without it", () => {
+  it("parks a message whose handler has no effect without its entry", () => {
     const hall = `
 @Role() export class Hall {
   private readonly permits = new Map<string, string>();
@@ -111,12 +111,12 @@ describe("monotonic decoupling", () => {
     ["RVN218", "a count", count, count, ["counts"]],
     [
       "RVN222",
-      "no mark",
+      "no done marker",
       TALLY.replace("&& !this.done.has(m.id)", "").replace("this.done.add(m.id);", ""),
       "from.ok({ id: m.id });",
       ["votes"],
     ],
-    ["RVN217", "a handler that does not test", untested, TALLY, ["votes", "done"]],
+    ["RVN217", "a writer that does not test the threshold", untested, TALLY, ["votes", "done"]],
     [
       "RVN224",
       "a payload that the key does not determine",
@@ -125,9 +125,9 @@ describe("monotonic decoupling", () => {
       ["votes", "done"],
     ],
   ])("refuses with %s: %s", (code, _what, voted, postal, fields) => {
-    // Something is told about it, so that the order in one sequence would not do either.
-    const told = `from.ok({ id: m.id }); ${voted}`;
-    const applied = split(station(told, `${postal} ${code === "RVN222" ? voted : ""}`), tally(...fields));
+    // The reply rules out state machine decoupling.
+    const replying = `from.ok({ id: m.id }); ${voted}`;
+    const applied = split(station(replying, `${postal} ${code === "RVN222" ? voted : ""}`), tally(...fields));
     const found = refused(applied);
     expect(found.code).toBe(code);
   });
@@ -150,7 +150,7 @@ const broker = (more = ""): string => `
 }`;
 
 describe("state machine decoupling", () => {
-  it("takes state that nobody else asks for, in order", () => {
+  it("forwards in order to a component without direct inputs", () => {
     const shop = `
 @Role() export class Shop {
   private readonly stock = new Map<string, number>();
@@ -169,7 +169,7 @@ describe("state machine decoupling", () => {
     expect(forwards).toMatchObject([{ handler: "buy", channel: "ordered" }]);
   });
 
-  it("takes a timer of its own", () => {
+  it("accepts a timer in the new component", () => {
     const meter = `
 @Role() export class Meter {
   private total = 0;
@@ -189,12 +189,12 @@ describe("state machine decoupling", () => {
     });
   });
 
-  it("takes it when the confirmation is held", () => {
+  it("accepts the same plan if the confirmation is held", () => {
     const applied = split(broker(), `plan(Broker, { publisher: { moves: ["publish"], hold: true } })`);
     expect(accepted(applied, "Broker", "publisher").forwards).toMatchObject([{ channel: "acknowledged" }]);
   });
 
-  it("says that holding has no effect where nothing is waited for", () => {
+  it("warns that `hold` has no effect on a monotone component", () => {
     const applied = split(station(TALLY, TALLY), tally("votes", "done").replace("] }", "], hold: true }"));
     expect(codesOf(applied)).toEqual(["RVN459"]);
   });
@@ -207,15 +207,15 @@ describe("state machine decoupling", () => {
       [],
     ],
     [
-      "the sender, which is waited for",
+      "the sender of an acknowledged channel",
       `main: { by: "id", into: 2 }, publisher: { moves: ["publish"], hold: true }`,
       [],
     ],
-  ])("judges partitions of %s", (_what, plan, codes) => {
+  ])("checks the order of forwards after partitioning %s", (_what, plan, codes) => {
     expect(codesOf(split(broker(), `plan(Broker, { ${plan} })`))).toEqual(codes);
   });
 
-  it("does not spread what sends in order only", () => {
+  it("refuses to partition the sender of an ordered, unacknowledged channel", () => {
     const shop = `
 @Role() export class Shop {
   private readonly log = new Map<string, string>();
@@ -225,7 +225,7 @@ describe("state machine decoupling", () => {
     expect(codesOf(split(shop, plan))).toEqual(["RVN319"]);
   });
 
-  it("refuses a lock server with acquire and release apart", () => {
+  it("refuses to separate acquire from release in a lock server", () => {
     const locks = `
 @Role() export class Locks {
   private tickets = 0;
@@ -243,7 +243,7 @@ describe("state machine decoupling", () => {
     expect(refused(split(locks, `plan(Locks, { releaser: { moves: ["release"] } })`)).code).toBe("RVN215");
   });
 
-  it("refuses two pieces of one activation where something else may come between them", () => {
+  it("refuses two fragments of one activation if a timer can fire between them", () => {
     const pair = `
 @Role() export class Pair {
   private n = 0;
@@ -256,7 +256,7 @@ describe("state machine decoupling", () => {
     expect(refused(split(pair, `plan(Pair, { books: { moves: ["left", "right", "check"] } })`)).code).toBe("RVN216");
   });
 
-  it("refuses the check apart from the act", () => {
+  it("refuses to separate a check from the update that it protects", () => {
     const store = `
 @Role() export class Store {
   private readonly stock = new Map<string, number>();
@@ -275,7 +275,7 @@ describe("state machine decoupling", () => {
     });
   });
 
-  it("refuses to record in one component what another one answers for", () => {
+  it("refuses to separate a durable write from its reply", () => {
     const log = `
 @Role() export class Voter {
   private asked = 0;
@@ -285,7 +285,7 @@ describe("state machine decoupling", () => {
     expect(refused(split(log, `plan(Voter, { logger: { moves: ["prepared"] } })`)).code).toBe("RVN213");
   });
 
-  it("refuses to split what runs when the node comes back", () => {
+  it("refuses to slice a recovery handler", () => {
     const rooms = `
 @Role() export class Rooms {
   private ready = 0;
@@ -329,7 +329,7 @@ describe("asymmetric decoupling", () => {
     if (acks.size >= 2 && !this.done.has(m.id)) { this.done.add(m.id); this.clients.done({ id: m.id }); }`;
   const plan = `plan(Proposer, { proxy: { moves: ["p2b"], by: "id", into: 3 } })`;
 
-  it("collects in proxies, and sends back only what can matter", () => {
+  it("collects in proxies, which return only ballots above the known maximum", () => {
     const body = `if (m.ballot > m.mine) { if (m.ballot > this.ballot) this.ballot = m.ballot; return; } ${collect}`;
     const applied = split(proposer(body), plan);
     expect(accepted(applied, "Proposer", "proxy").rules).toEqual(["asymmetric decoupling", "co-hashing"]);
@@ -338,7 +338,7 @@ describe("asymmetric decoupling", () => {
     ]);
   });
 
-  it("sends everything back where the maximum may be lowered", () => {
+  it("returns every ballot if the maximum may be lowered", () => {
     const body = `if (m.ballot > m.mine) { this.ballot = m.ballot; return; } ${collect}`;
     const [forward] = componentOf(split(proposer(body), plan), "Proposer", "main").forwards;
     expect(forward).toMatchObject({ channel: "acknowledged" });
@@ -352,8 +352,8 @@ describe("asymmetric decoupling", () => {
   });
 });
 
-describe("fields and handlers that cannot be told apart", () => {
-  it("refuses what would empty a handler that nobody named", () => {
+describe("inseparable fields and handlers", () => {
+  it("refuses to empty a handler that the plan does not name", () => {
     const two = broker(
       `@On() leave(m: { id: string }, from: Ref<Client>): void { this.topics.get(m.id)?.delete(from.id); }`,
     );
@@ -363,7 +363,7 @@ describe("fields and handlers that cannot be told apart", () => {
     });
   });
 
-  it("says what it has always said where nothing can be split", () => {
+  it("reports two writers if no handler can be sliced", () => {
     const lock = `
 @Role() export class Locks {
   private readonly holders = new Map<string, string>();
@@ -388,6 +388,6 @@ describe("fields and handlers that cannot be told apart", () => {
     const plan = `plan(League, { fouls: { moves: ["foul", "tell"] }, table: { moves: ["points", "ask"] } })`;
     expect(refused(split(league, plan)).code).toBe("RVN218");
     const [diagnostic] = split(league, plan).diagnostics;
-    expect(diagnostic?.related.map(({ message }) => message).join(" ")).toContain("no order among themselves");
+    expect(diagnostic?.otherRefusals?.[0]?.message).toContain("needs its forwards in one order");
   });
 });

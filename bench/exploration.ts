@@ -1,5 +1,5 @@
 /**
- * How fast systems are explored, and how much memory a state takes: `npm run bench:exploration` prints the table and writes
+ * How fast systems are explored, and how much memory a state takes: `npm run bench -- exploration` prints the table and writes
  * bench/results/exploration.json. Every model runs in a process of its own, one after another, with as much memory for
  * objects as the engine takes by itself.
  */
@@ -9,17 +9,17 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { modelCheck, type ModelCheckResult, type ModelCheckOptions } from "../tools/simulator/index.ts";
 import type { SystemDefinition } from "../runtime/system/system.ts";
-import { paxosRegister } from "../test/fixtures/explorer/paxosRegister.ts";
-import { linearizabilityTester } from "../test/fixtures/explorer/registerClient.ts";
-import { sharedRegister } from "../test/fixtures/explorer/sharedRegister.ts";
-import { twoPhaseCommit } from "../test/fixtures/explorer/twoPhaseCommit.ts";
+import { paxosRegister } from "../test/fixtures/modelcheck/paxosRegister.ts";
+import { linearizabilityTester } from "../test/fixtures/modelcheck/registerClient.ts";
+import { sharedRegister } from "../test/fixtures/modelcheck/sharedRegister.ts";
+import { twoPhaseCommit } from "../test/fixtures/modelcheck/twoPhaseCommit.ts";
 import { rewrittenVoting, voting } from "../test/fixtures/verify/voting.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 
 /** As Stateright counts; see test/tools/simulator/modelcheck/counts.test.ts. */
 const PUBLISHED: ModelCheckOptions = {
   operations: 2,
-  issue: "at once",
+  issue: "eager",
   deliveries: "effective",
   history: linearizabilityTester,
 };
@@ -95,6 +95,6 @@ if (own !== undefined) {
   mkdirSync(directory, { recursive: true });
   writeFileSync(
     new URL("exploration.json", directory),
-    `${JSON.stringify({ machine: describeMachine("npm run bench:exploration"), results }, null, 2)}\n`,
+    `${JSON.stringify({ machine: describeMachine("npm run bench -- exploration"), results }, null, 2)}\n`,
   );
 }

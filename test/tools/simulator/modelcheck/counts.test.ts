@@ -1,12 +1,12 @@
 /** Reproduces the published state counts of well-known models. */
 import { modelCheck, type ModelCheckResult, type ModelCheckOptions } from "../../../../tools/simulator/index.ts";
-import { dieHard } from "../../../fixtures/explorer/dieHard.ts";
-import { increment } from "../../../fixtures/explorer/increment.ts";
-import { paxosRegister } from "../../../fixtures/explorer/paxosRegister.ts";
-import { linearizabilityTester } from "../../../fixtures/explorer/registerClient.ts";
-import { sharedRegister } from "../../../fixtures/explorer/sharedRegister.ts";
-import { singleCopyRegister } from "../../../fixtures/explorer/singleCopyRegister.ts";
-import { twoPhaseCommit } from "../../../fixtures/explorer/twoPhaseCommit.ts";
+import { dieHard } from "../../../fixtures/modelcheck/dieHard.ts";
+import { increment } from "../../../fixtures/modelcheck/increment.ts";
+import { paxosRegister } from "../../../fixtures/modelcheck/paxosRegister.ts";
+import { linearizabilityTester } from "../../../fixtures/modelcheck/registerClient.ts";
+import { sharedRegister } from "../../../fixtures/modelcheck/sharedRegister.ts";
+import { singleCopyRegister } from "../../../fixtures/modelcheck/singleCopyRegister.ts";
+import { twoPhaseCommit } from "../../../fixtures/modelcheck/twoPhaseCommit.ts";
 
 type Counts = Pick<ModelCheckResult, "verdict" | "distinct" | "generated" | "depth">;
 

@@ -1,6 +1,8 @@
 /**
- * `riven/compiler`: the compiler as a library. `compile(folder)` gives everything that the command line shows: the
- * protocol as the analysis sees it, diagnostics, the rewrite with its proofs, and the files that `riven build` writes.
+ * `riven/compiler`: the compiler as a library. {@link compile} returns everything that the command line shows: the model of
+ * the protocol, the diagnostics, the rewrite with its proofs, and the files that `riven build` writes.
+ *
+ * @module
  */
 export {
   compile,

@@ -62,11 +62,17 @@ export interface CompileOptions {
   /** Runs before each pass. An editor throws from it to cancel a compilation that an edit has made obsolete. */
   readonly beforePass?: (pass: Pass) => void;
   /**
-   * Generates the components in memory and type-checks them.
+   * Generates the components in memory.
    *
    * @defaultValue true
    */
   readonly emit?: boolean;
+  /**
+   * Type-checks the generated components, which is the slowest pass.
+   *
+   * @defaultValue true
+   */
+  readonly typeCheckOutput?: boolean;
   /**
    * Searches for possible rewrites, independently of the plan, and fills {@link CompileResult.exploration}.
    *
@@ -167,7 +173,9 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
         ...requested.diagnostics,
-        ...applied.diagnostics.filter((one) => !repeatsLanguageError(one, language) && !concernsUnreadablePlan(one, requested)),
+        ...applied.diagnostics.filter(
+          (one) => !repeatsLanguageError(one, language) && !concernsUnreadablePlan(one, requested),
+        ),
       ]);
   const result: CompileResult = {
     root: open.root,

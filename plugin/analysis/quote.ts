@@ -3,22 +3,24 @@ import type { Span } from "../model/span.ts";
 
 const MAX_LENGTH = 60;
 
-/** A piece of the source as it fits into a sentence, in backquotes; `otherwise` when the text is not at hand. */
-export function quote(protocol: Protocol, span: Span, otherwise: string): string {
+/**
+ * Returns the source text of `span` on one line, in backquotes. Code is never truncated: if the text is unavailable or too
+ * long for a sentence, this quotes `fallback` instead, which should be an identifier.
+ */
+export function quote(protocol: Protocol, span: Span, fallback: string): string {
   const source = protocol.modules.find((module) => module.file === span.file);
-  const text = source?.text.slice(span.start, span.end).replace(/\s+/g, " ").trim();
-  const shown = text === undefined || text === "" ? otherwise : text;
-  return `\`${shown.length <= MAX_LENGTH ? shown : `${shown.slice(0, MAX_LENGTH - 3)}...`}\``;
+  const text = source?.text.slice(span.start, span.end).replace(/\s+/g, " ").trim() ?? "";
+  return `\`${text === "" || text.length > MAX_LENGTH ? fallback : text}\``;
 }
 
-/** `a`, `a and b`, `a, b and c` */
+/** Joins items as in prose: "a", "a and b", "a, b and c". */
 export function list(items: readonly string[], conjunction = "and"): string {
   const last = items.at(-1);
   if (last === undefined) return "";
   return items.length === 1 ? last : `${items.slice(0, -1).join(", ")} ${conjunction} ${last}`;
 }
 
-/** Names in backquotes, as a list. */
+/** Joins identifiers as in prose, each in backquotes. */
 export function names(items: readonly string[], conjunction = "and"): string {
   return list(
     items.map((item) => `\`${item}\``),

@@ -1,4 +1,4 @@
-/** What differs between the messages with one key, as far as the program says, may be what all of them agree on. */
+/** Proposes `@Determines` where a fire-once send depends on a column that its key may in fact determine. */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import { subterms, type Term } from "../model/term.ts";
@@ -13,15 +13,15 @@ export function assumeDependency(diagnostic: Diagnostic, context: FixContext): r
       return [];
     const imported = importOf(context, role);
     if (imported === undefined) return [];
-    const promise = `@Determines(${JSON.stringify(first.key)}, ${JSON.stringify(first.column)})\n`;
+    const decorator = `@Determines(${JSON.stringify(first.key)}, ${JSON.stringify(first.column)})\n`;
     return [
       {
-        title: `Promise that all messages with one \`${first.key}\` have one \`${first.column}\`, if their senders agree on it`,
-        promises: true,
+        title: `Declare with \`@Determines\` that \`${first.key}\` determines \`${first.column}\` (the senders must guarantee it)`,
+        addsAssumption: true,
         edits: [
           ...imported,
           ...concerned.map(({ handler: { span } }) =>
-            insertAt(context, span.file, span.start, `${promise}${" ".repeat(span.column - 1)}`),
+            insertAt(context, span.file, span.start, `${decorator}${" ".repeat(span.column - 1)}`),
           ),
         ],
       },
@@ -35,7 +35,7 @@ interface Agreement {
   readonly column: string;
 }
 
-/** The columns that an effect at this place depends on, beside the one that marks it as done. */
+/** Finds the key of the send's done marker, and the one other column that the send depends on. */
 function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreement[] {
   const effects = handler.body?.effects ?? [];
   const effect = effects.find(
@@ -61,7 +61,9 @@ function columnsIn(term: Term): readonly string[] {
   return term.kind === "payload" && term.path.length === 1 ? term.path : subterms(term).flatMap(columnsIn);
 }
 
-/** What makes `Determines` known in the file of a role; nothing when it is. */
+/**
+ * Returns the edits that import `Determines` into the role's file, or undefined if the file has no import from "riven".
+ */
 function importOf(context: FixContext, role: Role): readonly Edit[] | undefined {
   const text = context.texts.get(role.file) ?? "";
   const statement = /import\s*\{([^}]*)\}\s*from\s*["']riven["']/.exec(text);

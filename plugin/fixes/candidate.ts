@@ -1,25 +1,27 @@
-/** A candidate: a change that may mend a diagnostic. Whether it does is found out by compiling it, not by arguing here. */
+/**
+ * Helpers for proposing candidate fixes. A candidate need not be correct, because `checkFix` compiles it before it is
+ * offered.
+ */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 
-/** What candidates are made from. */
 export interface FixContext {
   readonly protocol: Protocol;
   readonly plans: readonly RequestedPlan[];
-  /** The files of the protocol and its plan, by the path in spans. */
+  /** The source of the protocol and its plan, keyed by the paths that spans use. */
   readonly texts: ReadonlyMap<string, string>;
 }
 
-/** Proposes changes for a diagnostic, the best one first. Cheap: whether a change is right is not decided here. */
+/** Proposes candidate fixes for a diagnostic, best first. It must be cheap and does not validate them. */
 export type Proposer = (diagnostic: Diagnostic, context: FixContext) => readonly Fix[];
 
 export function textOf({ texts }: FixContext, { file, start, end }: Span): string {
   return texts.get(file)?.slice(start, end) ?? "";
 }
 
-/** The place of a piece of a file's text. */
+/** Creates a span from character offsets. */
 export function spanIn({ texts }: FixContext, file: string, start: number, end: number): Span {
   const text = texts.get(file) ?? "";
   const [first, last] = [positionOf(text, start), positionOf(text, end)];
@@ -30,7 +32,7 @@ export function insertAt(context: FixContext, file: string, offset: number, newT
   return { span: spanIn(context, file, offset, offset), newText };
 }
 
-/** The white space that the line of a place begins with. */
+/** Returns the indentation of the line on which a span starts. */
 export function indentAt({ texts }: FixContext, { file, start }: Span): string {
   const before = texts.get(file)?.slice(0, start) ?? "";
   return /^[ \t]*/.exec(before.slice(before.lastIndexOf("\n") + 1))?.[0] ?? "";
@@ -41,13 +43,12 @@ function positionOf(text: string, offset: number): { readonly line: number; read
   return { line: before.split("\n").length, column: offset - before.lastIndexOf("\n") };
 }
 
-/** A component of a plan that a diagnostic is about. */
 export interface Concerned {
   readonly role: Role;
   readonly component: RequestedComponent;
 }
 
-/** The components of the plan that a diagnostic names a place of, here or in what is related. */
+/** Returns the plan components that contain the diagnostic's span or one of its related spans. */
 export function componentsConcerned(
   { span, related }: Diagnostic,
   { protocol, plans }: FixContext,

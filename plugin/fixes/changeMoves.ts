@@ -1,6 +1,5 @@
 /**
- * Handlers that cannot be told apart may be right in one component: the plan takes more along, or less. And where a handler
- * needs state that stays, what it sends may leave alone, with the values that it needs.
+ * Proposes edits to `moves`: add the conflicting handlers or fields, move only a handler's sends, or remove an entry.
  */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { names as quoted } from "../analysis/quote.ts";
@@ -15,24 +14,25 @@ export function changeMoves(diagnostic: Diagnostic, context: FixContext): readon
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     if (moves === undefined) return [];
     const moved = moves.map(({ text }) => text.trim());
-    const involved = handlersAt(role, [diagnostic.span, ...diagnostic.related.map(({ span }) => span)]);
+    const places = [diagnostic, ...diagnostic.related, ...(diagnostic.otherRefusals ?? [])].map(({ span }) => span);
+    const involved = handlersAt(role, places);
     const fields = fieldsAt(role, diagnostic.span);
     const users = role.handlers.filter((handler) => fields.some((field) => fieldsOf(role, handler).includes(field)));
     const named = (handlers: readonly Handler[]): readonly string[] =>
       handlers.map(({ name }) => name).filter((name) => !moved.includes(name));
     const additions = distinct([named(involved), named(users), fields.filter((field) => !moved.includes(field))]);
-    // A component that takes everything is the role under another name.
+    // Moving every handler would only rename the role.
     const leavesSome = (names: readonly string[]): boolean =>
       role.handlers.some(({ name }) => !moved.includes(name) && !names.includes(name));
     return [
-      ...additions.filter(leavesSome).flatMap((names) => take(context, moves, names)),
+      ...additions.filter(leavesSome).flatMap((names) => addMoves(context, moves, names)),
       ...narrowings(role, moves, involved),
-      ...moves.flatMap((move) => leave(context, moves, move, involved, fields)),
+      ...moves.flatMap((move) => removeMove(context, moves, move, involved, fields)),
     ];
   });
 }
 
-/** Fields that a plan may name. */
+/** Returns the state fields that a handler accesses. */
 function fieldsOf(role: Role, handler: Handler): readonly string[] {
   const used = new Set(inferFootprint(role, handler).accesses.map(({ cell }) => cell.field));
   return role.fields.filter(({ name, is }) => is.kind === "state" && used.has(name)).map(({ name }) => name);
@@ -44,7 +44,7 @@ function fieldsAt(role: Role, span: Span): readonly string[] {
   return role.fields.filter(({ name, is }) => is.kind === "state" && touched.has(name)).map(({ name }) => name);
 }
 
-/** The handlers that the places are in, or in whose helpers they are. */
+/** Returns the handlers that contain one of the spans, directly or in a helper. */
 function handlersAt(role: Role, places: readonly Span[]): readonly Handler[] {
   return role.handlers.filter((handler) => {
     const { body } = handler;
@@ -66,14 +66,17 @@ function distinct(lists: readonly (readonly string[])[]): readonly (readonly str
   });
 }
 
-function take(context: FixContext, moves: readonly RequestedMove[], names: readonly string[]): readonly Fix[] {
+function addMoves(context: FixContext, moves: readonly RequestedMove[], names: readonly string[]): readonly Fix[] {
   const last = moves.at(-1)?.span;
   if (last === undefined) return [];
   const newText = names.map((name) => `, ${JSON.stringify(name)}`).join("");
-  return [{ title: `Move ${quoted(names)} along`, edits: [insertAt(context, last.file, last.end, newText)] }];
+  return [{ title: `Add ${quoted(names)} to \`moves\``, edits: [insertAt(context, last.file, last.end, newText)] }];
 }
 
-/** Not the handler, but what it sends: the values that this needs are computed where the state is, and travel. */
+/**
+ * Proposes to move a handler's sends instead of the handler. The values that they need are then computed beside the
+ * state and forwarded.
+ */
 function narrowings(role: Role, moves: readonly RequestedMove[], involved: readonly Handler[]): readonly Fix[] {
   return involved.flatMap((handler) => {
     const move = moves.find(({ text }) => text.trim() === handler.name);
@@ -82,14 +85,14 @@ function narrowings(role: Role, moves: readonly RequestedMove[], involved: reado
     const names = sends.map((send) => printSend(handler.name, send));
     return [
       {
-        title: `Move only what \`${handler.name}\` sends, with the values that it needs`,
+        title: `Move only the sends of \`${handler.name}\``,
         edits: [{ span: move.span, newText: [...new Set(names)].map((name) => JSON.stringify(name)).join(", ") }],
       },
     ];
   });
 }
 
-function leave(
+function removeMove(
   context: FixContext,
   moves: readonly RequestedMove[],
   move: RequestedMove,
@@ -97,13 +100,13 @@ function leave(
   fields: readonly string[],
 ): readonly Fix[] {
   const name = move.text.trim();
-  const isMeant = fields.includes(name) || involved.some((handler) => handler.name === /^[\w$]+/.exec(name)?.[0]);
-  return isMeant && moves.length > 1
-    ? [{ title: `Leave \`${name}\` where it is`, edits: [without(context, moves, move)] }]
+  const isInvolved = fields.includes(name) || involved.some((handler) => handler.name === /^[\w$]+/.exec(name)?.[0]);
+  return isInvolved && moves.length > 1
+    ? [{ title: `Remove \`${name}\` from \`moves\``, edits: [without(context, moves, move)] }]
     : [];
 }
 
-/** Takes an entry out of a list, with the comma that belongs to it. */
+/** Removes an entry and its comma from the list. */
 function without(context: FixContext, moves: readonly RequestedMove[], { span }: RequestedMove): Edit {
   const next = moves.find((one) => one.span.start >= span.end)?.span;
   const previous = moves.findLast((one) => one.span.end <= span.start)?.span;

@@ -1,4 +1,4 @@
-/** The value that a statement needs is computed before it, where the state is, and travels with the message. */
+/** Proposes to hoist a state read into a local before the moved statement, so that its value is forwarded. */
 import { freshName, operandName, visibleNames } from "../analysis/slicing/freshNames.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Access, HandlerBody, Region } from "../model/effect.ts";
@@ -16,9 +16,9 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
       const text = textOf(context, span);
       return statementsAround(context, body.root, span)
         .filter((statement) => isUnchangedSince(body, statement.span, reads))
-        .filter((statement) => meansTheSame(handler, text, textOf(context, statement.span)))
+        .filter((statement) => usesOnlyParameters(handler, text, textOf(context, statement.span)))
         .map((statement) => ({
-          title: `Compute \`${text}\` before, as \`${name}\``,
+          title: `Compute the value in a local \`${name}\` before the statement`,
           edits: [
             insertAt(
               context,
@@ -33,13 +33,13 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
   );
 }
 
-/** What an expression reads, if that is all that it does: evaluated earlier, it may neither throw nor change anything. */
+/** Returns the reads of an expression, or none if it may throw or has effects, which hoisting would reorder. */
 function readsOnly({ reads, throws, effects }: HandlerBody, span: Span): readonly Access[] {
   const doesMore = [...throws, ...effects].some((one) => contains(span, one.span));
   return doesMore ? [] : reads.filter((read) => contains(span, read.span));
 }
 
-/** The statements that an expression is in, from the outermost one: those that begin a line. */
+/** Returns the statements that enclose a span and begin a line, outermost first. */
 function statementsAround(context: FixContext, region: Region, span: Span): readonly Region[] {
   const inside = region.children.filter((child) => contains(child.span, span));
   return inside.flatMap((child) => [
@@ -53,20 +53,20 @@ function beginsLine({ texts }: FixContext, { file, start }: Span): boolean {
   return before.slice(before.lastIndexOf("\n") + 1).trim() === "";
 }
 
-/** Whether nothing from the beginning of a statement on changes what the expression reads. */
+/** Tests whether no write at or after the start of `statement` changes a field that the expression reads. */
 function isUnchangedSince(body: HandlerBody, statement: Span, reads: readonly Access[]): boolean {
   const fields = new Set(reads.map(({ cell }) => cell.field));
   return !body.effects.some(
     ({ span, ...effect }) =>
       effect.kind === "write" &&
       fields.has(effect.cell.field) &&
-      // What is in a helper may happen anywhere.
+      // A write in a helper may happen at any point.
       !(span.file === statement.file && span.end <= statement.start),
   );
 }
 
-/** Whether the names in an expression are those of the parameters, in front of the statement as well as inside. */
-function meansTheSame({ payload, from }: Handler, expression: string, statement: string): boolean {
+/** Tests whether the expression names only the handler's parameters, and the statement shadows none of them. */
+function usesOnlyParameters({ payload, from }: Handler, expression: string, statement: string): boolean {
   const names = [...expression.matchAll(/(?<![\w$.])[A-Za-z_$][\w$]*/g)].map(([name]) => name);
   const parameters = [payload?.name, from?.name, "this"];
   return names.every((name) => {

@@ -1,6 +1,6 @@
 /**
- * A number of messages becomes a set of those who sent them: what comes twice counts once. That is what a quorum means, and
- * it is not what a sum means; so it is offered where the number is only compared.
+ * Proposes to replace a message counter by a set of sender ids, which is idempotent. That suits a quorum but not a sum,
+ * so the fix applies only if the count is used in comparisons alone.
  */
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
@@ -19,24 +19,24 @@ export function countSenders(diagnostic: Diagnostic, context: FixContext): reado
       if (declaration === undefined) continue;
       const edits = editsIn(context, role, field, style);
       if (edits === undefined) continue;
-      const title = `Keep in \`${field.name}\` who was counted, not how many`;
+      const title = `Store the senders' ids in \`${field.name}\` instead of a count`;
       return [{ title, edits: [{ span: field.span, newText: declaration }, ...edits] }];
     }
     return [];
   });
 }
 
-/** One way to keep a count, and how the same is kept as a set. */
+/** One way to store a count, and its translation to a set. */
 interface Style {
-  /** The declaration of the field with sets in the place of numbers; undefined: it is not of this style. */
+  /** Rewrites the field's declaration to use sets, or returns undefined if it has another style. */
   readonly declaration: (text: string) => string | undefined;
-  /** Every use of the field, as groups of a pattern: what is left of it after all of these is not understood. */
+  /** Returns the supported uses of the field. Any other use rules out the fix. */
   readonly uses: (field: string) => readonly Use[];
 }
 
 interface Use {
   readonly pattern: RegExp;
-  /** `source` is who is counted, where somebody is. */
+  /** `source` is the expression for the sender's id, if the use has one. */
   readonly replacement: (match: RegExpExecArray, source: string) => string;
   readonly counts: boolean;
 }
@@ -121,14 +121,14 @@ function changed(text: string, pattern: RegExp, replacement: string): string | u
   return result === text ? undefined : result;
 }
 
-/** The field whose count goes up at this place. */
+/** Finds the field that is incremented at `span`. */
 function fieldCounted(role: Role, span: Span): Field | undefined {
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
   const counting = effects.find((effect) => effect.kind === "write" && contains(span, effect.span));
   return counting?.kind === "write" ? role.fields.find(({ name }) => name === counting.cell.field) : undefined;
 }
 
-/** All uses of the field in the class; undefined when one is of no known pattern, or nobody can be counted there. */
+/** Rewrites every use of the field. Returns undefined if a use matches no pattern, or an increment has no sender. */
 function editsIn(context: FixContext, role: Role, field: Field, style: Style): readonly Edit[] | undefined {
   const uses = usesOfField(context, role, field, style.uses(field.name));
   const counting = (uses ?? []).filter(({ pattern }) => pattern.counts);
@@ -141,19 +141,19 @@ function editsIn(context: FixContext, role: Role, field: Field, style: Style): r
   const compared = counting.flatMap(({ handler, span }) =>
     handler === undefined ? [] : comparisonsOf(context, handler, span.start),
   );
-  const asked = new Set(
+  const withoutSender = new Set(
     counting.flatMap(({ handler }) => (handler?.from === undefined && handler !== undefined ? [handler] : [])),
   );
-  const parameters = [...asked].map((handler) => senderParameter(context, role, handler));
+  const parameters = [...withoutSender].map((handler) => senderParameter(context, role, handler));
   return parameters.every((edit) => edit !== undefined) ? [...replaced, ...compared, ...parameters] : undefined;
 }
 
-/** Who is counted in a handler, as its code would say it. */
+/** Returns the expression for the sender's id in a message handler. */
 function sourceIn({ from, trigger }: Handler): string | undefined {
   return trigger.kind === "message" ? `${from?.name ?? "from"}.id` : undefined;
 }
 
-/** `const n = <count>; ... n >= 2`: what is compared is the size, since the variable is the set now. */
+/** Appends `.size` to the comparisons in `const n = <count>; ... n >= 2`, where `n` now holds the set. */
 function comparisonsOf(context: FixContext, handler: Handler, at: number): readonly Edit[] {
   const text = context.texts.get(handler.span.file) ?? "";
   const [, name] = /\b(?:const|let)\s+([\w$]+)\s*=\s*$/.exec(text.slice(handler.span.start, at)) ?? [];
@@ -164,7 +164,7 @@ function comparisonsOf(context: FixContext, handler: Handler, at: number): reado
   );
 }
 
-/** The parameter that says who sent a message, for a handler that only one role sends to. */
+/** Adds a `from` parameter to a handler that only one role sends to. */
 function senderParameter(context: FixContext, role: Role, handler: Handler): Edit | undefined {
   const senders = new Set(
     sendersOf(inferMessageFlow(context.protocol), role.name, handler.name).map((sender) => sender.role),

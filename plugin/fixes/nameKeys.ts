@@ -1,4 +1,4 @@
-/** A message that has the key under another name than the others: the plan may say which column it is, for each handler. */
+/** Proposes per-handler keys, for a message that carries the key under a different column name. */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
@@ -18,7 +18,7 @@ export function nameKeys(diagnostic: Diagnostic, context: FixContext): readonly 
       const keys = [...others.map(({ name }) => [name, usual] as const), [handler.name, column] as const];
       const written = keys.map(([name, key]) => `${name}: ${JSON.stringify(key)}`).join(", ");
       return {
-        title: `Route \`${handler.name}\` by \`${column}\`, and the others by \`${usual}\``,
+        title: `Route \`${handler.name}\` by \`${column}\` and the other messages by \`${usual}\``,
         edits: [{ span: by.span, newText: `{ ${written} }` }],
       };
     });
@@ -30,7 +30,7 @@ function columnsOf({ payload, from }: Handler): readonly string[] {
   return [...columns.map(({ path }) => path.join(".")), ...(from === undefined ? [] : ["from.id"])];
 }
 
-/** The handlers whose messages, or what is forwarded of them, a component may be sent. */
+/** Returns the message handlers whose messages or forwards the component may receive. */
 function handlersOf(role: Role, component: RequestedComponent, { plans }: FixContext): readonly Handler[] {
   const messages = role.handlers.filter(({ trigger }) => trigger.kind === "message");
   const components = plans.find((plan) => plan.role === role.name)?.components ?? [];
@@ -39,10 +39,10 @@ function handlersOf(role: Role, component: RequestedComponent, { plans }: FixCon
     const elsewhere = new Set(components.flatMap(named));
     return messages.filter(({ name }) => !elsewhere.has(name));
   }
-  const mine = named(component);
+  const moved = named(component);
   return messages.filter((handler) => {
     const fields = inferFootprint(role, handler).accesses.map(({ cell }) => cell.field);
-    const isNamed = mine.some((text) => text === handler.name || text.startsWith(`${handler.name} `));
-    return isNamed || fields.some((field) => mine.includes(field));
+    const isNamed = moved.some((text) => text === handler.name || text.startsWith(`${handler.name} `));
+    return isNamed || fields.some((field) => moved.includes(field));
   });
 }

@@ -1,4 +1,4 @@
-/** The places where a class uses a field, each as one of several patterns: what is none of them is not understood. */
+/** Matches the uses of a field in its class against source patterns. */
 import type { Field, Handler, Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { spanIn, type FixContext } from "./candidate.ts";
@@ -7,11 +7,14 @@ export interface FieldUse<Pattern> {
   readonly pattern: Pattern;
   readonly match: RegExpExecArray;
   readonly span: Span;
-  /** Undefined: it is in a helper. */
+  /** Undefined if the use is in a helper. */
   readonly handler: Handler | undefined;
 }
 
-/** All uses of a field, in order; undefined when one is of no pattern. Earlier patterns are preferred. */
+/**
+ * Returns every use of a field in source order, or undefined if one matches no pattern. Earlier patterns take
+ * precedence.
+ */
 export function usesOfField<Pattern extends { readonly pattern: RegExp }>(
   context: FixContext,
   { span: { file, start, end }, handlers }: Role,

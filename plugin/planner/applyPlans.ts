@@ -1,6 +1,6 @@
 /**
- * From what is asked to which code runs where: resolves the names of the plans, lets the rules decide each step, and puts
- * together the components. A plan says what, never why it is safe.
+ * Turns plans into components: resolves their names, lets the rules decide each step, and assembles the result. A plan
+ * requests a rewrite; only the rules decide whether it is safe.
  */
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
@@ -11,27 +11,27 @@ import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { movingDraft, nameForwards, stayingDraft, type Draft } from "./draft.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
-import { checkSequenceChains } from "../rules/composition/sequenceChains.ts";
-import { checkPartitionedSequence } from "../rules/composition/partitionedSequence.ts";
 import { NOT_PARTITIONED, partitionComponent } from "./partitionComponent.ts";
-import { checkStartupDurability } from "../rules/composition/startupDurability.ts";
+import { compositionRules } from "../rules/rules.ts";
+import { headline } from "../rules/wording.ts";
 import { decoupleComponent } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
 
 export interface ApplyOptions {
   /**
-   * Builds what is asked for although a rule refuses it, the way a compiler without rules would. Only for tests of the
-   * verifier. What is refused is reported all the same, and carries no proof.
+   * Builds refused rewrites too, for tests of the verifier. The refusals are still reported, and the steps have no
+   * proof.
+   * @defaultValue false
    */
   readonly force?: boolean;
 }
 
 /**
- * The rewrite that the plans ask for, and what is wrong with them.
+ * Returns the rewrite that the plans request, with its diagnostics.
  *
- * @param plans Well formed, as `readPlans` makes sure: known roles, usable names, one plan for each role.
- * @returns Every role that is not external, in the order of the protocol. A role whose plan has an error comes back as it
- *   was, in one component, unless forced; so the rewrite is of use only when no diagnostic is an error.
+ * @param plans Well-formed plans, as `readPlans` ensures: known roles, valid names and one plan per role.
+ * @returns Every internal role, in protocol order. Unless forced, a role whose plan has an error is returned unchanged
+ *   as one component, so the rewrite is usable only if no diagnostic is an error.
  */
 export function applyPlans(
   protocol: Protocol,
@@ -61,22 +61,23 @@ function applyPlan(
   const diagnostics = [
     ...plan.components.flatMap((component) => validateComponent(protocol, role, component)),
     ...resolved.diagnostics,
-    ...nothingStays(role, resolved.components),
+    ...refuseEmptyMain(role, resolved.components),
   ];
   const isMalformed = hasError(diagnostics);
-  diagnostics.push(...refuseForeignDecorators(protocol, role, plan));
+  diagnostics.push(...refuseForeignDecorators(role, plan));
   if (isMalformed || (hasError(diagnostics) && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);
   let drafts: readonly Draft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
-  // What is about a field leaves all handlers, in whatever component they are; then the components are told apart.
+  // Components that name fields go first, because a field's effects leave every handler, in whichever component it
+  // runs.
   let pending = moving.toSorted((a, b) => Number(b.fields.length > 0) - Number(a.fields.length > 0));
   while (pending.length > 0) {
-    const { component, taken } = takeNext(protocol, role, drafts, pending, force);
-    diagnostics.push(...taken.diagnostics);
-    drafts = taken.drafts;
-    // What others would come to depends on it.
-    if (component.fields.length > 0 && hasError(taken.diagnostics) && !force) break;
+    const { component, result } = decideNext(protocol, role, drafts, pending, force);
+    diagnostics.push(...result.diagnostics);
+    drafts = result.drafts;
+    // The remaining steps depend on where this component's fields end up.
+    if (component.fields.length > 0 && hasError(result.diagnostics) && !force) break;
     pending = pending.filter((one) => one !== component);
   }
 
@@ -85,21 +86,22 @@ function applyPlan(
     drafts.filter(({ handlers, forwarded }) => handlers.length + forwarded.length > 0 || drafts.length === 1),
   );
   const built = named.map(({ draft, forwards }): Component => {
-    const spread =
+    const partitioned =
       draft.isRefused && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, draft, forwards, force);
-    diagnostics.push(...spread.diagnostics);
+    diagnostics.push(...partitioned.diagnostics);
     const { name, handlers, parks, proofs } = draft;
-    const component = { role: role.name, name, handlers, forwards, partitioning: spread.partitioning };
+    const component = { role: role.name, name, handlers, forwards, partitioning: partitioned.partitioning };
     return {
       ...component,
       ...(Object.keys(parks).length === 0 ? {} : { parks }),
-      proofs: [...proofs, ...spread.proofs],
+      proofs: [...proofs, ...partitioned.proofs],
     };
   });
   const components = nameCoordinators(built);
-  diagnostics.push(...checkPartitionedSequence(protocol, role, plan, components));
-  diagnostics.push(...checkStartupDurability(protocol, role, components));
-  if (!hasError(diagnostics)) diagnostics.push(...checkSequenceChains(protocol, role, components));
+  for (const rule of compositionRules) {
+    if (rule.needsValidPlan && hasError(diagnostics)) continue;
+    diagnostics.push(...rule.check({ protocol, role, plan, components }));
+  }
   const refused = hasError(diagnostics) && !force;
   return {
     role: refused ? unrewritten(role) : { role: role.name, components: planOrder(plan, components) },
@@ -109,57 +111,60 @@ function applyPlan(
 
 interface Next {
   readonly component: ResolvedComponent;
-  readonly taken: ReturnType<typeof decoupleComponent>;
+  readonly result: ReturnType<typeof decoupleComponent>;
 }
 
 /**
- * The first component that can be decided now. One that would forward to a component which is not decided itself has to wait: whether
- * that one can be told apart depends on what it is told.
+ * Decides the first pending component that does not forward to an undecided one. A component's verdict depends on the
+ * forwards that it receives, so it must not gain any before it is decided.
  */
-function takeNext(
+function decideNext(
   protocol: Protocol,
   role: Role,
   drafts: readonly Draft[],
   pending: readonly ResolvedComponent[],
   force: boolean,
 ): Next {
-  const waiting: (Next & { readonly told: string })[] = [];
+  const waiting: (Next & { readonly receiver: string })[] = [];
   for (const component of pending) {
-    const taken = decoupleComponent(protocol, role, drafts, component, force);
-    const told = taken.drafts.find(({ isDecided, forwarded }) => !isDecided && forwarded.length > 0);
-    if (told === undefined) return { component, taken };
-    waiting.push({ component, taken, told: told.name });
+    const result = decoupleComponent(protocol, role, drafts, component, force);
+    const receiver = result.drafts.find(({ isDecided, forwarded }) => !isDecided && forwarded.length > 0);
+    if (receiver === undefined) return { component, result };
+    waiting.push({ component, result, receiver: receiver.name });
   }
   const [first] = waiting;
-  if (first === undefined) throw new Error("No component is left to be decided.");
-  const { component, taken, told } = first;
-  return { component, taken: { ...taken, diagnostics: [refuseNeither(role, component, told)] } };
+  if (first === undefined) throw new Error("There is no pending component to decide.");
+  const { component, result, receiver } = first;
+  return { component, result: { ...result, diagnostics: [refuseUnownedState(role, component, receiver)] } };
 }
 
-function refuseNeither(role: Role, { request, handlers }: ResolvedComponent, other: string): Diagnostic {
+function refuseUnownedState(role: Role, { request, handlers }: ResolvedComponent, other: string): Diagnostic {
   return createDiagnostic(
     "RVN216",
-    `\`${request.name}\` and \`${other}\` use state in common, and the plan gives it to neither: each would forward to the other what it does to it.`,
+    headline(
+      `\`${request.name}\` and \`${other}\` share state that the plan assigns to neither`,
+      "two components share state that the plan assigns to neither",
+    ),
     findHandler(role, handlers[0]?.handler ?? "")?.nameSpan ?? role.nameSpan,
     {
-      related: [{ message: `The plan asks for \`${request.name}\` here.`, span: request.nameSpan }],
+      label: `this would run in \`${request.name}\``,
+      related: [{ message: `the plan requests \`${request.name}\` here`, span: request.nameSpan }],
       scenario: [
-        `A handler of \`${request.name}\` runs and changes what is in common; \`${other}\` has not heard of it.`,
-        `A handler of \`${other}\` runs, and finds it as it was.`,
+        `each component would forward its updates to the other, so \`${other}\` could read the state before an update from \`${request.name}\` arrives.`,
       ],
-      help: `Name the field that they share in \`moves\` of one of them.`,
+      help: "add the shared field to the `moves` of one of the two components.",
     },
   );
 }
 
-/** No two components of a role have one name, and coordinators are components. */
+/** Renames coordinators whose names clash with other components of the role. */
 function nameCoordinators(components: readonly Component[]): readonly Component[] {
   const taken = new Set(components.map(({ name }) => name));
   return components.map((component) => {
     const { partitioning } = component;
     if (partitioning?.replication === undefined) return component;
-    const wanted = partitioning.replication.coordinator;
-    const coordinator = freshName(taken.has(wanted) ? `${component.name}Coordinator` : wanted, taken);
+    const preferred = partitioning.replication.coordinator;
+    const coordinator = freshName(taken.has(preferred) ? `${component.name}Coordinator` : preferred, taken);
     taken.add(coordinator);
     return {
       ...component,
@@ -168,10 +173,10 @@ function nameCoordinators(components: readonly Component[]): readonly Component[
   });
 }
 
-function nothingStays(role: Role, components: readonly ResolvedComponent[]): readonly Diagnostic[] {
+function refuseEmptyMain(role: Role, components: readonly ResolvedComponent[]): readonly Diagnostic[] {
   const staying = stayingDraft(role, components);
   if (staying.request === undefined || staying.handlers.length > 0 || role.handlers.length === 0) return [];
-  const message = `Nothing stays in \`${staying.name}\`: the plan moves every handler of \`${role.name}\` elsewhere.`;
+  const message = `the plan leaves no handler of \`${role.name}\` in \`${staying.name}\``;
   return [createDiagnostic("RVN456", message, staying.request.nameSpan)];
 }
 
@@ -183,7 +188,7 @@ function unrewritten(role: Role): RewrittenRole {
   };
 }
 
-/** As the plan lists them; what stays comes first when it does not. */
+/** Sorts components as the plan lists them. The main component comes first if the plan omits it. */
 function planOrder(plan: RequestedPlan, components: readonly Component[]): readonly Component[] {
   const position = (name: string): number => plan.components.findIndex((component) => component.name === name);
   return components.toSorted((a, b) => position(a.name) - position(b.name));

@@ -39,7 +39,7 @@ export function decoupleComponent(
     others: before
       .filter(({ name, isDecided }) => name !== request.name && (isDecided || fields.length > 0))
       .map((draft) => toOtherComponent(before, draft))
-      .filter((fragment) => fragment.handlers.length + fragment.forwarded.length > 0),
+      .filter((other) => other.handlers.length + other.forwarded.length > 0),
     left: before.flatMap(({ left }) => left),
   };
   const inSequence = drafts.some(({ forwarded }) => forwarded.some(({ channel }) => channel !== undefined));
@@ -73,7 +73,12 @@ function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedF
     if (owner === undefined) return [];
     const message = `the plan moves a send of \`${handler}\` that already moves to \`${owner.name}\``;
     const span = request ?? findHandler(role, handler)?.nameSpan ?? role.nameSpan;
-    return [createDiagnostic("RVN451", message, span, { scenario: ["a send moves with the state that guards it or supplies its payload."], help: "remove the send from `moves`." })];
+    return [
+      createDiagnostic("RVN451", message, span, {
+        scenario: ["a send moves with the state that guards it or supplies its payload."],
+        help: "remove the send from `moves`.",
+      }),
+    ];
   });
 }
 
@@ -113,7 +118,8 @@ function decideCandidate(
   const drafts = placeSlices(role, before, request, step, decided);
   const placed = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
   const canPartition = (): boolean =>
-    placed !== undefined && partitionComponent(protocol, role, placed.draft, placed.forwards, false).diagnostics.length === 0;
+    placed !== undefined &&
+    partitionComponent(protocol, role, placed.draft, placed.forwards, false).diagnostics.length === 0;
   return { step, decided, drafts, canPartition };
 }
 
@@ -131,7 +137,9 @@ function decide(role: Role, { step, emptied }: Candidate): Decided {
     {
       label: `every effect of this handler depends on \`${emptied.field}\``,
       related:
-        emptied.request === undefined ? [] : [{ message: `this takes \`${emptied.field}\` with it`, span: emptied.request }],
+        emptied.request === undefined
+          ? []
+          : [{ message: `this takes \`${emptied.field}\` with it`, span: emptied.request }],
       scenario: [
         `\`${emptied.handler}\` would only relay its messages to \`${component}\`. That may be safe, but the plan does not request it.`,
       ],

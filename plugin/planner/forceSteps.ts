@@ -4,13 +4,19 @@
  */
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
-import { findRoutingProblem, toKeySegment, toRouteTerm } from "../analysis/keys/keyTerms.ts";
+import { findRoutingProblem, toKeySegment } from "../analysis/keys/keyTerms.ts";
 import { captureOf } from "../analysis/slicing/travel.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
-import { statefulFragments, type DecouplingStep, type HandlerSlice, type MovedFragment, type PartitioningStep } from "../rules/rule.ts";
+import {
+  statefulFragments,
+  type DecouplingStep,
+  type HandlerSlice,
+  type MovedFragment,
+  type PartitioningStep,
+} from "../rules/rule.ts";
 
 /** Slices a refused step. Stateful forwards are unordered, and no output waits for them. */
 export function forceStep(step: DecouplingStep): readonly HandlerSlice[] {
@@ -108,8 +114,9 @@ function partitionAsRequested(step: PartitioningStep): Partitioning {
     if (handler === undefined || step.by === undefined) return [];
     const requested =
       step.by.kind === "everywhere" ? step.by.key : (step.by.keys[name] ?? step.by.keys[handlerName] ?? []);
-    const terms = requested.map(toRouteTerm);
-    return terms.every((term) => findRoutingProblem(handler, term)?.kind !== "missing") ? terms.map(toKeySegment) : [];
+    return requested.every((term) => findRoutingProblem(handler, term)?.kind !== "missing")
+      ? requested.map(toKeySegment)
+      : [];
   };
   const messages = step.handlers.filter((name) => findHandler(step.original, name)?.trigger.kind === "message");
   return {

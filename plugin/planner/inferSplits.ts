@@ -47,7 +47,12 @@ export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit
 }
 
 /** Returns the step that moves whole handlers, as if they shared no state. */
-function plainStep(protocol: Protocol, role: Role, move: RequestedSplit, handlers: readonly MovedHandler[]): DecouplingStep {
+function plainStep(
+  protocol: Protocol,
+  role: Role,
+  move: RequestedSplit,
+  handlers: readonly MovedHandler[],
+): DecouplingStep {
   const { component, sends, hold, others } = move;
   return {
     protocol,
@@ -71,7 +76,7 @@ function candidatesWith(
 ): readonly Candidate[] {
   const names = handlers.map(({ handler }) => handler);
   const others = without(move.others, handlers);
-  const staying = others.flatMap((fragment) => projectComponent(role, fragment).handlers);
+  const staying = others.flatMap((other) => projectComponent(role, other).handlers);
   const moved = projectComponent(role, { handlers: names, left: move.left, forwarded: [] }).handlers;
   const shared = sharedFields(role, moved, staying);
   const exclusive = fieldsOf(role, moved).filter((field) => !fieldsOf(role, staying).includes(field));
@@ -117,7 +122,9 @@ function withState(
     !named.includes(field) && effects.length === (handler.body?.effects.length ?? 0);
   const emptied = fragments.find(isEmptied);
   if (fragments.length > 0 && fragments.every(isEmptied)) return undefined;
-  const sliced = new Set(fragments.flatMap(({ handler, effects }) => effects.map((id) => `${handler.name} ${String(id)}`)));
+  const sliced = new Set(
+    fragments.flatMap(({ handler, effects }) => effects.map((id) => `${handler.name} ${String(id)}`)),
+  );
   const rest = sends.flatMap((fragment): readonly MovedFragment[] => {
     const effects = fragment.effects.filter((id) => !sliced.has(`${fragment.handler} ${String(id)}`));
     return effects.length === 0 ? [] : [{ ...fragment, effects }];
@@ -160,9 +167,13 @@ function withReturns(
     const found = moved.find(({ name }) => name === handler);
     const effects = found === undefined ? [] : effectsAbout(found, shared);
     const [field] = found === undefined ? [] : fieldsOf(role, [found]).filter((one) => shared.includes(one));
-    return found === undefined || field === undefined ? [] : [{ found, fragment: { handler, request, effects, field } }];
+    return found === undefined || field === undefined
+      ? []
+      : [{ found, fragment: { handler, request, effects, field } }];
   });
-  const isEmptied = returned.some(({ found, fragment }) => fragment.effects.length === (found.body?.effects.length ?? 0));
+  const isEmptied = returned.some(
+    ({ found, fragment }) => fragment.effects.length === (found.body?.effects.length ?? 0),
+  );
   if (isEmptied || returned.every(({ fragment }) => fragment.effects.length === 0)) return undefined;
   const back = returned.map(({ fragment }): MovedFragment => fragment).filter(({ effects }) => effects.length > 0);
   return {
@@ -177,7 +188,7 @@ function leftOf({ left }: RequestedSplit, handlers: readonly MovedHandler[]): re
 
 function without(others: readonly OtherComponent[], handlers: readonly MovedHandler[]): readonly OtherComponent[] {
   const names = handlers.map(({ handler }) => handler);
-  return others.map((fragment) => ({ ...fragment, handlers: fragment.handlers.filter((name) => !names.includes(name)) }));
+  return others.map((other) => ({ ...other, handlers: other.handlers.filter((name) => !names.includes(name)) }));
 }
 
 /** Returns the fields that both sides use and at least one writes. */

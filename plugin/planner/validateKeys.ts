@@ -1,4 +1,4 @@
-/** Whether the columns and handlers that a key names are there at all. */
+/** Checks that the columns and handlers named in a key exist. */
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -6,6 +6,7 @@ import { nearestName } from "../diagnostics/nearestName.ts";
 import { findColumn, findHandler, type Handler, type Role } from "../model/protocol.ts";
 import type { Forward } from "../model/component.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
+import { headline } from "../rules/wording.ts";
 
 export function validateKeys(
   role: Role,
@@ -22,16 +23,10 @@ export function validateKeys(
       return validateColumns(name, by.key, routed, by.span);
     case "perHandler": {
       const known = [...routed.map((handler) => handler.name), ...forwards.map((forward) => forward.name)];
-      const strangers = Object.keys(by.keys).filter((key) => !known.includes(key));
-      const diagnostics = strangers.map((stranger) => {
-        const meant = nearestName(stranger, known);
-        const hint =
-          meant === undefined
-            ? known.length === 0
-              ? ""
-              : ` It handles ${names(known)}.`
-            : ` Did you mean \`${meant}\`?`;
-        return createDiagnostic("RVN454", `\`${name}\` handles no \`${stranger}\`.${hint}`, by.span);
+      const unknownNames = Object.keys(by.keys).filter((key) => !known.includes(key));
+      const diagnostics = unknownNames.map((unknown) => {
+        const help = suggest(unknown, known, known) ?? "remove `by`, because the component handles no messages.";
+        return createDiagnostic("RVN454", `\`${name}\` has no handler \`${unknown}\``, by.span, { help });
       });
       const keyed = Object.entries(by.keys).filter(([handler]) => known.includes(handler));
       const columns = keyed.flatMap(([handler, key]) => {
@@ -47,11 +42,11 @@ export function validateKeys(
       const uneven =
         widths.size > 1
           ? [
-              createDiagnostic(
-                "RVN457",
-                `The keys of \`${name}\` have different numbers of columns: messages with such keys never meet.`,
-                by.span,
-              ),
+              createDiagnostic("RVN457", `the keys of \`${name}\` have different numbers of columns`, by.span, {
+                scenario: [
+                  "keys of different lengths are never equal, so related messages could reach different partitions.",
+                ],
+              }),
             ]
           : [];
       return [...diagnostics, ...columns, ...uneven];
@@ -59,7 +54,7 @@ export function validateKeys(
   }
 }
 
-/** Reports the columns that none of these messages has. That some of them lack one is for the rules to judge. */
+/** Reports the columns that none of these messages has. The rules report a column that only some of them lack. */
 function validateColumns(
   component: string,
   key: RequestedKey,
@@ -69,25 +64,30 @@ function validateColumns(
   const columns = [
     ...new Set(handlers.flatMap(({ payload }) => payload?.columns ?? []).map(({ path }) => path.join("."))),
   ];
-  return key.flatMap((part) => {
-    if (part.kind !== "payload" || handlers.some((handler) => findColumn(handler, part.path) !== undefined)) return [];
-    const column = part.path.join(".");
-    const meant = nearestName(column, [...columns, "from.id"]);
-    const hint =
-      meant !== undefined
-        ? `Did you mean \`${meant}\`?`
-        : columns.length === 0
-          ? "They have no columns."
-          : `They have ${names(columns)}.`;
-    const who = names(handlers.map(({ name }) => name));
-    const message = `No message of \`${component}\`${who === "" ? "" : ` (${who})`} has a column \`${column}\`. ${hint}`;
+  return key.flatMap((segment) => {
+    if (segment.kind !== "payload" || handlers.some((handler) => findColumn(handler, segment.path) !== undefined))
+      return [];
+    const column = segment.path.join(".");
+    const message = headline(
+      `no message of \`${component}\` has a column \`${column}\``,
+      "the key names an unknown column",
+    );
     return [
       createDiagnostic("RVN453", message, span, {
+        label: "unknown column",
         related: handlers.map((handler) => ({
-          message: `The message of \`${handler.name}\`.`,
+          message: `the message of \`${handler.name}\``,
           span: handler.payload?.span ?? handler.nameSpan,
         })),
+        help: suggest(column, [...columns, "from.id"], columns) ?? "add the column to the messages; they have none.",
       }),
     ];
   });
+}
+
+/** Suggests the candidate nearest to a misspelled name, or else lists the choices. Returns undefined if there are none. */
+function suggest(name: string, candidates: readonly string[], choices: readonly string[]): string | undefined {
+  const nearest = nearestName(name, candidates);
+  if (nearest !== undefined) return `did you mean \`${nearest}\`?`;
+  return choices.length === 0 ? undefined : `use ${names(choices, "or")}.`;
 }

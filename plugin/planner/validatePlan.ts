@@ -1,4 +1,4 @@
-/** What a plan asks for and cannot have, whatever the rules say. That its parts are well formed is checked where it is read. */
+/** Reports requests that are invalid under every rule. `readPlans` has already checked their syntax. */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
@@ -17,17 +17,18 @@ export function validateComponent(
     diagnostics.push(
       createDiagnostic(
         "RVN458",
-        `The class of component \`${name}\` would be \`${className}\`, which is a role.`,
+        `the class of component \`${name}\` would have the same name as the role \`${className}\``,
         nameSpan,
         {
-          related: [{ message: `\`${className}\` is declared here.`, span: taken.nameSpan }],
+          label: `this component's class is named \`${className}\``,
+          related: [{ message: "the role is declared here", span: taken.nameSpan }],
         },
       ),
     );
   }
   if (by !== undefined && into === undefined) {
-    const message = `\`${name}\` has a key and no number of partitions, so it is not partitioned and the key says nothing.`;
-    diagnostics.push(createDiagnostic("RVN455", message, by.span));
+    const message = `\`${name}\` has a key but no number of partitions`;
+    diagnostics.push(createDiagnostic("RVN455", message, by.span, { label: "this key has no effect without `into`" }));
   }
   return diagnostics;
 }

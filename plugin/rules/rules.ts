@@ -1,4 +1,7 @@
-/** All rules. This list is the only place that knows them together. */
+/** The rule lists. The planner iterates over them and knows no rule by name. */
+import { partitionedSequence } from "./composition/partitionedSequence.ts";
+import { sequenceChains } from "./composition/sequenceChains.ts";
+import { startupDurability } from "./composition/startupDurability.ts";
 import { asymmetric } from "./decoupling/asymmetric.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
@@ -6,10 +9,10 @@ import { functional } from "./decoupling/functional.ts";
 import { monotonic } from "./decoupling/monotonic.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
-import type { DecouplingRule, PartitioningRule } from "./rule.ts";
+import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
 
-/** Rules that are about the same thing are tried in this order: the first that proves its part of a step is used. */
+/** Rules for the same obligation are tried in this order, and the first proof is used. */
 export const decouplingRules: readonly DecouplingRule[] = [
   mutuallyIndependent,
   functional,
@@ -18,5 +21,8 @@ export const decouplingRules: readonly DecouplingRule[] = [
   asymmetric,
 ];
 
-/** In the order in which they are tried: the first that proves a step is the one that is used. */
+/** These rules are tried in order, and the first proof is used. */
 export const partitioningRules: readonly PartitioningRule[] = [coHashing, dependencies, partialPartitioning];
+
+/** Every one of these rules must hold for the components of a plan. They are checked in this order. */
+export const compositionRules: readonly CompositionRule[] = [partitionedSequence, startupDurability, sequenceChains];

@@ -2,18 +2,22 @@ import { findLostTimers } from "../analysis/footprints/lostTimers.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Protocol } from "../model/protocol.ts";
+import { headline } from "./wording.ts";
 
-/** Reports RVN165: a restart loses a pending timer, and keeps the durable state that the timer was to change. */
+/** Reports RVN165: a restart loses a pending timer but keeps the durable state that the timer would have changed. */
 export function warnOfLostTimers({ roles }: Protocol): readonly Diagnostic[] {
-  return roles
-    .flatMap(findLostTimers)
-    .map(({ timer, handler, write }) =>
-      createDiagnostic(
-        "RVN165",
-        `The timer ${timer} changes the durable field ${write.cell.field}, and no @OnRecover() handler sets it again. ` +
-          "A restart loses pending timers, so that change may never happen.",
-        handler.nameSpan,
-        { related: [{ message: `${write.cell.field} is changed here.`, span: write.span }] },
-      ),
-    );
+  return roles.flatMap(findLostTimers).map(({ timer, handler, write }) =>
+    createDiagnostic(
+      "RVN165",
+      headline(`a restart loses the timer \`${timer}\`, which updates durable state`, "a restart loses this timer"),
+      handler.nameSpan,
+      {
+        label: "no `@OnRecover()` handler sets this timer again",
+        related: [{ message: `the timer updates the durable field \`${write.cell.field}\``, span: write.span }],
+        scenario: [
+          `if the node restarts while \`${timer}\` is pending, \`${write.cell.field}\` is restored but never updated.`,
+        ],
+      },
+    ),
+  );
 }

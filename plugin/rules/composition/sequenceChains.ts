@@ -1,22 +1,11 @@
-/**
- * Whether the components of a plan, each of which is right beside the others, are right together. A rule looks at what the
- * component that forwards may tell others too early; but what it forwards is also known, in whatever order the steps were
- * decided, to components that are connected with it by forwards of other state.
- *
- * Of a channel from S to R, where messages enter at R itself:
- * - In order only: an activation may have been forwarded by S, not yet be applied in R, and be known to a third component,
- *   which S has told of it, or which tells S things and meets what it did there. Nothing that such a component sends may
- *   lead to a message to R.
- * - Acknowledged: what S sends waits for R, and so do its acknowledgements. So those who wait for S wait for R as well.
- *   There remain those that tell S things and do not wait, and others that S waits for: forwards to these are not held back.
- */
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads.ts";
-import { quote } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component, Forward } from "../../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { headline } from "../wording.ts";
 
 interface Edge {
   readonly from: string;
@@ -24,27 +13,43 @@ interface Edge {
   readonly forward: Forward;
 }
 
-export function checkSequenceChains(
-  protocol: Protocol,
-  role: Role,
-  components: readonly Component[],
-): readonly Diagnostic[] {
+/**
+ * Extends the stale-read check to chains of components. A decoupling rule examines only the outputs of the component that
+ * forwards. Other components that are connected to it by stateful forwards can reveal its activations too, in whichever order
+ * the steps were decided.
+ *
+ * For a channel from S to R, where R has direct inputs:
+ *
+ * - If the channel is ordered, an activation that R has not yet applied may be known to a third component: one that S forwards
+ *   to, or one that forwards to S. No output of such a component may lead to a direct input of R.
+ * - If the channel is acknowledged, the outputs and acknowledgements of S wait for R, so a component that waits for S also
+ *   waits for R. The condition remains for components that forward to S without waiting, and for other components that S waits
+ *   for, because forwards to those are not held.
+ */
+export const sequenceChains: CompositionRule = {
+  name: "sequence chains",
+  precondition: "No third component can cause a direct input that overtakes an ordered or acknowledged forward.",
+  needsValidPlan: true,
+  check,
+};
+
+function check({ protocol, role, components }: Composition): readonly Diagnostic[] {
   const edges = components.flatMap((to) =>
     to.forwards.flatMap((forward): readonly Edge[] =>
       isStateful(forward) ? [{ from: forward.from, to, forward }] : [],
     ),
   );
   const found = edges.flatMap((edge) => {
-    const teller = knowing(edges, edge)
+    const witness = witnessesOf(edges, edge)
       .flatMap((name) => components.find((component) => component.name === name) ?? [])
       .find((component) => leadsTo(protocol, role, component, edge.to));
-    return teller === undefined ? [] : [refuse(protocol, edge, teller)];
+    return witness === undefined ? [] : [refuse(edge, witness)];
   });
   return found.slice(0, 1);
 }
 
-/** The components that may know of what is forwarded, and tell of it, before it has been applied. */
-function knowing(edges: readonly Edge[], { from, to, forward }: Edge): readonly string[] {
+/** Returns the components that may reveal a forward before its receiver has applied it. */
+function witnessesOf(edges: readonly Edge[], { from, to, forward }: Edge): readonly string[] {
   const { channel = "once" } = forward;
   switch (channel) {
     case "once":
@@ -58,15 +63,15 @@ function knowing(edges: readonly Edge[], { from, to, forward }: Edge): readonly 
       const others = edges.filter((edge) => edge.to !== to);
       const waitedFor = others.filter((edge) => edge.from === from && isAcknowledged(edge)).map((edge) => edge.to.name);
       const waiting = [from, ...connected([from], others.filter(isAcknowledged), ["up"])];
-      const hasty = others
+      const notWaiting = others
         .filter((edge) => waiting.includes(edge.to.name) && !isAcknowledged(edge))
         .map((edge) => edge.from);
-      return [...waitedFor, ...hasty, ...connected(hasty, others, ["up"])];
+      return [...waitedFor, ...notWaiting, ...connected(notWaiting, others, ["up"])];
     }
   }
 }
 
-/** What can be reached over these channels, without where it begins. */
+/** Returns the components that are reachable from `begin` in the given directions, excluding `begin`. */
 function connected(
   begin: readonly string[],
   edges: readonly Edge[],
@@ -82,12 +87,12 @@ function connected(
   return [...found].filter((name) => !begin.includes(name));
 }
 
-/** Whether what a component sends, of its own handlers or of what it is told, can lead to a message to another one. */
-function leadsTo(protocol: Protocol, role: Role, teller: Component, { handlers }: Component): boolean {
+/** Tests whether a send in the witness's handlers or stateful forwards can lead to a direct input of the receiver. */
+function leadsTo(protocol: Protocol, role: Role, witness: Component, { handlers }: Component): boolean {
   const inputs = handlers.filter((name) => findHandler(role, name)?.trigger.kind === "message");
   const causes: readonly Causes[] = [
-    ...teller.handlers.map((handler) => ({ handler, effects: undefined })),
-    ...teller.forwards.filter(isStateful),
+    ...witness.handlers.map((handler) => ({ handler, effects: undefined })),
+    ...witness.forwards.filter(isStateful),
   ];
   return inputs.length > 0 && findPath(inferMessageFlow(protocol), role, causes, inputs) !== undefined;
 }
@@ -100,19 +105,16 @@ function isAcknowledged({ forward }: Edge): boolean {
   return forward.channel === "acknowledged";
 }
 
-function refuse(protocol: Protocol, { from, to, forward }: Edge, teller: Component): Diagnostic {
-  const what = quote(protocol, forward.region, forward.name);
-  return createDiagnostic(
-    "RVN227",
-    `\`${to.name}\` follows what \`${from}\` forwards, ${what} for one, and \`${teller.name}\` may know of that first: what \`${teller.name}\` sends can lead to a message to \`${to.name}\`.`,
-    forward.region,
-    {
-      related: [],
-      scenario: [
-        `\`${forward.handler}\` runs in \`${from}\`; what it forwards to \`${to.name}\` is slow, and \`${teller.name}\` comes to know of it.`,
-        `Whoever hears of it from \`${teller.name}\` sends to \`${to.name}\`, which does not know yet.`,
-      ],
-      help: `Let \`${to.name}\` and \`${teller.name}\` be one component, or have each wait for the next (\`hold: true\`) all the way to \`${to.name}\`.`,
-    },
+function refuse({ from, to, forward }: Edge, witness: Component): Diagnostic {
+  const message = headline(
+    `a message caused by \`${witness.name}\` could overtake a forward from \`${from}\` to \`${to.name}\``,
+    `a message could overtake a forward to \`${to.name}\``,
   );
+  return createDiagnostic("RVN227", message, forward.region, {
+    label: `this is forwarded to \`${to.name}\``,
+    scenario: [
+      `while the forward is in flight, an output of \`${witness.name}\` could reveal that \`${forward.handler}\` ran. A node that reacts by sending to \`${to.name}\` would see stale state.`,
+    ],
+    help: `merge \`${to.name}\` and \`${witness.name}\`, or add \`hold: true\` to each component on the path to \`${to.name}\`.`,
+  });
 }

@@ -1,49 +1,55 @@
-/**
- * What a start or recovery handler writes down is there before anything else that the node does in that life, and so it is after a crash:
- * one node has one log, of which a crash leaves the beginning. Components have a log each, and so have partitions. If what one of them
- * wrote survives, and what such a handler wrote in another one does not, the node comes back as it never was. Messages that were not
- * handled can be taken for lost; these handlers have none.
- */
-import { quote } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component } from "../../model/component.ts";
-import { printEffect, type Effect } from "../../model/effect.ts";
-import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
+import type { Effect } from "../../model/effect.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
 import { isDurable } from "../decoupling/refusals/separatedDurability.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { headline } from "../wording.ts";
 
-interface Written {
+interface DurableWrite {
   readonly component: string;
   readonly handler: string;
   readonly effect: Effect;
 }
 
-export function checkStartupDurability(
-  protocol: Protocol,
-  role: Role,
-  components: readonly Component[],
-): readonly Diagnostic[] {
-  const written = components.flatMap((component) => durablyWritten(role, component, components));
-  const isFirst = ({ handler }: Written): boolean => {
+/**
+ * Keeps the durable writes of start and recovery handlers in the same log as all other durable writes.
+ *
+ * These handlers write before anything else in an incarnation. A node has one log, and a crash preserves a prefix of it, so no
+ * later record survives without theirs. Each component and each partition has its own log, so a later record could survive in
+ * one log while the startup record is lost in another. The lost record of a message handler can be explained as a lost message.
+ * These handlers consume no message, so the original could never recover into that state.
+ */
+export const startupDurability: CompositionRule = {
+  name: "startup durability",
+  precondition: "The durable writes of start and recovery handlers share one log with all other durable writes.",
+  needsValidPlan: false,
+  check,
+};
+
+function check({ role, components }: Composition): readonly Diagnostic[] {
+  const written = components.flatMap((component) => durableWritesOf(role, component, components));
+  const isStartup = ({ handler }: DurableWrite): boolean => {
     const kind = findHandler(role, handler)?.trigger.kind;
     return kind === "start" || kind === "recover";
   };
-  for (const first of written.filter(isFirst)) {
-    const isSpread = components.some(
+  for (const first of written.filter(isStartup)) {
+    const isPartitioned = components.some(
       ({ name, partitioning }) => name === first.component && partitioning !== undefined,
     );
-    const other = written.find((one) => one.component !== first.component || (isSpread && !isFirst(one)));
-    if (other !== undefined) return [refuse(protocol, first, other)];
+    const other = written.find((one) => one.component !== first.component || (isPartitioned && !isStartup(one)));
+    if (other !== undefined) return [refuse(first, other)];
   }
   return [];
 }
 
-/** What runs in a component and survives a crash. */
-function durablyWritten(role: Role, component: Component, all: readonly Component[]): readonly Written[] {
-  const left = all.flatMap(({ forwards }) => forwards);
+/** Returns the durable writes and appends that run in a component. */
+function durableWritesOf(role: Role, component: Component, all: readonly Component[]): readonly DurableWrite[] {
+  const allForwards = all.flatMap(({ forwards }) => forwards);
   const entering = component.handlers.map((handler) => {
-    const gone = left.flatMap((forward) => (forward.handler === handler ? forward.effects : []));
-    return { handler, runs: ({ id }: Effect) => !gone.includes(id) };
+    const sliced = allForwards.flatMap((forward) => (forward.handler === handler ? forward.effects : []));
+    return { handler, runs: ({ id }: Effect) => !sliced.includes(id) };
   });
   const forwarded = component.forwards.map(({ handler, effects }) => ({
     handler,
@@ -56,22 +62,19 @@ function durablyWritten(role: Role, component: Component, all: readonly Componen
   );
 }
 
-function refuse(protocol: Protocol, first: Written, other: Written): Diagnostic {
-  const text = ({ effect }: Written): string => quote(protocol, effect.span, printEffect(effect));
-  const isSpread = other.component === first.component;
-  const there = isSpread ? "another partition" : `\`${other.component}\``;
-  return createDiagnostic(
-    "RVN213",
-    `\`${first.handler}\` writes ${text(first)} in \`${first.component}\` before everything else that the node does, and \`${other.handler}\` ` +
-      `writes ${text(other)} in ${there}: after a crash the later one may be there without the first.`,
-    first.effect.span,
-    {
-      related: [{ message: `This is durable in ${there}.`, span: other.effect.span }],
-      scenario: [
-        `The node is up: \`${first.component}\` runs \`${first.handler}\`, and its disk is slow; ${there} handles \`${other.handler}\`, and has written it down.`,
-        `The node crashes, and comes back: what \`${first.handler}\` did before that is not there.`,
-      ],
-      help: `Keep \`${first.handler}\` in one component with all that is durable${isSpread ? ", and do not partition that" : ""}.`,
-    },
+function refuse(first: DurableWrite, other: DurableWrite): Diagnostic {
+  const isPartitioned = other.component === first.component;
+  const place = isPartitioned ? "another partition" : `\`${other.component}\``;
+  const message = headline(
+    `a crash could lose the startup write of \`${first.handler}\` and keep a later write of \`${other.handler}\``,
+    `a crash could lose the startup write of \`${first.handler}\``,
   );
+  return createDiagnostic("RVN213", message, first.effect.span, {
+    label: `this write is logged in \`${first.component}\``,
+    related: [{ message: `this write is logged in ${place}`, span: other.effect.span }],
+    scenario: [
+      `if the disk of \`${first.component}\` is slow, ${place} could log its write first. After a crash the node would recover as if \`${other.handler}\` had run without \`${first.handler}\`.`,
+    ],
+    help: `keep \`${first.handler}\` and all durable state in one ${isPartitioned ? "unpartitioned " : ""}component.`,
+  });
 }

@@ -15,7 +15,11 @@ import type { DecouplingStep, OtherComponent } from "../rule.ts";
  *
  * Causal order is not followed here, because the caller's path search covers it.
  */
-export function causesOf(step: DecouplingStep, component: OtherComponent, slices: readonly PlacedSlice[]): readonly Causes[] {
+export function causesOf(
+  step: DecouplingStep,
+  component: OtherComponent,
+  slices: readonly PlacedSlice[],
+): readonly Causes[] {
   const { role } = step;
   const view = projectComponent(role, { ...component, left: [...component.left, ...slices] });
   const followers = new Set(followersOf(view, new Set(slices.map(({ handler }) => handler))));
@@ -34,8 +38,8 @@ export function causesOf(step: DecouplingStep, component: OtherComponent, slices
 function upstreamOf({ others }: DecouplingStep, component: OtherComponent): readonly OtherComponent[] {
   const found: OtherComponent[] = [];
   const pending = [component];
-  for (let fragment = pending.pop(); fragment !== undefined; fragment = pending.pop()) {
-    const names = fragment.forwarded.flatMap(({ from, channel }) => (channel === "once" ? [] : [from]));
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const names = next.forwarded.flatMap(({ from, channel }) => (channel === "once" ? [] : [from]));
     const more = others.filter((other) => names.includes(other.name) && !found.includes(other));
     found.push(...more);
     pending.push(...more);

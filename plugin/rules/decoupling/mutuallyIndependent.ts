@@ -69,8 +69,8 @@ export const mutuallyIndependent: DecouplingRule = {
 };
 
 /** Returns the footprints of the code that runs in a component, after slices have moved out and in. */
-function footprintsIn(role: Role, fragment: ComponentCode): readonly Footprint[] {
-  const seen = projectComponent(role, fragment);
+function footprintsIn(role: Role, code: ComponentCode): readonly Footprint[] {
+  const seen = projectComponent(role, code);
   return seen.handlers.map((handler) => inferFootprint(seen, handler));
 }
 

@@ -1,4 +1,4 @@
-/** Messages that wait for an entry: what they wait for, and which forwards bring it. */
+/** The messages that are parked until an entry exists. */
 import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
 import { isColumn, isRouteTerm, simplify, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import type { RoutingKey, AwaitedEntry } from "../../model/component.ts";
@@ -8,17 +8,20 @@ import type { Span } from "../../model/span.ts";
 import { cellsRead, type Term } from "../../model/term.ts";
 import type { Split } from "../split.ts";
 
-export interface WaitingMessages {
+export interface ParkedMessages {
   readonly parks: { readonly [handler: string]: AwaitedEntry };
-  /** What a message cannot wait for: the runtime finds it by columns of messages, and hears of it by forwards. */
+  /**
+   * The handlers that cannot be parked. The runtime needs an entry that is keyed by a message column and created only
+   * by forwards.
+   */
   readonly blockers: readonly OrderBlocker[];
 }
 
-export function waitingOf(split: Split, parks: { readonly [handler: string]: Parking }): WaitingMessages {
+export function resolveParking(split: Split, parks: { readonly [handler: string]: Parking }): ParkedMessages {
   const found = Object.entries(parks).map(([handler, { field, key }]) => {
     const columns = columnsOf(key);
-    const bringing = writesOf(split, field);
-    const stray = bringing.find(
+    const creators = writesOf(split, field);
+    const stray = creators.find(
       ({ name, write }) => !isForward(split, name) || columnsOf(write.cell.keys[0]) === undefined,
     );
     const place = testOf(split, handler, field) ?? split.receiver.role.nameSpan;
@@ -49,13 +52,13 @@ export function waitingOf(split: Split, parks: { readonly [handler: string]: Par
   };
 }
 
-/** Where the handler looks for the entry. */
+/** Finds the condition in which the handler tests for the entry. */
 function testOf({ receiver }: Split, handler: string, field: string): Span | undefined {
   const conditions = findHandler(receiver.role, handler)?.body?.effects.flatMap(({ guard }) => guard) ?? [];
   return conditions.find(({ term }) => cellsRead(term).some((cell) => cell.field === field))?.span;
 }
 
-/** The entries for which messages may be waiting that this forward may create. */
+/** Returns the entries that the forward `name` may create and for which messages may be parked. */
 export function wakesOf(
   split: Split,
   name: string,
@@ -72,7 +75,7 @@ export function wakesOf(
   );
 }
 
-/** The writes that may create an entry: those of its parts find it. */
+/** Returns the writes that may create an entry. A write to a nested cell only updates an existing entry. */
 function writesOf(split: Split, field: string): readonly { readonly name: string; readonly write: WriteEffect }[] {
   return split.receiver.role.handlers.flatMap(({ name, body }) =>
     (body?.effects ?? []).flatMap((effect) =>

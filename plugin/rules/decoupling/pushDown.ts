@@ -40,9 +40,9 @@ export function boundOf(role: Role, { receiver }: Split, { name, slice }: SplitS
       effects.some(
         (effect) => effect.kind === "write" && raisesTo(effect, one) && isUnconditional(effect, one, slice.region),
       ) &&
-      onlyGrows(role, one.cell),
+      isMonotone(role, one.cell),
   );
-  return test === undefined ? undefined : travelling(slice.live, test.value);
+  return test === undefined ? undefined : locateInForward(slice.live, test.value);
 }
 
 /** Tests whether `test` is the write's only guard inside the fragment. Guards outside it held when it was forwarded. */
@@ -79,7 +79,7 @@ function raisesTo({ cell, value, operation }: WriteEffect, test: MaxTest): boole
   return cell.field === test.cell.field && operation === "set" && value !== undefined && sameTerm(value, test.value);
 }
 
-function onlyGrows(role: Role, cell: Cell): boolean {
+function isMonotone(role: Role, cell: Cell): boolean {
   const shape = shapeAt(role, cell);
   const type = shape?.kind === "scalar" ? shape.gives : undefined;
   if (type === undefined) return false;
@@ -119,13 +119,13 @@ function resultTypeOf(term: Term): Primitive | undefined {
   return ARITHMETIC.has(term.name) ? "number" : term.gives;
 }
 
-function travelling(live: SplitSlice["slice"]["live"], value: Term): Forward["above"] {
+function locateInForward(live: SplitSlice["slice"]["live"], value: Term): Forward["above"] {
   for (const { name, term, columns } of live) {
     if (term !== undefined && sameTerm(term, value)) return { name, path: [] };
     if (term?.kind !== "payload" || value.kind !== "payload") continue;
     const rest = value.path.slice(term.path.length);
-    const isPart = term.path.every((part, i) => part === value.path[i]);
-    if (isPart && (columns === undefined || columns.includes(rest[0] ?? ""))) return { name, path: rest };
+    const isPrefix = term.path.every((segment, i) => segment === value.path[i]);
+    if (isPrefix && (columns === undefined || columns.includes(rest[0] ?? ""))) return { name, path: rest };
   }
   return undefined;
 }

@@ -6,10 +6,10 @@ const long = "x".repeat(60);
 it.each<[text: string, quoted: string]>([
   ["a +\n    b", "`a + b`"],
   [" a ", "`a`"],
-  ["", "`something`"],
+  ["", "`fallback`"],
   [long, `\`${long}\``],
-  [`${long}x`, `\`${"x".repeat(57)}...\``],
-])("%j fits into a sentence as %s", (text, quoted) => {
+  [`${long}x`, "`fallback`"],
+])("quotes %j as %s", (text, quoted) => {
   const modules = ["other.ts", "protocol.ts"].map((file) => ({
     file,
     text: file === "other.ts" ? "of another file" : text,
@@ -17,5 +17,5 @@ it.each<[text: string, quoted: string]>([
   }));
   const protocol: Protocol = { roles: [], modules };
   const span = { file: "protocol.ts", start: 0, end: text.length, line: 1, column: 1, endLine: 1, endColumn: 1 };
-  expect(quote(protocol, span, "something")).toBe(quoted);
+  expect(quote(protocol, span, "fallback")).toBe(quoted);
 });

@@ -1,4 +1,3 @@
-/** Fixes on protocols that are refused: what they make is accepted, and the verifier has nothing against it. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
 import { MAX_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
@@ -14,7 +13,7 @@ import {
 } from "../../support/fixtures.ts";
 
 const SEEDS = 40;
-/** Until voters have broken their promise. */
+/** Enough runs for the voters to violate the assumption. */
 const SEEDS_UNTIL_BROKEN = 150;
 
 afterAll(removeScratchFolder);
@@ -42,7 +41,7 @@ function fixed(fixture: Fixture, { edits }: Fix): Fixture {
   return { ...fixture, files: Object.fromEntries(files) as Fixture["files"] };
 }
 
-/** The lines of all files that are not in the original. */
+/** Returns the lines that the fix added or changed. */
 function newLines(before: Fixture, after: Fixture): string {
   return Object.entries(after.files)
     .flatMap(([path, text]) => {
@@ -60,47 +59,47 @@ function changed(name: string, pattern: string | RegExp, replacement: string): F
   return { ...fixture, files: { ...fixture.files, "protocol.ts": result } };
 }
 
-describe("what is offered is accepted, and refines the protocol that it makes", () => {
+describe("an offered fix is accepted and passes the verifier", () => {
   it.each([
-    ["locks-released-apart", "Hold messages back until `table` has applied what it was forwarded"],
-    ["counter-with-two-writers", "Move `points` along"],
-    ["ballot-not-forwarded", "Move only what `propose` sends, with the values that it needs"],
-    ["fanout-reads-the-term-in-a-callback", "Compute `this.term` before, as `term`"],
-    ["downloads-counted-behind-a-channel", "Keep in `seen` who was counted, not how many"],
-    ["likes-as-a-sum", "Keep in `likes` who was counted, not how many"],
-    ["quorum-answers-every-time", "Send `closed` once for each `m.poll`"],
-    ["bid-over-the-limit-answers-each-time", "Send `overLimit` once for each `m.lot`"],
+    ["locks-released-apart", "Add `hold: true` to `table` in the plan"],
+    ["counter-with-two-writers", "Add `points` to `moves`"],
+    ["ballot-not-forwarded", "Move only the sends of `propose`"],
+    ["fanout-reads-the-term-in-a-callback", "Compute the value in a local `term` before the statement"],
+    ["downloads-counted-behind-a-channel", "Store the senders' ids in `seen` instead of a count"],
+    ["likes-as-a-sum", "Store the senders' ids in `likes` instead of a count"],
+    ["quorum-answers-every-time", "Send `closed` once per `m.poll`"],
+    ["bid-over-the-limit-answers-each-time", "Send `overLimit` once per `m.lot`"],
     [
       "acks-without-key",
-      "Let messages to `saved` carry `key`, and keep `pending` under it (all who name one entry have to agree on it)",
+      "Add `key` to `saved` messages and nest `pending` under it (messages for one entry must agree on it)",
     ],
     [
       "acks-through-a-gateway",
-      "Let messages to `saved` carry `key`, and keep `pending` under it (all who name one entry have to agree on it)",
+      "Add `key` to `saved` messages and nest `pending` under it (messages for one entry must agree on it)",
     ],
-    ["reply-without-key", "Route `carried` by `to`, and the others by `customer`"],
-    ["confirmations-by-number", "Route `confirm` by `from.id`, and the others by `owner`"],
+    ["reply-without-key", "Route `carried` by `to` and the other messages by `customer`"],
+    ["confirmations-by-number", "Route `confirm` by `from.id` and the other messages by `owner`"],
   ])("%s: %s", async (name, title) => {
     const fixture = readFixture(name);
     const fix = diagnosticsOf(fixture)
       .flatMap(({ fixes }) => fixes)
       .find((one) => one.title === title);
-    if (fix === undefined) throw new Error(`not offered; what is: ${titles(fixture).join("; ")}`);
+    if (fix === undefined) throw new Error(`The fix is not among those offered: ${titles(fixture).join("; ")}`);
     const after = { ...fixed(fixture, fix), name: `fixed-${name}` };
     expect(newLines(fixture, after)).toMatchSnapshot();
-    const judged = checkFixture(after);
-    expect(judged.errors).toEqual([]);
-    expect(printVerification(await verifyFixture(after, judged, SEEDS))).toMatch(/^refines/);
+    const checked = checkFixture(after);
+    expect(checked.errors).toEqual([]);
+    expect(printVerification(await verifyFixture(after, checked, SEEDS))).toMatch(/^refines/);
   });
 });
 
-describe("what would still be wrong is not offered", () => {
-  it("to send once, what is not the same for all who may be the one", () => {
+describe("does not offer", () => {
+  it("a done marker if the key does not determine the payload", () => {
     const fixture = changed("quorum-answers-every-time", "closed({ poll: m.poll })", "closed({ poll: m.name })");
     expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Send/));
   });
 
-  it("to send once, where the condition decides about more than sending", () => {
+  it("a done marker if the condition also guards a write", () => {
     const fixture = changed(
       "quorum-answers-every-time",
       "if (names.size >= 2) for",
@@ -109,22 +108,22 @@ describe("what would still be wrong is not offered", () => {
     expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Send/));
   });
 
-  it("to count senders, where the number itself is told", () => {
+  it("a set of senders if the count is sent", () => {
     const fixture = changed(
       "downloads-counted-behind-a-channel",
       "popular({ file: m.file })",
       "popular({ file: `${m.file} ${String(seen)}` })",
     );
-    expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Keep in/));
+    expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Store the/));
   });
 
-  it("to compute before, what changes on the way", () => {
+  it("to hoist an expression that writes", () => {
     const fixture = changed("fanout-reads-the-term-in-a-callback", "term: this.term +", "term: (this.term += 1) +");
     expect(diagnosticsOf(fixture)).not.toEqual([]);
     expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Compute/));
   });
 
-  it("to compute before, what depends on a name that is another one there", () => {
+  it("to hoist an expression that uses a shadowed parameter", () => {
     const fixture = changed(
       "fanout-reads-the-term-in-a-callback",
       /forEach\(\(id\) => .*\);/g,
@@ -138,12 +137,12 @@ describe("what would still be wrong is not offered", () => {
     expect(titles({ files })).not.toContainEqual(expect.stringMatching(/^Compute/));
   });
 
-  it("a column that the message lacks, when its state is kept under another one all the same", () => {
+  it("a new column if the state is keyed by another column", () => {
     const fixture = changed("reply-without-key", "this.open.set(m.to", "this.open.set(m.parcel");
     expect(titles(fixture)).toEqual([]);
   });
 
-  it("a column that one of the senders cannot provide", () => {
+  it("a new column that one sender cannot provide", () => {
     const fixture = changed(
       "acks-without-key",
       "@On() save(",
@@ -154,7 +153,7 @@ describe("what would still be wrong is not offered", () => {
     expect(titles(fixture)).toEqual([]);
   });
 
-  it("a column for a map that is also looked at as a whole", () => {
+  it("a new column for a map that is also read as a whole", () => {
     const fixture = changed(
       "acks-without-key",
       "if (client !== undefined)",
@@ -163,18 +162,18 @@ describe("what would still be wrong is not offered", () => {
     expect(titles(fixture)).toEqual([]);
   });
 
-  it("to hold messages back, where somebody else is not held", () => {
+  it("`hold: true` if it does not remove the error", () => {
     expect(titles(readFixture("broker-publish-apart-from-subscribe"))).not.toContainEqual(
-      expect.stringMatching(/^Hold/),
+      expect.stringMatching(/hold: true/),
     );
   });
 
-  it("to move along all that the role does", () => {
-    expect(titles(readFixture("locks-acquire-apart-from-release"))).not.toContain("Move `acquire` along");
+  it("to move every handler of the role", () => {
+    expect(titles(readFixture("locks-acquire-apart-from-release"))).not.toContain("Add `acquire` to `moves`");
   });
 });
 
-describe("a promise", () => {
+describe("a `@Determines` fix", () => {
   const twoHandlers = readFixture("the-last-voter-is-told");
   const protocol = (twoHandlers.files["protocol.ts"] ?? "").replace(
     /postalVote\(.*\n.*/,
@@ -187,26 +186,26 @@ describe("a promise", () => {
   );
   const fixture = { ...twoHandlers, files: { ...twoHandlers.files, "protocol.ts": protocol, "run.ts": run } };
 
-  it("is not offered for two handlers, which could each keep it with different values", () => {
-    expect(titles(twoHandlers).filter((title) => title.startsWith("Promise"))).toEqual([]);
+  it("is not offered for two handlers, which could satisfy it with different values", () => {
+    expect(titles(twoHandlers).filter((title) => title.includes("@Determines"))).toEqual([]);
   });
 
-  it("is left to the author, and tested by the verifier", async () => {
+  it("is marked as an assumption, which the verifier tests", async () => {
     const fix = diagnosticsOf(fixture)
       .flatMap(({ fixes }) => fixes)
       .find(({ addsAssumption }) => addsAssumption === true);
-    expect(fix?.title).toBe("Promise that all messages with one `poll` have one `name`, if their senders agree on it");
+    expect(fix?.title).toBe("Declare with `@Determines` that `poll` determines `name` (the senders must guarantee it)");
     if (fix === undefined) return;
-    const after = { ...fixed(fixture, fix), name: "promised" };
+    const after = { ...fixed(fixture, fix), name: "assumed" };
     expect(newLines(fixture, after)).toMatchSnapshot();
-    const judged = checkFixture(after);
-    expect(judged.errors).toEqual([]);
-    // The voters of this one do not keep it.
-    expect(printVerification(await verifyFixture(after, judged, SEEDS_UNTIL_BROKEN))).toMatch(/^counterexample/);
+    const checked = checkFixture(after);
+    expect(checked.errors).toEqual([]);
+    // The voters of this fixture violate the assumption.
+    expect(printVerification(await verifyFixture(after, checked, SEEDS_UNTIL_BROKEN))).toMatch(/^counterexample/);
   });
 });
 
-test("nothing is tried unless asked for, and only so much in one run", () => {
+test("searches for fixes only on request, and within a budget", () => {
   const open = openInMemory(sourcesOf(readFixture("balance-asked-apart")));
   const result = compileProject(open);
   expect(result.diagnostics.flatMap(({ fixes }) => fixes)).toEqual([]);

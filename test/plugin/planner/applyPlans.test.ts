@@ -25,7 +25,7 @@ export interface Ballot { readonly id: string; readonly payload: Uint8Array }
 }`;
 
 describe("applyPlans", () => {
-  it("leaves roles without a plan in one piece, and external roles out", () => {
+  it("keeps a role without a plan in one component, and omits external roles", () => {
     const applied = applyPlans(readSource(voting).protocol, []);
     expect(applied.diagnostics).toEqual([]);
     expect(applied.rewrite.roles).toMatchObject([
@@ -34,7 +34,7 @@ describe("applyPlans", () => {
     ]);
   });
 
-  it("rewrites voting", () => {
+  it("decouples and partitions the voting protocol", () => {
     const applied = applySource(
       voting,
       `plan(Leader, {
@@ -52,10 +52,8 @@ describe("applyPlans", () => {
       positions: { votes: [0] },
     });
     const broadcaster = componentOf(applied, "Leader", "broadcaster");
-    expect(broadcaster).toMatchObject({ handlers: [], partitioning: { keys: { proposeVote: id }, positions: {} } });
-    expect(broadcaster.forwards).toMatchObject([
-      { name: "proposeVote", handler: "propose", from: "main", hoisted: [] },
-    ]);
+    expect(broadcaster).toMatchObject({ handlers: [], partitioning: { keys: { sendVote: id }, positions: {} } });
+    expect(broadcaster.forwards).toMatchObject([{ name: "sendVote", handler: "propose", from: "main", hoisted: [] }]);
     expect(componentOf(applied, "Participant", "participant").partitioning?.keys).toEqual({ vote: id });
     expect(broadcaster.proofs.map(({ rule }) => rule)).toEqual(["functional decoupling", "co-hashing"]);
   });
@@ -66,14 +64,14 @@ describe("applyPlans", () => {
     expect(componentOf(applied, "Leader", "leader").handlers).toEqual(["propose", "voted"]);
   });
 
-  it("chooses a key when none is asked for", () => {
+  it("chooses a key if the plan names none", () => {
     const applied = applySource(voting, `plan(Leader, { collector: { moves: ["voted"], into: 3 } })`);
     expect(componentOf(applied, "Leader", "collector").partitioning?.keys).toEqual({
       voted: [{ kind: "column", path: ["id"] }],
     });
   });
 
-  it("lets a send leave a handler that has itself moved", () => {
+  it("moves a send out of a handler that has itself moved", () => {
     const applied = applySource(
       voting,
       `plan(Leader, { collector: { moves: ["voted"] }, decider: { moves: ["voted -> Client.decided"] } })`,
@@ -82,34 +80,29 @@ describe("applyPlans", () => {
     expect(componentOf(applied, "Leader", "decider").forwards).toMatchObject([{ handler: "voted", from: "collector" }]);
   });
 
-  it("has no component for what stays when nothing does", () => {
+  it("omits the main component if every handler moves", () => {
     const applied = applySource(voting, `plan(Leader, { a: { moves: ["voted"] }, b: { moves: ["propose"] } })`);
     expect(applied.rewrite.roles[0]?.components.map(({ name }) => name)).toEqual(["a", "b"]);
   });
 
-  it("keeps the order of the plan, after what stays", () => {
+  it("lists components in the order of the plan", () => {
     const applied = applySource(voting, `plan(Leader, { collector: { moves: ["voted"] }, rest: {} })`);
     expect(applied.rewrite.roles[0]?.components.map(({ name }) => name)).toEqual(["collector", "rest"]);
   });
 
   it.each<readonly [string, string, string, string]>([
-    ["RVN450", "Did you mean `voted`?", `"vote"`, `plan(Leader, { c: { moves: ["vote"] } })`],
-    ["RVN450", "Did you mean `votes`?", `"vots"`, `plan(Leader, { c: { moves: ["vots"] } })`],
+    ["RVN450", "did you mean `voted`?", `"vote"`, `plan(Leader, { c: { moves: ["vote"] } })`],
+    ["RVN450", "did you mean `votes`?", `"vots"`, `plan(Leader, { c: { moves: ["vots"] } })`],
+    ["RVN450", "name one of `propose`, `voted` or `votes`.", `"ledger"`, `plan(Leader, { c: { moves: ["ledger"] } })`],
     [
       "RVN450",
-      "It has the handlers `propose` and `voted` and the fields `votes`.",
-      `"ledger"`,
-      `plan(Leader, { c: { moves: ["ledger"] } })`,
-    ],
-    [
-      "RVN450",
-      "Did you mean `propose -> Participant.vote`?",
+      "did you mean `propose -> Participant.vote`?",
       `"propose -> Participant.votes"`,
       `plan(Leader, { c: { moves: ["propose -> Participant.votes"] } })`,
     ],
     [
       "RVN450",
-      "no send",
+      "no such send",
       `"propose -> Participant.vote#2"`,
       `plan(Leader, { c: { moves: ["propose -> Participant.vote#2"] } })`,
     ],
@@ -123,21 +116,21 @@ describe("applyPlans", () => {
       `plan(Leader, { c: { moves: ["voted", "voted -> Client.decided"] } })`,
     ],
     ["RVN452", "configuration", `"participants"`, `plan(Leader, { c: { moves: ["participants"] } })`],
-    ["RVN453", "Did you mean `id`?", `"idd"`, `plan(Leader, { c: { moves: ["voted"], by: "idd", into: 2 } })`],
+    ["RVN453", "did you mean `id`?", `"idd"`, `plan(Leader, { c: { moves: ["voted"], by: "idd", into: 2 } })`],
     [
       "RVN453",
-      "They have `id` and `client`.",
+      "use `id` or `client`.",
       `"quantity"`,
       `plan(Leader, { c: { moves: ["voted"], by: "quantity", into: 2 } })`,
     ],
     [
       "RVN454",
-      "`c` handles no `propose`.",
+      "`c` has no handler `propose`",
       `{ propose: "id" }`,
       `plan(Leader, { c: { moves: ["voted"], by: { propose: "id" }, into: 2 } })`,
     ],
     ["RVN455", "no number of partitions", `"id"`, `plan(Leader, { c: { moves: ["voted"], by: "id" } })`],
-    ["RVN456", "Nothing stays", "rest", `plan(Leader, { c: { moves: ["voted", "propose"] }, rest: {} })`],
+    ["RVN456", "leaves no handler", "rest", `plan(Leader, { c: { moves: ["voted", "propose"] }, rest: {} })`],
     [
       "RVN457",
       "different numbers of columns",
@@ -147,7 +140,7 @@ describe("applyPlans", () => {
   ])("reports %s: %s", (code, message, at, plan) => {
     const applied = applySource(voting, plan);
     const found = applied.diagnostics.find((diagnostic) => diagnostic.code === code);
-    expect(found?.message).toContain(message);
+    expect([found?.message, found?.help].join("\n")).toContain(message);
     const text = `import { plan } from "riven";\nimport { Client, Leader, Participant } from "./protocol.ts";\nexport default [${plan}];\n`;
     expect(text.slice(found?.span.start, found?.span.end)).toBe(at);
   });
@@ -157,7 +150,7 @@ describe("applyPlans", () => {
     expect(codesOf(applySource(source, `plan(Leader, { collector: { moves: ["voted"] } })`))).toEqual(["RVN458"]);
   });
 
-  it("rewrites nothing of a role whose plan has an error, and the others all the same", () => {
+  it("leaves a role with a plan error unchanged, and still rewrites the other roles", () => {
     const applied = applySource(
       voting,
       `plan(Leader, { c: { moves: ["nope"], into: 2 } }), plan(Participant, { p: { by: "id", into: 2 } })`,
@@ -168,7 +161,7 @@ describe("applyPlans", () => {
     ]);
   });
 
-  it("only warns about a key that says nothing", () => {
+  it("only warns about a key without a partition count", () => {
     const applied = applySource(voting, `plan(Leader, { c: { moves: ["voted"], by: "id" } })`);
     expect(applied.diagnostics.map(({ severity }) => severity)).toEqual(["warning"]);
     expect(componentOf(applied, "Leader", "c").handlers).toEqual(["voted"]);
@@ -180,7 +173,7 @@ describe("applyPlans, forced", () => {
     .replace("private readonly clients", "private seq = 0;\n  private readonly clients")
     .replace("this.votes.delete(m.id);", "this.votes.delete(m.id);\n      this.seq += 1;");
 
-  it("uses the keys that are asked for, without a proof, and reports the refusal all the same", () => {
+  it("uses the requested keys without a proof, and still reports the refusal", () => {
     const applied = applySource(numbered, `plan(Leader, { c: { moves: ["voted"], by: "id", into: 3 } })`, {
       force: true,
     });
@@ -193,7 +186,7 @@ describe("applyPlans, forced", () => {
     expect(component.proofs.map(({ rule }) => rule)).toEqual(["mutually independent decoupling"]);
   });
 
-  it("tells a component in any order what it has to be told in one", () => {
+  it("uses an unordered channel where an ordered one is needed", () => {
     const source = voting.replace("for (const participant", "this.votes.delete(m.id);\n    for (const participant");
     const applied = applySource(source, `plan(Leader, { c: { moves: ["voted"] } })`, { force: true });
     expect(codesOf(applied)).toEqual(["RVN223"]);
@@ -205,7 +198,7 @@ describe("applyPlans, forced", () => {
     expect(componentOf(applied, "Leader", "main").handlers).toEqual(["propose"]);
   });
 
-  it("lets a statement leave without the state that it needs", () => {
+  it("moves a statement without the state that it reads", () => {
     const source = voting
       .replace("private readonly clients", "private round = 0;\n  private readonly clients")
       .replace(
@@ -223,7 +216,7 @@ describe("applyPlans, forced", () => {
     );
   });
 
-  it("changes nothing about what is legal", () => {
+  it("does not change an accepted rewrite", () => {
     const plan = `plan(Leader, { c: { moves: ["voted"], by: "id", into: 3 }, b: { moves: ["propose -> Participant.vote"], into: 2 } })`;
     const strip = (value: unknown): unknown => JSON.parse(JSON.stringify(value).replaceAll(/protocol-\d+/g, "p"));
     expect(strip(applySource(voting, plan, { force: true }).rewrite)).toEqual(strip(applySource(voting, plan).rewrite));

@@ -20,11 +20,11 @@ function compile(sketch: Sketch, steps: string | undefined, options: CompileOpti
 import * as riven from "riven";
 export function Mark(_target: unknown, _context: unknown): void {}
 export function Fifo() { return Mark; }
-@Role({ external: true }) export abstract class Client { abstract told(m: { id: string }): void; }
+@Role({ external: true }) export abstract class Client { abstract reply(m: { id: string }): void; }
 ${before}
 ${onClass} @Role() export class Store ${heritage} {
   private readonly seen = new Set<string>();
-  ${onHandler} @On() add(m: { id: string }, from: Ref<Client>): void { this.seen.add(m.id); from.told({ id: ${reply} }); }
+  ${onHandler} @On() add(m: { id: string }, from: Ref<Client>): void { this.seen.add(m.id); from.reply({ id: ${reply} }); }
   ${members}
 }`;
   const plan = `import { plan } from "riven"; import { Store } from "./protocol.ts"; export default plan(Store, ${steps ?? ""});`;
@@ -32,7 +32,7 @@ ${onClass} @Role() export class Store ${heritage} {
   return compileProject(openInMemory(files), options);
 }
 
-function publishedDiagnosticsOf({ protocol, diagnostics }: CompileResult): readonly string[] {
+function diagnosticsOf({ protocol, diagnostics }: CompileResult): readonly string[] {
   return diagnostics.map((diagnostic) => describeDiagnostic(protocol, diagnostic));
 }
 
@@ -63,20 +63,20 @@ const DECORATED: readonly (readonly [string, Sketch])[] = [
 it.each(DECORATED)("refuses a rewrite for a decorator on %s, and accepts the role without a plan", (_, sketch) => {
   const decorator = sketch.onHandler ?? "@Mark";
   const refused = compile(sketch, PARTITIONED);
-  expect([publishedDiagnosticsOf(refused), refused.files]).toEqual([[`RVN160 at "${decorator}"`], []]);
-  expect(publishedDiagnosticsOf(compile(sketch, undefined))).toEqual([]);
+  expect([diagnosticsOf(refused), refused.files]).toEqual([[`RVN160 at "${decorator}"`], []]);
+  expect(diagnosticsOf(compile(sketch, undefined))).toEqual([]);
 });
 
 it.each([
   ["a constructor", "constructor(@Mark private readonly limit: number) {}"],
   ["a method", "private help(@Mark _n: number): void {}"],
 ])("refuses a rewrite for a decorator on a parameter of %s", (_, members) => {
-  expect(publishedDiagnosticsOf(compile({ members }, PARTITIONED))).toContain('RVN160 at "@Mark"');
+  expect(diagnosticsOf(compile({ members }, PARTITIONED))).toContain('RVN160 at "@Mark"');
 });
 
 it("refuses a decoupling too", () => {
-  const steps = '{ sender: { moves: ["add -> Client.told"] } }';
-  expect(publishedDiagnosticsOf(compile({ onClass: "@Mark" }, steps))).toEqual(['RVN160 at "@Mark"']);
+  const steps = '{ sender: { moves: ["add -> Client.reply"] } }';
+  expect(diagnosticsOf(compile({ onClass: "@Mark" }, steps))).toEqual(['RVN160 at "@Mark"']);
 });
 
 it("offers no rewrite of the role", () => {
@@ -87,7 +87,7 @@ it("offers no rewrite of the role", () => {
 
 it("recognises Riven's decorators under any name", () => {
   const built = compile({ onHandler: '@riven.Determines("id", "from.id")' }, PARTITIONED);
-  expect(publishedDiagnosticsOf(built)).toEqual([]);
+  expect(diagnosticsOf(built)).toEqual([]);
   expect(emittedText(built)).toMatch(/^ {2}add\(/m);
 });
 
@@ -100,6 +100,6 @@ it("keeps the decorators of a helper class that a component copies", () => {
   const before = "@Mark class Limits { @Mark static readonly longest = 8; }";
   const members = "private readonly longest = Limits.longest;";
   const built = compile({ before, members, reply: "m.id.slice(0, this.longest)" }, PARTITIONED);
-  expect(publishedDiagnosticsOf(built)).toEqual([]);
+  expect(diagnosticsOf(built)).toEqual([]);
   expect(emittedText(built)).toContain(before);
 });

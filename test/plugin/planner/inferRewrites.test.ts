@@ -25,11 +25,11 @@ const { protocol } = readSource(`
 }`);
 
 describe("inferRewrites", () => {
-  it("leaves external roles out", () => {
+  it("omits external roles", () => {
     expect(inferRewrites(protocol).map(({ role }) => role)).toEqual(["Leader", "Member"]);
   });
 
-  it("groups handlers that have to stay together, with the reason", () => {
+  it("groups handlers that share state, with the refusal for moving each alone", () => {
     const [leader] = inferRewrites(protocol);
     expect(leader?.groups.map(({ handlers, fields }) => [handlers, fields])).toEqual([
       [["propose"], []],
@@ -45,7 +45,7 @@ describe("inferRewrites", () => {
     ]);
   });
 
-  it("finds the handlers that can leave by forwarding what concerns the rest", () => {
+  it("finds the handlers that can move by forwarding their effects on shared state", () => {
     const read = readSource(`
 @Role({ external: true }) export abstract class Client { abstract done(m: { id: string }): void; }
 @Role() export class Server {
@@ -64,7 +64,7 @@ describe("inferRewrites", () => {
     ).toEqual([["tell", [], ["highest"], "asymmetric decoupling"]]);
   });
 
-  it("finds the sends that can leave, and says why the others cannot", () => {
+  it("reports for each send whether it can move", () => {
     const [leader] = inferRewrites(protocol);
     expect(
       leader?.sends.map(({ name, refusals, region }) => [name, refusals.map(({ code }) => code), region !== undefined]),
@@ -75,25 +75,25 @@ describe("inferRewrites", () => {
     ]);
   });
 
-  it("finds the keys of each group and of the whole role, and says why the others are none", () => {
+  it("reports the accepted and refused keys of each group and of the whole role", () => {
     const [leader, member] = inferRewrites(protocol);
     const votes = leader?.groups[1]?.keys;
     expect(votes?.legal.map(({ by }) => by)).toEqual(["id"]);
     expect(votes?.refused.map(({ by, refusals }) => [by, refusals.map(({ code }) => code)])).toEqual([
-      ["client", ["RVN305"]], // forget has no such column
+      ["client", ["RVN305"]], // `forget` has no such column.
       ["from.id", ["RVN304"]],
     ]);
     expect(leader?.keys.legal.map(({ by }) => by)).toEqual(["id"]);
     expect(member?.keys.legal.map(({ by }) => by)).toEqual(["id", "client", "from.id", "round"]);
   });
 
-  it("mentions no plan", () => {
+  it("does not refer to a plan in its refusals", () => {
     const [leader] = inferRewrites(protocol);
-    const refusals = leader?.groups.flatMap(({ singleMoves: apart, keys }) => [
-      ...apart.flatMap((a) => a.refusals),
+    const refusals = leader?.groups.flatMap(({ singleMoves, keys }) => [
+      ...singleMoves.flatMap((a) => a.refusals),
       ...keys.refused.flatMap((r) => r.refusals),
     ]);
-    expect(refusals?.flatMap(({ related }) => related).filter(({ message }) => message.startsWith("The plan"))).toEqual(
+    expect(refusals?.flatMap(({ related }) => related).filter(({ message }) => message.startsWith("the plan"))).toEqual(
       [],
     );
   });

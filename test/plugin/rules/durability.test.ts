@@ -1,4 +1,4 @@
-/** What the rules make of durable fields, journals, one-shot timers and recovery. */
+/** Tests how the rules treat durable fields, journals, one-shot timers and recovery handlers. */
 import {
   applySource,
   codesOf,
@@ -15,21 +15,21 @@ const store = (body: string): string => `
   private readonly others = peers(() => Client);
   private readonly timers = timers<"due" | "tick">();
   private readonly log = journal<string>();
-  @Durable() private readonly kept = new Map<string, { client: string; tries: number }>();
+  @Durable() private readonly records = new Map<string, { client: string; tries: number }>();
   @Durable() private readonly marks = new Map<string, string>();
-  private readonly lost = new Map<string, string>();
+  private readonly cache = new Map<string, string>();
   private readonly list: string[] = [];
   ${body}
 }`;
 
 const PUT = `@On() put(m: { id: string; other: string }, from: Ref<Client>): void {
-    this.kept.set(m.id, { client: from.id, tries: 0 });
+    this.records.set(m.id, { client: from.id, tries: 0 });
     this.marks.set(m.id, m.other);
-    this.lost.set(m.id, m.other);
+    this.cache.set(m.id, m.other);
     this.timers.due.set(10, m.id);
   }
   @After("due") due(id: string): void {
-    const entry = this.kept.get(id);
+    const entry = this.records.get(id);
     if (entry !== undefined) this.clients.at(entry.client).ok({ id });
   }
   @After("tick") tick(): void {}`;
@@ -39,7 +39,7 @@ function partitioned(body: string, by = '"id"'): PlannedModel {
 }
 
 function decoupled(body: string, moves: readonly string[]): PlannedModel {
-  return applySource(store(body), `plan(Store, { part: { moves: ${JSON.stringify(moves)} } })`);
+  return applySource(store(body), `plan(Store, { worker: { moves: ${JSON.stringify(moves)} } })`);
 }
 
 function refused(applied: PlannedModel): readonly string[] {
@@ -57,19 +57,19 @@ describe("one-shot timers", () => {
     expect(codesOf(applied)).toEqual([]);
     const { partitioning, proofs } = componentOf(applied, "Store", "main");
     expect(partitioning?.keys).toEqual({ put: [{ kind: "column", path: ["id"] }] });
-    expect(partitioning?.positions).toMatchObject({ "timers.due": [0], kept: [0] });
+    expect(partitioning?.positions).toMatchObject({ "timers.due": [0], records: [0] });
     expect(proofs.flatMap(({ facts }) => facts).join()).toContain("`due` runs on the partition that armed its timer");
   });
 
   it.each([
     [
       "armed under another column",
-      "@On() late(m: { id: string; other: string }): void { this.timers.due.set(1, m.other); this.lost.delete(m.id); }",
+      "@On() late(m: { id: string; other: string }): void { this.timers.due.set(1, m.other); this.cache.delete(m.id); }",
       ["RVN303 this.timers.due.set(1, m.other)"],
     ],
     [
       "armed without a key",
-      "@On() late(m: { id: string }): void { this.lost.delete(m.id); this.timers.tick.set(1); }",
+      "@On() late(m: { id: string }): void { this.cache.delete(m.id); this.timers.tick.set(1); }",
       ["RVN317 this.timers.tick.set(1)"],
     ],
     [
@@ -77,23 +77,23 @@ describe("one-shot timers", () => {
       "@On() late(m: { id: string }): void { this.timers.due.clear(m.id); } @On() all(m: { id: string }): void { this.timers.due.clear(); }",
       ["RVN317 this.timers.due.clear()"],
     ],
-  ])("are not spread when they are %s", (_, body, expected) => {
+  ])("cannot be partitioned if they are %s", (_, body, expected) => {
     expect(refused(partitioned(body))).toEqual(expected);
   });
 
-  it("may be armed without a key by what runs on the first partition anyway", () => {
+  it("may be armed without a key by a handler that runs only on the first partition", () => {
     expect(codesOf(partitioned("@Every(5) beat(): void { this.timers.tick.set(1); }"))).toEqual([]);
   });
 
   it.each([
     ["arming from firing", ["put"], ["RVN203 this.timers.due.set(1, m.id)"]],
     ["disarming from arming", ["stop"], ["RVN203 this.timers.due.clear(m.id)"]],
-    ["firing from the state that it looks at", ["due", "stop", "put"], ["RVN203 this.lost.delete(id)"]],
-  ])("do not separate %s", (_, moves, expected) => {
+    ["firing from the state that it reads", ["due", "stop", "put"], ["RVN203 this.cache.delete(id)"]],
+  ])("refuse a plan that separates %s", (_, moves, expected) => {
     const body = `@On() put(m: { id: string }): void { this.timers.due.set(1, m.id); }
       @On() stop(m: { id: string }): void { this.timers.due.clear(m.id); }
-      @On() look(m: { id: string }, from: Ref<Client>): void { if (this.lost.has(m.id)) from.ok(m); else this.lost.set(m.id, ""); }
-      @After("due") due(id: string): void { this.lost.delete(id); }
+      @On() look(m: { id: string }, from: Ref<Client>): void { if (this.cache.has(m.id)) from.ok(m); else this.cache.set(m.id, ""); }
+      @After("due") due(id: string): void { this.cache.delete(id); }
       @After("tick") tick(): void {}`;
     expect(refused(decoupled(body, moves))).toEqual(expect.arrayContaining(expected));
   });
@@ -107,37 +107,37 @@ describe("one-shot timers", () => {
   });
 });
 
-describe("what is durable", () => {
+describe("a durable write", () => {
   const TWO = `@On() prepare(m: { id: string }, from: Ref<Client>): void { this.marks.set(m.id, from.id); this.log.append(m.id); for (const c of this.others) c.ok({ id: m.id }); from.count({ n: 1 }); }
     @On() undo(m: { id: string }): void { this.marks.delete(m.id); }
     @On() note(m: { id: string }): void { this.log.append(m.id); }
     @After("due") due(id: string): void { this.log.append(id); } @After("tick") tick(): void {}`;
 
-  it("does not leave the messages of its activation", () => {
+  it("is not separated from the messages of its activation", () => {
     expect(refused(decoupled(TWO, ["marks"]))).toContain("RVN213 this.marks.set(m.id, from.id)");
   });
 
-  it("stays where it is when the messages leave, which then wait for it", () => {
+  it("stays upstream when only a send moves", () => {
     const applied = decoupled(TWO, ["prepare -> Client.ok"]);
     expect(codesOf(applied)).toEqual([]);
-    expect(componentOf(applied, "Store", "part").forwards).toMatchObject([{ from: "main", effects: [2] }]);
+    expect(componentOf(applied, "Store", "worker").forwards).toMatchObject([{ from: "main", effects: [2] }]);
   });
 
-  it("may be a journal with a part in each component", () => {
+  it("may append to one journal from several components", () => {
     expect(codesOf(decoupled(TWO, ["note", "due"]))).toEqual([]);
   });
 
-  it("may be a record that goes with volatile state, unless something is sent, or recorded, beside it", () => {
+  it("moves with volatile state unless its handler also sends or logs upstream", () => {
     const put = (beside: string): string => `@On() put(m: { id: string }, from: Ref<Client>): void {
       ${beside}
-      if (!this.lost.has(m.id)) { this.lost.set(m.id, ""); this.log.append(m.id); }
+      if (!this.cache.has(m.id)) { this.cache.set(m.id, ""); this.log.append(m.id); }
     } @After("due") due(): void {} @After("tick") tick(): void {}`;
-    expect(codesOf(decoupled(put('this.list.push("");'), ["lost"]))).toEqual([]);
+    expect(codesOf(decoupled(put('this.list.push("");'), ["cache"]))).toEqual([]);
     for (const beside of ['from.ok({ id: "" });', 'this.log.append("");'])
-      expect(refused(decoupled(put(beside), ["lost"]))).toEqual(["RVN213 this.log.append(m.id)"]);
+      expect(refused(decoupled(put(beside), ["cache"]))).toEqual(["RVN213 this.log.append(m.id)"]);
   });
 
-  it("is not moved by the name of a journal, or of the timers", () => {
+  it("cannot be moved by naming a journal or the timers", () => {
     expect(codesOf(decoupled(TWO, ["log"]))).toEqual(["RVN452"]);
     expect(codesOf(decoupled(TWO, ["timers"]))).toEqual(["RVN452"]);
   });
@@ -147,7 +147,7 @@ describe("a durable field in a component of its own", () => {
   const put = (before: string): string => `@On() put(m: { id: string }): void { ${before} this.marks.set(m.id, ""); }`;
   const COUNTED = put("this.seen += 1;");
   const GET = `@On() get(m: { id: string }, from: Ref<Client>): void { from.ok({ id: this.marks.get(m.id) ?? "" }); }`;
-  const KEEP = `@On() keep(m: { id: string }): void { this.kept.set(m.id, { client: "", tries: 0 }); }`;
+  const KEEP = `@On() keep(m: { id: string }): void { this.records.set(m.id, { client: "", tries: 0 }); }`;
   const ASK = `@On() ask(m: { id: string }, from: Ref<Client>): void { this.asked += 1; from.count({ n: this.seen }); }`;
   const applied = (body: string, plan: string): PlannedModel =>
     applySource(
@@ -157,66 +157,66 @@ describe("a durable field in a component of its own", () => {
       ),
       `plan(Store, { ${plan} })`,
     );
-  const PART = 'part: { moves: ["marks", "get"] }';
+  const WORKER = 'worker: { moves: ["marks", "get"] }';
 
   it("is written in the order of the handlers that forward to it", () => {
-    const { forwards } = componentOf(applied(COUNTED + GET, PART), "Store", "part");
+    const { forwards } = componentOf(applied(COUNTED + GET, WORKER), "Store", "worker");
     expect(forwards).toMatchObject([{ handler: "put", channel: "ordered" }]);
-    // Without an order of its own, too: the log has one.
-    const alone = applied(COUNTED, 'part: { moves: ["marks"] }');
-    expect(componentOf(alone, "Store", "part").forwards).toMatchObject([{ handler: "put", channel: "ordered" }]);
+    // The set is monotone, but its log needs an order.
+    const alone = applied(COUNTED, 'worker: { moves: ["marks"] }');
+    expect(componentOf(alone, "Store", "worker").forwards).toMatchObject([{ handler: "put", channel: "ordered" }]);
   });
 
-  it("is waited for where others are told what came with it", () => {
-    expect(codesOf(applied(COUNTED + GET + ASK, PART))).toEqual(["RVN215", "RVN213"]);
-    expect(codesOf(applied(COUNTED + GET + ASK, 'part: { moves: ["marks", "get"], hold: true }'))).toEqual([]);
+  it("requires `hold` if a reply reveals state that was written with it", () => {
+    expect(codesOf(applied(COUNTED + GET + ASK, WORKER))).toEqual(["RVN215", "RVN213"]);
+    expect(codesOf(applied(COUNTED + GET + ASK, 'worker: { moves: ["marks", "get"], hold: true }'))).toEqual([]);
   });
 
-  it("is in the same log as what else is durable where it comes from", () => {
+  it("is refused if the upstream component has durable state too", () => {
     const read = `${put("if (this.seen > 3) return;")} @On() more(): void { this.seen += 1; }`;
-    expect(codesOf(applied(read + GET, PART))).toEqual([]);
-    expect(refused(applied(read + GET + KEEP, PART))).toEqual(['RVN213 this.marks.set(m.id, "")']);
-    const append = "@On() note(m: { id: string }): void { this.log.append(m.id); this.kept.clear(); }";
-    expect(refused(applied(read + GET + append, PART))).toEqual(['RVN213 this.marks.set(m.id, "")']);
+    expect(codesOf(applied(read + GET, WORKER))).toEqual([]);
+    expect(refused(applied(read + GET + KEEP, WORKER))).toEqual(['RVN213 this.marks.set(m.id, "")']);
+    const append = "@On() note(m: { id: string }): void { this.log.append(m.id); this.records.clear(); }";
+    expect(refused(applied(read + GET + append, WORKER))).toEqual(['RVN213 this.marks.set(m.id, "")']);
   });
 
-  it("is written in order also where what is kept only grows, and all of a handler leaves", () => {
+  it("is written in order even if it is monotone and its whole handler is forwarded", () => {
     const body = `@Fifo() @On() put(m: { id: string }): void { this.marks.set(m.id, ""); }
       @Fifo() @On() more(): void { this.seen += 1; }`;
-    const { forwards } = componentOf(applied(body + GET, PART), "Store", "part");
+    const { forwards } = componentOf(applied(body + GET, WORKER), "Store", "worker");
     expect(forwards).toMatchObject([{ handler: "put", channel: "ordered" }]);
   });
 
-  it("may be beside another log only when nothing that stays tells what came first", () => {
-    const plan = `keeper: { moves: ["keep"] }, ${PART}`;
+  it("may coexist with another log only if no upstream write orders the two", () => {
+    const plan = `keeper: { moves: ["keep"] }, ${WORKER}`;
     const read = `${put("if (this.seen > 3) return;")} @On() more(): void { this.seen += 1; }`;
     expect(codesOf(applied(read + GET + KEEP, plan))).toEqual([]);
-    const told = `@On() put(m: { id: string }, from: Ref<Client>): void { this.marks.set(m.id, ""); from.ok({ id: "" }); }`;
-    const desk = 'desk: { moves: ["put"] }, part: { moves: ["marks", "get"], hold: true }';
-    expect(codesOf(applied(told + GET + KEEP, desk))).toEqual([]);
+    const replying = `@On() put(m: { id: string }, from: Ref<Client>): void { this.marks.set(m.id, ""); from.ok({ id: "" }); }`;
+    const desk = 'desk: { moves: ["put"] }, worker: { moves: ["marks", "get"], hold: true }';
+    expect(codesOf(applied(replying + GET + KEEP, desk))).toEqual([]);
     expect(refused(applied(COUNTED + GET + KEEP, plan))).toEqual(['RVN213 this.marks.set(m.id, "")']);
   });
 });
 
 describe("recovery", () => {
   it.each([
-    ["sends for each entry", "for (const [id, { client }] of this.kept) this.clients.at(client).ok({ id });"],
-    ["sends to all for each entry", "for (const [id] of this.kept) for (const c of this.clients) c.ok({ id });"],
+    ["sends for each entry", "for (const [id, { client }] of this.records) this.clients.at(client).ok({ id });"],
+    ["sends to all for each entry", "for (const [id] of this.records) for (const c of this.clients) c.ok({ id });"],
     ["sends for each entry to all", "for (const c of this.clients) for (const id of this.marks.keys()) c.ok({ id });"],
-    ["arms a timer for each entry", "for (const id of this.kept.keys()) this.timers.due.set(5, id);"],
+    ["arms a timer for each entry", "for (const id of this.records.keys()) this.timers.due.set(5, id);"],
     [
-      "looks up what is under the same key",
-      "for (const [id, { tries }] of this.kept) if (tries < 3 && this.marks.has(id)) for (const c of this.clients) c.ok({ id });",
+      "reads another field under the same key",
+      "for (const [id, { tries }] of this.records) if (tries < 3 && this.marks.has(id)) for (const c of this.clients) c.ok({ id });",
     ],
-    ["uses a callback", "this.kept.forEach((entry, id) => { this.timers.due.set(entry.tries, id); });"],
+    ["uses a callback", "this.records.forEach((entry, id) => { this.timers.due.set(entry.tries, id); });"],
     [
       "uses a helper",
-      "for (const id of this.kept.keys()) this.again(id); } private again(id: string): void { this.timers.due.set(1, id); for (const c of this.clients) c.ok({ id });",
+      "for (const id of this.records.keys()) this.again(id); } private again(id: string): void { this.timers.due.set(1, id); for (const c of this.clients) c.ok({ id });",
     ],
-    ["forgets what has not survived", "for (const id of this.kept.keys()) this.lost.set(id, id);"],
+    ["rebuilds volatile state", "for (const id of this.records.keys()) this.cache.set(id, id);"],
     [
       "has several loops",
-      "for (const id of this.kept.keys()) this.timers.due.set(1, id); for (const [id] of this.marks) for (const c of this.clients) c.ok({ id });",
+      "for (const id of this.records.keys()) this.timers.due.set(1, id); for (const [id] of this.marks) for (const c of this.clients) c.ok({ id });",
     ],
   ])("may run on each partition when it %s", (_, body) => {
     const applied = partitioned(`@OnRecover() back(): void { ${body} }`);
@@ -229,80 +229,86 @@ describe("recovery", () => {
   });
 
   it.each([
-    ["does something once", 'for (const c of this.clients) c.ok({ id: "" });'],
-    ["counts", "for (const c of this.clients) c.count({ n: this.kept.size });"],
+    ["sends outside a loop over entries", 'for (const c of this.clients) c.ok({ id: "" });'],
+    ["counts", "for (const c of this.clients) c.count({ n: this.records.size });"],
     [
       "has pairs of entries",
-      "for (const a of this.kept.keys()) for (const b of this.marks.keys()) this.clients.at(a).ok({ id: b });",
+      "for (const a of this.records.keys()) for (const b of this.marks.keys()) this.clients.at(a).ok({ id: b });",
     ],
     [
       "has pairs of entries of one collection",
-      "for (const a of this.kept.keys()) for (const b of this.kept.keys()) if (a < b) this.clients.at(a).ok({ id: b });",
+      "for (const a of this.records.keys()) for (const b of this.records.keys()) if (a < b) this.clients.at(a).ok({ id: b });",
     ],
-    ["touches another entry", "for (const { client } of this.kept.values()) this.lost.set(client, client);"],
+    ["touches another entry", "for (const { client } of this.records.values()) this.cache.set(client, client);"],
     [
       "sums up",
-      "let n = 0; for (const { tries } of this.kept.values()) n += tries; for (const c of this.clients) c.count({ n });",
+      "let n = 0; for (const { tries } of this.records.values()) n += tries; for (const c of this.clients) c.count({ n });",
     ],
-    ["counts turns", "let n = 0; for (const id of this.kept.keys()) { n += 1; this.clients.at(id).count({ n }); }"],
+    [
+      "counts iterations",
+      "let n = 0; for (const id of this.records.keys()) { n += 1; this.clients.at(id).count({ n }); }",
+    ],
     [
       "gathers entries",
-      "const all: string[] = []; for (const id of this.kept.keys()) { all.push(id); this.clients.at(id).count({ n: all.length }); }",
+      "const all: string[] = []; for (const id of this.records.keys()) { all.push(id); this.clients.at(id).count({ n: all.length }); }",
     ],
     [
       "gathers entries through an object",
-      'const seen = { last: "" }; for (const id of this.kept.keys()) { this.clients.at(id).ok({ id: seen.last }); seen.last = id; }',
+      'const seen = { last: "" }; for (const id of this.records.keys()) { this.clients.at(id).ok({ id: seen.last }); seen.last = id; }',
     ],
     [
       "stops at some entry",
-      'for (const id of this.kept.keys()) { if (id === "x") break; this.clients.at(id).ok({ id }); }',
+      'for (const id of this.records.keys()) { if (id === "x") break; this.clients.at(id).ok({ id }); }',
     ],
     [
       "returns at some entry",
-      'for (const id of this.kept.keys()) { if (id === "x") return; this.clients.at(id).ok({ id }); }',
+      'for (const id of this.records.keys()) { if (id === "x") return; this.clients.at(id).ok({ id }); }',
     ],
     [
-      "asks for another entry",
-      'for (const id of this.kept.keys()) if (this.marks.has("x")) this.clients.at(id).ok({ id });',
+      "reads another entry",
+      'for (const id of this.records.keys()) if (this.marks.has("x")) this.clients.at(id).ok({ id });',
     ],
     [
-      "asks about all entries",
-      "for (const id of this.kept.keys()) if ([...this.marks.values()].includes(id)) this.clients.at(id).ok({ id });",
+      "scans a collection",
+      "for (const id of this.records.keys()) if ([...this.marks.values()].includes(id)) this.clients.at(id).ok({ id });",
     ],
     [
-      "asks whether there is any",
-      "if (this.marks.size === 0) for (const id of this.kept.keys()) this.clients.at(id).ok({ id });",
+      "tests for emptiness",
+      "if (this.marks.size === 0) for (const id of this.records.keys()) this.clients.at(id).ok({ id });",
     ],
-    ["sorts", "for (const id of [...this.kept.keys()].sort()) this.clients.at(id).ok({ id });"],
+    ["sorts", "for (const id of [...this.records.keys()].sort()) this.clients.at(id).ok({ id });"],
     [
       "picks one",
-      "const first = [...this.kept.keys()].at(0); if (first !== undefined) this.clients.at(first).ok({ id: first });",
+      "const first = [...this.records.keys()].at(0); if (first !== undefined) this.clients.at(first).ok({ id: first });",
     ],
-    ["may throw", "for (const id of this.kept.keys()) this.clients.at(id).count({ n: this.kept.get(id)!.tries });"],
-    ["clears", "this.lost.clear();"],
-    ["touches state that is not spread", 'this.list.push("back");'],
+    [
+      "may throw",
+      "for (const id of this.records.keys()) this.clients.at(id).count({ n: this.records.get(id)!.tries });",
+    ],
+    ["clears", "this.cache.clear();"],
+    ["touches unpartitioned state", 'this.list.push("back");'],
     [
       "arms a timer without a key",
-      "for (const id of this.kept.keys()) { this.lost.set(id, id); this.timers.tick.set(1); }",
+      "for (const id of this.records.keys()) { this.cache.set(id, id); this.timers.tick.set(1); }",
     ],
   ])("may not run on each partition when it %s", (_, body) => {
     const codes = codesOf(partitioned(`@OnRecover() back(): void { ${body} }`));
     expect(codes).toEqual(["RVN318"]);
   });
 
-  it("may look up another field where one function of the key decides about both", () => {
-    const body = `@On() put(m: { id: string }): void { this.kept.set(m.id, { client: "", tries: 0 }); }
+  it("may read another field if both are partitioned by the same function of the key", () => {
+    const body = `@On() put(m: { id: string }): void { this.records.set(m.id, { client: "", tries: 0 }); }
       @On() mark(m: { id: string }): void { this.marks.set(m.id, ""); }
-      @On() lose(m: { id: string }): void { this.lost.set(m.id, ""); }
-      @OnRecover() back(): void { for (const id of this.kept.keys()) if (!this.marks.has(id)) for (const c of this.clients) c.ok({ id }); }
+      @On() lose(m: { id: string }): void { this.cache.set(m.id, ""); }
+      @OnRecover() back(): void { for (const id of this.records.keys()) if (!this.marks.has(id)) for (const c of this.clients) c.ok({ id }); }
       @After("due") due(): void {} @After("tick") tick(): void {}`;
-    const spread = (by: string): readonly string[] =>
+    const codesBy = (by: string): readonly string[] =>
       codesOf(applySource(store(body), `plan(Store, { main: { by: ${by}, into: 3 } })`));
-    expect(spread("(m) => m.id.slice(0, 1)")).toEqual([]);
-    expect(spread('{ put: (m) => m.id.slice(0, 1), mark: "id" }')).not.toEqual([]);
+    expect(codesBy("(m) => m.id.slice(0, 1)")).toEqual([]);
+    expect(codesBy('{ put: (m) => m.id.slice(0, 1), mark: "id" }')).not.toEqual([]);
   });
 
-  it("may not change what survives, since a crash may come before all partitions have", () => {
+  it("may not write durable state, because a crash could interrupt recovery between partitions", () => {
     const body = `@On() put(m: { id: string }): void { this.marks.set(m.id, ""); } @After("due") due(): void {} @After("tick") tick(): void {}
       @OnRecover() back(): void { for (const id of this.marks.keys()) this.marks.set(id, "back"); }`;
     const applied = applySource(store(body), 'plan(Store, { main: { by: "id", into: 2 } })');
@@ -310,32 +316,32 @@ describe("recovery", () => {
   });
 
   it("belongs to the component of the state that it uses", () => {
-    const body = `@On() put(m: { id: string }): void { this.kept.set(m.id, { client: "", tries: 0 }); }
+    const body = `@On() put(m: { id: string }): void { this.records.set(m.id, { client: "", tries: 0 }); }
       @On() mark(m: { id: string }): void { this.marks.set(m.id, ""); }
-      @OnRecover() back(): void { for (const id of this.kept.keys()) for (const c of this.clients) c.ok({ id }); }
+      @OnRecover() back(): void { for (const id of this.records.keys()) for (const c of this.clients) c.ok({ id }); }
       @After("due") due(): void {} @After("tick") tick(): void {}`;
-    expect(refused(decoupled(body, ["back"]))).toEqual(["RVN214 this.kept.keys()"]);
+    expect(refused(decoupled(body, ["back"]))).toEqual(["RVN214 this.records.keys()"]);
     expect(codesOf(decoupled(body, ["back", "put"]))).toEqual([]);
     const both = body.replace("c.ok({ id })", "if (this.marks.has(id)) c.ok({ id })");
     expect(refused(decoupled(both, ["back", "put"]))).toEqual(["RVN214 this.marks.has(id)"]);
   });
 
-  it("may have its sends leave", () => {
-    const body = `@On() put(m: { id: string }): void { this.kept.set(m.id, { client: "", tries: 0 }); }
-      @OnRecover() back(): void { for (const id of this.kept.keys()) { this.timers.due.set(1, id); for (const c of this.clients) c.ok({ id }); } }
+  it("may have its sends moved", () => {
+    const body = `@On() put(m: { id: string }): void { this.records.set(m.id, { client: "", tries: 0 }); }
+      @OnRecover() back(): void { for (const id of this.records.keys()) { this.timers.due.set(1, id); for (const c of this.clients) c.ok({ id }); } }
       @After("due") due(id: string): void { for (const c of this.others) c.ok({ id }); } @After("tick") tick(): void {}`;
     expect(codesOf(decoupled(body, ["back -> Client.ok", "due -> Client.ok"]))).toEqual([]);
   });
 });
 
-it("is waited for where others are told of it, though what is kept only grows", () => {
+it("acknowledges the forwards of monotone durable state if the plan holds the reply", () => {
   const hotel = `
 @Role({ external: true }) export abstract class Guest { abstract welcome(m: { id: string }): void; }
 @Role() export class Hotel {
-  @Durable() private readonly kept = new Set<string>();
-  @On() arrive(m: { id: string }, from: Ref<Guest>): void { this.kept.add(m.id); from.welcome({ id: m.id }); }
+  @Durable() private readonly records = new Set<string>();
+  @On() arrive(m: { id: string }, from: Ref<Guest>): void { this.records.add(m.id); from.welcome({ id: m.id }); }
 }`;
-  const applied = applySource(hotel, 'plan(Hotel, { cellar: { moves: ["kept"], hold: true } })');
+  const applied = applySource(hotel, 'plan(Hotel, { cellar: { moves: ["records"], hold: true } })');
   expect(codesOf(applied)).toEqual([]);
   expect(componentOf(applied, "Hotel", "cellar").forwards).toMatchObject([{ channel: "acknowledged" }]);
 });

@@ -13,7 +13,7 @@ const role = (name: string, members: string): string => `
     ${members}
   }`;
 
-it("warns of the timers that change durable state and that no recovery handler sets, however indirectly", () => {
+it("warns of a timer that updates durable state unless a recovery handler sets it, directly or indirectly", () => {
   const resume = (statement: string): string =>
     `@OnRecover() resume(): void { for (const id of this.leases) ${statement}; }`;
   const { protocol } = readSource(
@@ -28,6 +28,6 @@ it("warns of the timers that change durable state and that no recovery handler s
   const warned = protocol.roles.map((one) =>
     warnOfLostTimers({ ...protocol, roles: [one] }).map(({ message }) => message),
   );
-  const warning: unknown = expect.stringMatching(/^The timer expiry changes the durable field leases/);
+  const warning: unknown = expect.stringMatching(/loses the timer `expiry`/);
   expect(warned).toEqual([[warning], [warning], [], []]);
 });

@@ -10,7 +10,17 @@ import {
   renderPage,
   sourceFiles,
 } from "../../../plugin/diagnostics/index.ts";
-import { compile, describePlan, describeRewrites, describeRoles, type Pass, PASSES } from "../../../plugin/internal.ts";
+import {
+  compile,
+  describePlan,
+  describeRewrites,
+  describeRoles,
+  inferFootprints,
+  inferKeysOfRoles,
+  inferMessageFlow,
+  type Pass,
+  PASSES,
+} from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { printable } from "../explain/printable.ts";
 import { renderPlan } from "../explain/renderPlan.ts";
@@ -22,11 +32,20 @@ import type { Outcome } from "../outcome.ts";
 
 interface ExplainOptions {
   readonly effects?: true;
-  readonly after?: Pass;
+  readonly after?: Pass | Analysis;
 }
 
-/** The first pass makes syntax trees, which are nothing to look at. */
-const SHOWN_PASSES = PASSES.filter((pass) => pass !== "openProject");
+/** Analyses that the rules run on demand. They are not passes, so `--after` computes them from the protocol. */
+const ANALYSES = { inferFootprints, inferKeys: inferKeysOfRoles, inferMessageFlow };
+
+type Analysis = keyof typeof ANALYSES;
+
+/** `openProject` is omitted because it returns syntax trees. */
+const SHOWN_PASSES = [...PASSES.filter((pass) => pass !== "openProject"), ...Object.keys(ANALYSES)];
+
+function isAnalysis(name: string): name is Analysis {
+  return Object.hasOwn(ANALYSES, name);
+}
 
 export function declareExplain(program: Command, run: Run): void {
   withSharedOptions(program.command("explain"))
@@ -57,7 +76,7 @@ function explainCode(code: string, { io, colours }: Context): Outcome {
     const [first, last] = [Object.keys(catalog)[0] ?? "", Object.keys(catalog).at(-1) ?? ""];
     throw new UsageError(
       `There is no diagnostic ${code}.`,
-      `Codes go from ${first} to ${last}; riven check prints them.`,
+      `Codes range from ${first} to ${last}. riven check prints the code of each diagnostic.`,
     );
   }
   const { name, severity, group } = catalog[code];
@@ -75,14 +94,19 @@ function explainCode(code: string, { io, colours }: Context): Outcome {
   };
 }
 
-function explainPass(folder: string, after: Pass, { io, colours }: Context): Outcome {
+function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
   let found: { readonly made: unknown; readonly milliseconds: number } | undefined;
-  const { root, diagnostics } = compile(path, {
+  const { root, protocol, diagnostics } = compile(path, {
+    explore: after === "inferRewrites",
     trace: (pass, made, milliseconds) => {
       if (pass === after) found = { made, milliseconds };
     },
   });
+  if (isAnalysis(after) && protocol.roles.length > 0) {
+    const start = performance.now();
+    found = { made: ANALYSES[after](protocol), milliseconds: performance.now() - start };
+  }
   if (found === undefined)
     return { diagnostics, root, text: `The compiler did not get as far as ${after}.`, result: null };
   const made = printable(found.made);

@@ -1,95 +1,91 @@
-/** Who may tell of something before a component that follows it has heard: components that are right one by one. */
 import type { Channel, Component, Forward } from "../../../../plugin/model/component.ts";
 import type { SendEffect } from "../../../../plugin/model/effect.ts";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
-import { checkSequenceChains } from "../../../../plugin/rules/composition/sequenceChains.ts";
+import { sequenceChains } from "../../../../plugin/rules/composition/sequenceChains.ts";
 import { handler, protocolOf, role, freshSpan } from "../../../support/model.ts";
 
-type Told = readonly [from: string, channel: Channel, to: string];
+type Link = readonly [from: string, channel: Channel, to: string];
 
 const COMPONENTS = ["sender", "receiver", "second", "third", "fourth"];
 
-/** Whoever hears this can send anything to the receiver. */
+/** A reply to the client, which can then send any message to the receiver. */
 function answer(): SendEffect {
   const place = { span: freshSpan(), guard: [], reads: [] };
   const to = { destination: { kind: "reply" }, roles: ["Client"], message: "done", ordinal: 1 } as const;
   return { kind: "send", id: 0, ...place, ...to, payload: undefined };
 }
 
-/** One handler for each component; messages of others come to the receiver only. */
-function handlerOf(name: string, talks: boolean): Handler {
-  const made = handler(name, name === "receiver" ? {} : { trigger: { kind: "every", milliseconds: 10 } });
-  return made.body === undefined || !talks ? made : { ...made, body: { ...made.body, effects: [answer()] } };
+/** Creates a component's only handler. Only the receiver has a direct input. */
+function handlerOf(name: string, replies: boolean): Handler {
+  const base = handler(name, name === "receiver" ? {} : { trigger: { kind: "every", milliseconds: 10 } });
+  return base.body === undefined || !replies ? base : { ...base, body: { ...base.body, effects: [answer()] } };
 }
 
-function refusalsOf(told: readonly Told[], talking: string): readonly string[] {
-  const handlers = COMPONENTS.map((name) => handlerOf(name, name === talking));
+function refusalsOf(links: readonly Link[], replying: string): readonly string[] {
+  const handlers = COMPONENTS.map((name) => handlerOf(name, name === replying));
   const node = role([], handlers);
   const client = { ...role([], [{ ...handler("done", {}), body: undefined }]), name: "Client", external: true };
   const components = COMPONENTS.map((name): Component => {
-    const forwards = told
+    const forwards = links
       .filter(([, , to]) => to === name)
       .map(([from, channel]): Forward => ({
-        ...{ name: `${from}Told`, handler: from, from, region: freshSpan(), live: [], hoisted: [], channel },
-        // What reads no state may send from elsewhere.
+        ...{ name: `${from}Forward`, handler: from, from, region: freshSpan(), live: [], hoisted: [], channel },
+        // A stateless forward carries the handler's send.
         effects: channel === "once" ? [0] : [],
       }));
     return { role: "Node", name, handlers: [name], forwards, partitioning: undefined, proofs: [] };
   });
-  return checkSequenceChains(protocolOf(node, client), node, components).map(({ code }) => code);
+  const plan = { role: node.name, span: node.nameSpan, components: [] };
+  return sequenceChains
+    .check({ protocol: protocolOf(node, client), role: node, plan, components })
+    .map(({ code }) => code);
 }
 
-const IN_ORDER: Told = ["sender", "ordered", "receiver"];
-const WAITED_FOR: Told = ["sender", "acknowledged", "receiver"];
+const ORDERED: Link = ["sender", "ordered", "receiver"];
+const ACKNOWLEDGED: Link = ["sender", "acknowledged", "receiver"];
 
-test.each<[who: string, talking: string, ...told: readonly Told[]]>([
-  ["somebody else whom the sender tells", "second", IN_ORDER, ["sender", "ordered", "second"]],
-  ["somebody who tells the sender", "second", IN_ORDER, ["second", "ordered", "sender"]],
-  ["somebody else whom the sender waits for", "second", WAITED_FOR, ["sender", "acknowledged", "second"]],
-  ["somebody who tells the sender, and does not wait", "second", WAITED_FOR, ["second", "ordered", "sender"]],
+test.each<[description: string, replying: string, ...links: readonly Link[]]>([
+  ["another receiver of the sender", "second", ORDERED, ["sender", "ordered", "second"]],
+  ["a component upstream of the sender", "second", ORDERED, ["second", "ordered", "sender"]],
+  ["another component that the sender waits for", "second", ACKNOWLEDGED, ["sender", "acknowledged", "second"]],
+  ["an upstream component that does not wait for the sender", "second", ACKNOWLEDGED, ["second", "ordered", "sender"]],
   [
-    "somebody who does not wait for one that waits for the sender",
+    "a component with an ordered channel to one that waits for the sender",
     "third",
-    WAITED_FOR,
+    ACKNOWLEDGED,
     ["second", "acknowledged", "sender"],
     ["third", "ordered", "second"],
   ],
   [
-    "somebody who waits for one that does not wait",
+    "a component that waits for one with an ordered channel to the sender",
     "third",
-    WAITED_FOR,
+    ACKNOWLEDGED,
     ["second", "ordered", "sender"],
     ["third", "acknowledged", "second"],
   ],
-])("may tell of it too early: %s", (_, talking, ...told) => {
-  expect(refusalsOf(told, talking)).toEqual(["RVN227"]);
+])("refuses outputs from %s", (_, replying, ...links) => {
+  expect(refusalsOf(links, replying)).toEqual(["RVN227"]);
 });
 
-test.each<[who: string, talking: string, ...told: readonly Told[]]>([
+test.each<[description: string, replying: string, ...links: readonly Link[]]>([
+  ["the receiver itself", "receiver", ORDERED, ["sender", "ordered", "second"], ["receiver", "ordered", "second"]],
+  ["the receiver of an unrelated channel", "third", ORDERED, ["second", "ordered", "third"]],
+  ["the sender of an unrelated channel", "second", ORDERED, ["second", "ordered", "third"]],
+  ["a component that waits for the sender", "second", ACKNOWLEDGED, ["second", "acknowledged", "sender"]],
   [
-    "the receiver itself, which tells somebody",
-    "receiver",
-    IN_ORDER,
-    ["sender", "ordered", "second"],
-    ["receiver", "ordered", "second"],
-  ],
-  ["somebody whom a stranger tells", "third", IN_ORDER, ["second", "ordered", "third"]],
-  ["a stranger who tells somebody", "second", IN_ORDER, ["second", "ordered", "third"]],
-  ["somebody who waits for the sender", "second", WAITED_FOR, ["second", "acknowledged", "sender"]],
-  [
-    "somebody who tells another one that the sender waits for",
+    "a component upstream of another one that the sender waits for",
     "third",
-    WAITED_FOR,
+    ACKNOWLEDGED,
     ["sender", "acknowledged", "second"],
     ["third", "ordered", "second"],
   ],
   [
-    "a stranger whose messages leave from one that knows, and say nothing of that",
+    "an unrelated component whose stateless sends run in another receiver",
     "third",
-    IN_ORDER,
+    ORDERED,
     ["sender", "ordered", "second"],
     ["third", "once", "second"],
   ],
-])("cannot tell of it too early: %s", (_, talking, ...told) => {
-  expect(refusalsOf(told, talking)).toEqual([]);
+])("accepts outputs from %s", (_, replying, ...links) => {
+  expect(refusalsOf(links, replying)).toEqual([]);
 });

@@ -1,10 +1,9 @@
-/** Who may have learned of an activation before the component that follows in order has: only those count who come after it. */
 import { applySource, codesOf, componentOf } from "../../../support/protocolInMemory.ts";
 
-/** Entries go to the office, where they can be read. Whoever is told something may go and read. */
+/** `book` moves to `office`, which serves `read`. A client may send `read` after any reply. */
 const ledger = (put: string, more: string): string => `
 @Role({ external: true }) export abstract class Client {
-  abstract told(m: { n: number }): void;
+  abstract reply(m: { n: number }): void;
   abstract listed(m: { ids: readonly string[] }): void;
 }
 @Role() export class Ledger {
@@ -21,19 +20,22 @@ const OFFICE = `office: { moves: ["book", "read"] }`;
 
 it.each([
   [
-    "has nothing to do with it",
-    "@On() visit(m: { id: string }, from: Ref<Client>): void { this.visits += 1; from.told({ n: this.visits }); }",
+    "replies from unrelated state",
+    "@On() visit(m: { id: string }, from: Ref<Client>): void { this.visits += 1; from.reply({ n: this.visits }); }",
   ],
-  ["tells nobody", "@On() check(m: { id: string }): void { this.checked = this.entries; }"],
-])("a handler that %s does no harm", (_what, more) => {
+  [
+    "reads the updated state and sends nothing",
+    "@On() check(m: { id: string }): void { this.checked = this.entries; }",
+  ],
+])("accepts a handler that %s", (_what, more) => {
   const applied = applySource(ledger("this.book.push(m.id);", more), `plan(Ledger, { ${OFFICE} })`);
   expect(codesOf(applied)).toEqual([]);
   expect(componentOf(applied, "Ledger", "office").forwards).toMatchObject([{ handler: "put", channel: "ordered" }]);
 });
 
-it("nor does one that meets it only in what has gone to another component", () => {
+it("accepts a handler that shares only state that has moved to a third component", () => {
   const visit =
-    "@On() visit(m: { id: string }, from: Ref<Client>): void { this.trail.push(m.id); from.told({ n: 1 }); }";
+    "@On() visit(m: { id: string }, from: Ref<Client>): void { this.trail.push(m.id); from.reply({ n: 1 }); }";
   const source = ledger(
     "this.trail.push(m.id); this.book.push(m.id);",
     `private readonly trail: string[] = []; ${visit}`,
@@ -41,10 +43,10 @@ it("nor does one that meets it only in what has gone to another component", () =
   expect(codesOf(applySource(source, `plan(Ledger, { log: { moves: ["trail"] }, ${OFFICE} })`))).toEqual([]);
 });
 
-it("nor do handlers of a component that only has sends made where the entries come from", () => {
+it("accepts the handlers of a component that forwards only stateless sends upstream", () => {
   const visit = `@On() visit(m: { id: string }, from: Ref<Client>): void {
     this.visits += 1;
-    if (this.visits > 3) from.told({ n: this.visits });
+    if (this.visits > 3) from.reply({ n: this.visits });
     from.listed({ ids: [] });
   }`;
   const ping = "@On() ping(m: { id: string }, from: Ref<Client>): void { from.listed({ ids: [m.id] }); }";
@@ -54,19 +56,22 @@ it("nor do handlers of a component that only has sends made where the entries co
   expect(codesOf(applySource(source, `plan(Ledger, { ${desk}, ${office} })`))).toEqual([]);
 });
 
-it("nor does what the office itself tells", () => {
-  const put = "this.book.push(m.id); if (this.book.length > 2) from.told({ n: this.book.length });";
+it("accepts a reply from the downstream component itself", () => {
+  const put = "this.book.push(m.id); if (this.book.length > 2) from.reply({ n: this.book.length });";
   expect(codesOf(applySource(ledger(put, ""), `plan(Ledger, { ${OFFICE} })`))).toEqual([]);
 });
 
 it.each([
-  ["meets it", "@On() count(m: { id: string }, from: Ref<Client>): void { from.told({ n: this.entries }); }"],
   [
-    "meets somebody who has met it",
-    `@On() check(m: { id: string }): void { this.checked = this.entries; }
-     @On() count(m: { id: string }, from: Ref<Client>): void { from.told({ n: this.checked }); }`,
+    "reads the updated state",
+    "@On() count(m: { id: string }, from: Ref<Client>): void { from.reply({ n: this.entries }); }",
   ],
-])("a handler that %s may tell too early", (_what, more) => {
+  [
+    "reads state derived from the updated state",
+    `@On() check(m: { id: string }): void { this.checked = this.entries; }
+     @On() count(m: { id: string }, from: Ref<Client>): void { from.reply({ n: this.checked }); }`,
+  ],
+])("refuses a reply from a handler that %s", (_what, more) => {
   const applied = applySource(ledger("this.book.push(m.id);", more), `plan(Ledger, { ${OFFICE} })`);
   expect(codesOf(applied)).toEqual(["RVN215"]);
 });

@@ -1,4 +1,3 @@
-/** Every reason for which code may not move, on protocols in TypeScript, and what looks risky and may. */
 import {
   applySource,
   codesOf,
@@ -68,13 +67,13 @@ describe("mutually independent decoupling", () => {
     expect(componentOf(applied, "Locks", "echoing").handlers).toEqual(["echo"]);
   });
 
-  it("does so when the plan names the field", () => {
+  it("moves the handlers of a field that the plan names", () => {
     const applied = applySource(lockServer, `plan(Locks, { asking: { moves: ["asked"] } })`);
     expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Locks", "asking").handlers).toEqual(["ask", "answer"]);
   });
 
-  it("does so when the plan names the field and a handler of it", () => {
+  it("accepts a plan that names both a field and one of its handlers", () => {
     const applied = applySource(lockServer, `plan(Locks, { asking: { moves: ["ask", "asked"] } })`);
     expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Locks", "asking").handlers).toEqual(["ask", "answer"]);
@@ -90,10 +89,10 @@ describe("mutually independent decoupling", () => {
     expect(applied.rewrite.roles[0]?.components.map(({ name }) => name)).toEqual(["main"]);
   });
 
-  it("refuses to separate a reader, and tells how its caller knew better", () => {
+  it("refuses to separate a reader, and notes that the write can cause the read", () => {
     const applied = applySource(lockServer, `plan(Locks, { checking: { moves: ["check"] } })`);
     expect(only(applied)).toMatchObject({ code: "RVN202", at: "this.holders.get(m.id)" });
-    expect(applied.diagnostics[0]?.scenario[1]).toContain("Whoever is told of it goes on");
+    expect(applied.diagnostics[0]?.scenario[0]).toContain("a message from `acquire` caused it to run");
   });
 
   it("refuses to separate a writer from a reader that stays", () => {
@@ -102,12 +101,12 @@ describe("mutually independent decoupling", () => {
     });
   });
 
-  it("reports a conflict between two components that moved once", () => {
+  it("reports a conflict between two new components only once", () => {
     const applied = applySource(lockServer, `plan(Locks, { a: { moves: ["ask"] }, b: { moves: ["answer"] } })`);
     expect(codesOf(applied)).toEqual(["RVN202"]);
   });
 
-  it("refuses to separate a timer from what it guards", () => {
+  it("refuses to separate a timer from the state that it guards", () => {
     const leases = `
 @Role() export class Leases {
   private readonly until = new Map<string, number>();
@@ -123,7 +122,7 @@ describe("mutually independent decoupling", () => {
     expect(together.rewrite.roles[0]?.components.map(({ name }) => name)).toEqual(["all"]);
   });
 
-  it("moves a timer with state of its own, and one without any", () => {
+  it("moves a timer that has its own state, and a stateless timer", () => {
     const beats = `
 @Role() export class Beats {
   private count = 0;
@@ -138,7 +137,7 @@ describe("mutually independent decoupling", () => {
     expect(componentOf(applied, "Beats", "pinger").handlers).toEqual(["ping"]);
   });
 
-  it("follows private helpers to the state that they touch", () => {
+  it("follows private helpers to the state that they access", () => {
     const counters = `
 @Role() export class Counters {
   private n = 0;
@@ -149,7 +148,7 @@ describe("mutually independent decoupling", () => {
     expect(only(applySource(counters, `plan(Counters, { downs: { moves: ["down"] } })`)).code).toBe("RVN201");
   });
 
-  it("keeps what is not understood with whatever uses a field, configuration included", () => {
+  it("keeps opaque code with every handler that uses a field, including configuration", () => {
     const table = `${CLIENT}
 @Role() export class Table {
   private limit = 3;
@@ -165,15 +164,15 @@ describe("mutually independent decoupling", () => {
     expect(applySource(table, `plan(Table, { echoing: { moves: ["echo"] } })`).diagnostics).toEqual([]);
   });
 
-  it("keeps handlers together that are not understood, also when neither names a field, and says so once", () => {
+  it("keeps two opaque handlers together, and reports each opaque expression once", () => {
     const opaque = (one: string, other: string): string => `${CLIENT}
-@Role() export class Dark {
+@Role() export class Opaque {
   private limit = 3;
   @On() one(m: { id: string }): void { ${one} }
   @On() other(m: { id: string }): void { ${other} }
   private run(text: string): void { eval(text); }
 }`;
-    const plan = `plan(Dark, { part: { moves: ["one"] } })`;
+    const plan = `plan(Opaque, { other: { moves: ["one"] } })`;
     expect(codesOf(applySource(opaque("eval(m.id);", "eval(m.id);"), plan))).toEqual(["RVN212", "RVN212"]);
     expect(only(applySource(opaque("this.run(m.id);", "this.run(m.id);"), plan))).toMatchObject({
       code: "RVN212",
@@ -202,7 +201,7 @@ describe("mutually independent decoupling", () => {
     expect(applySource(log, `plan(Log, { noter: { moves: ["note"] } })`).diagnostics).toEqual([]);
   });
 
-  it("lets handlers part that send to @Fifo handlers of two roles, and none that may send to any", () => {
+  it("separates senders to the @Fifo handlers of different roles, unless one is opaque", () => {
     const station = (opaque: string): string => `
 @Role() export class Station {
   private readonly tapes = peers(() => Tape);
@@ -227,7 +226,7 @@ describe("mutually independent decoupling", () => {
     expect(applySource(log, `plan(Writer, { noter: { moves: ["third"] } })`).diagnostics).toEqual([]);
   });
 
-  it("counts a read that nothing depends on", () => {
+  it("counts a read whose value is unused", () => {
     const dead = `
 @Role() export class Dead {
   private n = 0;
@@ -254,86 +253,88 @@ describe("functional decoupling", () => {
 }`;
   const OUT = `plan(Leader, { out: { moves: ["go -> Member.vote"] } })`;
 
-  interface Left {
+  interface MovedSlice {
     readonly region: string;
     readonly live: readonly string[];
-    readonly ahead: readonly string[];
+    readonly hoisted: readonly string[];
     readonly references: readonly string[];
   }
 
-  function whatLeaves(body: string, plan = OUT): readonly Left[] {
+  function movedSlices(body: string, plan = OUT): readonly MovedSlice[] {
     const applied = applySource(withGo(body), plan);
     expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
     return componentOf(applied, "Leader", "out").forwards.map((forward) => ({
       region: textAt(applied.protocol, forward.region),
       live: forward.live.flatMap(({ name, columns }) => columns?.map((one) => `${name}.${one}`) ?? [name]),
-      ahead: forward.hoisted.map(({ operand, name }) => `${name} = ${textAt(applied.protocol, operand.span)}`),
+      hoisted: forward.hoisted.map(({ operand, name }) => `${name} = ${textAt(applied.protocol, operand.span)}`),
       references: (forward.references ?? []).map(({ name, field }) => `${name} of ${field}`),
     }));
   }
 
   it("moves the outermost statement, with the columns that it uses", () => {
     const body = `@On() go(m: { id: string; n: number; blob: Uint8Array }): void { this.n += 1; for (const p of this.members) p.vote({ id: m.id, n: m.n }); }`;
-    expect(whatLeaves(body)).toEqual([
+    expect(movedSlices(body)).toEqual([
       {
         region: "for (const p of this.members) p.vote({ id: m.id, n: m.n });",
         live: ["m.id", "m.n"],
-        ahead: [],
+        hoisted: [],
         references: [],
       },
     ]);
   });
 
-  it("computes state before the statement leaves, also out of a loop", () => {
+  it("hoists a state read out of a moved loop", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; for (const p of this.members) p.vote({ id: m.id, n: this.n }); }`;
-    expect(whatLeaves(body)).toMatchObject([{ ahead: ["n = this.n"], live: ["m.id"] }]);
+    expect(movedSlices(body)).toMatchObject([{ hoisted: ["n = this.n"], live: ["m.id"] }]);
   });
 
-  it("leaves guards on state behind, and forwards each time that the send is reached", () => {
+  it("keeps a guard on state upstream, and forwards each time the send is reached", () => {
     const body = `@On() go(m: { id: string }): void { for (const p of this.members) { if (!this.seen.has(p.id)) p.vote({ id: m.id, n: 1 }); } }`;
-    expect(whatLeaves(body)).toEqual([
-      { region: "p.vote({ id: m.id, n: 1 });", live: ["m.id"], ahead: [], references: ["p of members"] },
+    expect(movedSlices(body)).toEqual([
+      { region: "p.vote({ id: m.id, n: 1 });", live: ["m.id"], hoisted: [], references: ["p of members"] },
     ]);
   });
 
-  it("computes what may throw before the handler has taken effect", () => {
+  it("hoists an expression that may throw", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; for (const p of this.members) p.vote({ id: m.id, n: Number(BigInt(m.id)) }); }`;
-    const [left] = whatLeaves(body);
-    expect(left?.region).toBe("p.vote({ id: m.id, n: Number(BigInt(m.id)) });");
-    expect(left?.ahead).toEqual(["value = Number(BigInt(m.id))"]);
+    const [moved] = movedSlices(body);
+    expect(moved?.region).toBe("p.vote({ id: m.id, n: Number(BigInt(m.id)) });");
+    expect(moved?.hoisted).toEqual(["n = Number(BigInt(m.id))"]);
   });
 
-  it("goes through the body of a helper that has one caller", () => {
+  it("slices inside a helper that has one caller", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; this.fan(m.id); }
   private fan(id: string): void { const k = this.n; for (const p of this.members) p.vote({ id, n: k }); }`;
-    expect(whatLeaves(body)).toMatchObject([
+    expect(movedSlices(body)).toMatchObject([
       { region: "for (const p of this.members) p.vote({ id, n: k });", live: ["id", "k"] },
     ]);
   });
 
-  it("moves the whole call of a helper that has several", () => {
+  it("moves the whole call of a helper that has several callers", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; this.fan(m.id, this.n); }
   @On() again(m: { id: string }): void { this.fan(m.id, 0); }
   private fan(id: string, k: number): void { for (const p of this.members) p.vote({ id, n: k }); }`;
-    expect(whatLeaves(body)).toMatchObject([{ region: "this.fan(m.id, this.n);", ahead: ["n = this.n"] }]);
+    expect(movedSlices(body)).toMatchObject([{ region: "this.fan(m.id, this.n);", hoisted: ["n = this.n"] }]);
   });
 
-  it("takes the value of a getter or helper as one expression", () => {
+  it("hoists a getter as one expression", () => {
     const body = `private get total(): number { return this.n + 1; }
   @On() go(m: { id: string }): void { for (const p of this.members) p.vote({ id: m.id, n: this.total }); }`;
-    expect(whatLeaves(body)).toMatchObject([{ ahead: ["n = this.total"] }]);
+    expect(movedSlices(body)).toMatchObject([{ hoisted: ["n = this.total"] }]);
   });
 
-  it("does not take along a name that only occurs in what is computed before", () => {
+  it("captures only the names that the moved statement still uses after hoisting", () => {
     const body = `@On() go(m: { id: string; key: string }): void { const seen = this.seen.get(m.key); if (seen !== undefined) { this.members.at(m.id).vote({ id: m.id, n: this.n + m.key.length }); } }`;
-    expect(whatLeaves(body)).toMatchObject([{ live: ["m.id", "m.key"], ahead: [expect.stringContaining("this.n")] }]);
+    expect(movedSlices(body)).toMatchObject([
+      { live: ["m.id", "m.key"], hoisted: [expect.stringContaining("this.n")] },
+    ]);
   });
 
-  it("does not let a statement leave that changes a local object", () => {
+  it("does not move a statement that mutates a local object", () => {
     const body = `@On() go(m: { id: string }, from: Ref<Client>): void { const ids: string[] = []; for (const p of this.members) { ids.push(p.id); p.vote({ id: m.id, n: 1 }); } from.granted({ id: ids.join() }); }`;
-    expect(whatLeaves(body)).toMatchObject([{ region: "p.vote({ id: m.id, n: 1 });" }]);
+    expect(movedSlices(body)).toMatchObject([{ region: "p.vote({ id: m.id, n: 1 });" }]);
     const assigned = body.replace("ids.push(p.id);", "ids[0] = p.id;");
-    expect(whatLeaves(assigned)).toMatchObject([{ region: "p.vote({ id: m.id, n: 1 });" }]);
+    expect(movedSlices(assigned)).toMatchObject([{ region: "p.vote({ id: m.id, n: 1 });" }]);
   });
 
   it.each([
@@ -341,7 +342,7 @@ describe("functional decoupling", () => {
     "const also = [ids]; also[0]?.push(p.id);",
     "note(ids, p.id);",
     "this.note(ids, p.id);",
-  ])("does not let a statement leave that hands a local object on: %s", (statement) => {
+  ])("does not move a statement that lets a local object escape: %s", (statement) => {
     const body = `private note(ids: string[], id: string): void { ids.push(id); }
   @On() go(m: { id: string }, from: Ref<Client>): void { const ids: string[] = []; for (const p of this.members) { ${statement} p.vote({ id: m.id, n: 1 }); } from.granted({ id: ids.join() }); }`;
     const source = withGo(body).replace(
@@ -354,49 +355,52 @@ describe("functional decoupling", () => {
     }
   });
 
-  it("lets a statement leave that sends a local object as it is", () => {
+  it("moves a statement that sends a local object without mutating it", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; const message = { id: m.id, n: this.n }; for (const p of this.members) p.vote(message); }`;
-    expect(whatLeaves(body)).toMatchObject([
+    expect(movedSlices(body)).toMatchObject([
       { region: "for (const p of this.members) p.vote(message);", live: ["message"] },
     ]);
     const spread = body.replace("p.vote(message)", "p.vote({ ...message, n: 1 })");
-    expect(whatLeaves(spread)).toMatchObject([{ live: ["message"] }]);
+    expect(movedSlices(spread)).toMatchObject([{ live: ["message"] }]);
     const nested = body.replace("p.vote(message)", "p.vote({ id: message.id, n: message.n })");
-    expect(whatLeaves(nested)).toMatchObject([{ live: ["message.id", "message.n"] }]);
+    expect(movedSlices(nested)).toMatchObject([{ live: ["message.id", "message.n"] }]);
   });
 
-  it("does not let a statement leave that may ask whether two objects are one", () => {
+  it("refuses a statement that may compare objects by identity", () => {
     const body = `@On() go(m: { id: string; all: readonly { n: number }[] }): void { const best = m.all[0]; this.n += best?.n ?? 0; for (const one of m.all) this.members.at(m.id).vote({ id: m.id, n: one === best ? 1 : 0 }); }`;
     expect(only(applySource(withGo(body), OUT)).code).toBe("RVN207");
-    const ahead = body
+    const hoisted = body
       .replace("one === best ? 1 : 0", "one.n === 3 ? 1 : 0")
       .replace("const best = m.all[0]; this.n += best?.n ?? 0;", "");
-    expect(whatLeaves(ahead)).toHaveLength(1);
+    expect(movedSlices(hoisted)).toHaveLength(1);
   });
 
   it("moves sends out of a timer", () => {
     const body = `@Every(10) go(): void { for (const p of this.members) p.vote({ id: "t", n: this.n }); }`;
-    expect(whatLeaves(body)).toMatchObject([{ ahead: ["n = this.n"], live: [] }]);
+    expect(movedSlices(body)).toMatchObject([{ hoisted: ["n = this.n"], live: [] }]);
   });
 
-  it("moves several sends to one component, each with what it needs", () => {
+  it("moves several sends to one component as separate forwards", () => {
     const body = `@On() go(m: { id: string }, from: Ref<Client>): void { from.granted({ id: m.id }); this.n += 1; this.members.at(m.id).vote({ id: m.id, n: 1 }); }`;
-    const left = whatLeaves(body, `plan(Leader, { out: { moves: ["go -> Client.granted", "go -> Member.vote"] } })`);
-    expect(left.map(({ region }) => region)).toEqual([
+    const moved = movedSlices(body, `plan(Leader, { out: { moves: ["go -> Client.granted", "go -> Member.vote"] } })`);
+    expect(moved.map(({ region }) => region)).toEqual([
       "from.granted({ id: m.id });",
       "this.members.at(m.id).vote({ id: m.id, n: 1 });",
     ]);
   });
 
-  it("names forwards after handler and message, and never after something that is there", () => {
+  it("gives forwards names that collide with no member", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; this.members.at(m.id).vote({ id: m.id, n: 1 }); this.n += 1; this.members.at(m.id).vote({ id: m.id, n: 2 }); }
-  private goVote(): number { return this.n; }
-  @On() use(): void { this.n = this.goVote(); }`;
+  private sendVote(): number { return this.n; }
+  @On() use(): void { this.n = this.sendVote(); }`;
     const applied = applySource(
       withGo(body),
       `plan(Leader, { out: { moves: ["go -> Member.vote", "go -> Member.vote#2"] } })`,
     );
-    expect(componentOf(applied, "Leader", "out").forwards.map(({ name }) => name)).toEqual(["goVote2", "goVote3"]);
+    expect(componentOf(applied, "Leader", "out").forwards.map(({ name }) => name)).toEqual([
+      "sendVoteOnGo",
+      "sendVoteOnGo2",
+    ]);
   });
 
   it.each<readonly [string, string, string]>([
@@ -447,12 +451,12 @@ describe("functional decoupling", () => {
     expect(found.at).toContain(at);
   });
 
-  it("refuses when a neighbour that is not understood could change the configuration", () => {
+  it("refuses if another, opaque handler could change the configuration", () => {
     const body = `@On() go(m: { id: string }): void { this.members.at(m.id).vote({ id: m.id, n: 1 }); } @On() odd(m: { id: string }): void { eval(m.id); }`;
     expect(only(applySource(withGo(body), OUT))).toMatchObject({ code: "RVN212", at: "eval(m.id)" });
   });
 
-  it("lets a send leave that uses no field, whatever a neighbour may change", () => {
+  it("moves a send that uses no field, even if another handler is opaque", () => {
     const body = `@On() go(m: { id: string }, from: Ref<Client>): void { from.granted({ id: m.id }); } @On() odd(m: { id: string }): void { eval(m.id); }`;
     const applied = applySource(withGo(body), `plan(Leader, { out: { moves: ["go -> Client.granted"] } })`);
     expect(applied.diagnostics).toEqual([]);
@@ -465,7 +469,7 @@ describe("functional decoupling", () => {
     );
   });
 
-  it("splits a handler where a field takes a part of it along", () => {
+  it("slices a handler if only some of its effects concern the moved field", () => {
     const body = `@On() go(m: { id: string }): void { this.n += 1; this.seen.delete(m.id); }`;
     const applied = applySource(withGo(body), `plan(Leader, { out: { moves: ["seen"] } })`);
     expect(applied.diagnostics).toEqual([]);

@@ -1,4 +1,3 @@
-/** Messages that wait for an entry: the runtime finds them by columns, and looks for them when a forward brings the entry. */
 import { applySource, codesOf, componentOf, textAt } from "../../../support/protocolInMemory.ts";
 
 const ferry = (bought: string, boarding: string, more = ""): string => `
@@ -19,7 +18,7 @@ const ferry = (bought: string, boarding: string, more = ""): string => `
   ${more}
 }`;
 
-it("wake when the entry comes, and not when something else does", () => {
+it("wakes a parked message only for forwards that create its entry", () => {
   const check = "@On() check(m: { car: string }): void { this.sold -= 1; this.checked.set(m.car, true); }";
   const applied = applySource(
     ferry("m.car", "m.car", check),
@@ -37,15 +36,15 @@ it("wake when the entry comes, and not when something else does", () => {
 
 it.each([
   [
-    "a message that enters there too brings it",
+    "a direct input also creates the entry",
     "m.car",
     "m.car",
     "@On() grant(m: { car: string }): void { this.permits.set(m.car, true); }",
     ', "grant"',
   ],
-  ["it is looked for under a function of a column", "m.car", "m.car.toUpperCase()", "", ""],
-  ["it is brought under a function of a column", "m.car.toUpperCase()", "m.car", "", ""],
-])("cannot wait when %s", (_why, bought, boarding, more, moves) => {
+  ["the entry is read under a computed key", "m.car", "m.car.toUpperCase()", "", ""],
+  ["the entry is written under a computed key", "m.car.toUpperCase()", "m.car", "", ""],
+])("refuses to park if %s", (_why, bought, boarding, more, moves) => {
   const applied = applySource(
     ferry(bought, boarding, more),
     `plan(Ferry, { ramp: { moves: ["permits", "board"${moves}] } })`,

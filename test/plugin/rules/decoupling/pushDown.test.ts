@@ -1,10 +1,9 @@
-/** A new maximum goes back; what cannot be one need not. Nothing may be left out that would have done anything. */
 import { applySource, codesOf, componentOf } from "../../../support/protocolInMemory.ts";
 
 const MESSAGE = "m: { id: string; n: number; counts: boolean; price: { net: number } }";
 
 const shop = (order: string, more = "", message = MESSAGE): string => `
-@Role({ external: true }) export abstract class Client { abstract told(m: { n: number }): void; }
+@Role({ external: true }) export abstract class Client { abstract reply(m: { n: number }): void; }
 @Role() export class Shop {
   private highest = 0;
   private second = 0;
@@ -12,7 +11,7 @@ const shop = (order: string, more = "", message = MESSAGE): string => `
   private readonly best = new Map<string, number>();
   private readonly orders = new Map<string, number>();
   @On() top(m: { id: string }, from: Ref<Client>): void {
-    from.told({ n: this.highest + this.second + this.sales + (this.best.get(m.id) ?? 0) });
+    from.reply({ n: this.highest + this.second + this.sales + (this.best.get(m.id) ?? 0) });
   }
   @On() offer(m: { id: string; n: number }): void {
     if (m.n > this.second) this.second = m.n;
@@ -20,7 +19,7 @@ const shop = (order: string, more = "", message = MESSAGE): string => `
   }
   @On() order(${message}, from: Ref<Client>): void {
     this.orders.set("first", 1);
-    from.told({ n: this.orders.size });
+    from.reply({ n: this.orders.size });
     ${order}
   }
   ${more}
@@ -29,20 +28,20 @@ const shop = (order: string, more = "", message = MESSAGE): string => `
 const HIGHEST = "if (m.n > this.highest) this.highest = m.n;";
 
 it.each([
-  ["as it is usually written", HIGHEST],
-  ["the other way round", "if (this.highest < m.n) this.highest = m.n;"],
-  ["by leaving early", "if (m.n <= this.highest) return; this.highest = m.n;"],
-  ["by leaving early, the other way round", "if (this.highest >= m.n) return; this.highest = m.n;"],
-  ["with what else a new maximum sets off", "if (m.n > this.highest) { this.highest = m.n; this.sales += 1; }"],
-])("leaves out what is no new maximum, %s", (_how, order) => {
+  ["in the usual form", HIGHEST],
+  ["with swapped operands", "if (this.highest < m.n) this.highest = m.n;"],
+  ["with an early return", "if (m.n <= this.highest) return; this.highest = m.n;"],
+  ["with an early return and swapped operands", "if (this.highest >= m.n) return; this.highest = m.n;"],
+  ["together with another effect", "if (m.n > this.highest) { this.highest = m.n; this.sales += 1; }"],
+])("suppresses forwards below a maximum that is written %s", (_how, order) => {
   expect(boundOf(shop(order))).toEqual({ name: "m", path: ["n"] });
 });
 
 const NET = "{ this.sales += n; this.highest = price.net; }";
 
 it.each([
-  ["a part of a column", MESSAGE, "if (m.price.net > this.highest) this.highest = m.price.net;", "m.price.net"],
-  ["a part of a variable", `{ n, price }: ${MESSAGE.slice(3)}`, `if (price.net > this.highest) ${NET}`, "price.net"],
+  ["a nested column", MESSAGE, "if (m.price.net > this.highest) this.highest = m.price.net;", "m.price.net"],
+  ["a property of a local", `{ n, price }: ${MESSAGE.slice(3)}`, `if (price.net > this.highest) ${NET}`, "price.net"],
   [
     "a variable beside columns",
     MESSAGE,
@@ -56,31 +55,31 @@ it.each([
     "n",
   ],
   [
-    "what was computed before",
+    "a computed local",
     MESSAGE,
     "const n = m.n * 2; this.orders.set(m.id, n); if (n > this.highest) this.highest = n;",
     "n",
   ],
-])("finds the value where it travels as %s", (_as, message, order, found) => {
+])("locates a bound that is forwarded as %s", (_as, message, order, found) => {
   const [name, ...path] = found.split(".");
   expect(boundOf(shop(order, "", message))).toEqual({ name, path });
 });
 
 it.each([
   ["another field is tested", "if (m.n > this.second) this.highest = m.n;"],
-  ["something else is written", "if (m.n > this.highest) this.highest = m.n - 1;"],
-  ["it is added", "if (m.n > this.highest) this.highest += m.n;"],
-  ["the minimum is kept", "if (m.n < this.highest) this.highest = m.n;"],
-  ["the last one is kept", "if (this.highest !== m.n) this.highest = m.n;"],
-  ["something happens without a new maximum", `${HIGHEST} this.sales += 1;`],
-  ["something happens with another maximum", `${HIGHEST} if (m.n > this.second) this.sales += 1;`],
-  ["a new maximum may not count", "if (m.n > this.highest) { if (m.counts) this.highest = m.n; }"],
+  ["a different value is written", "if (m.n > this.highest) this.highest = m.n - 1;"],
+  ["the value is added", "if (m.n > this.highest) this.highest += m.n;"],
+  ["the field holds a minimum", "if (m.n < this.highest) this.highest = m.n;"],
+  ["the field holds the last value", "if (this.highest !== m.n) this.highest = m.n;"],
+  ["another effect is unguarded", `${HIGHEST} this.sales += 1;`],
+  ["another effect has a different guard", `${HIGHEST} if (m.n > this.second) this.sales += 1;`],
+  ["the write has a second guard", "if (m.n > this.highest) { if (m.counts) this.highest = m.n; }"],
   [
-    "NaN would be taken",
+    "NaN could be written",
     "const n = m.n * 2; this.orders.set(m.id, n); if (n <= this.highest) return; this.highest = n;",
   ],
   ["there is a maximum for each key", "if (m.n > this.best.get(m.id)!) this.best.set(m.id, m.n);"],
-  ["it is compared with a number of entries", "if (m.n > this.best.size) this.best.set(m.id, m.n);"],
+  ["the value is compared with a size", "if (m.n > this.best.size) this.best.set(m.id, m.n);"],
   [
     "a second write compares with the old maximum",
     "const old = this.highest; if (m.n > old) { this.highest = m.n; if (m.price.net > old) this.highest = m.price.net; }",
@@ -95,18 +94,18 @@ it.each([
     HIGHEST,
     "@On() text(m: { n: string }): void { const n = m.n as unknown as number; if (n > this.highest) this.highest = n; }",
   ],
-  ["it may be lowered", HIGHEST, "@On() lower(m: { n: number }): void { this.highest = m.n; }"],
+  ["the maximum may be lowered", HIGHEST, "@On() lower(m: { n: number }): void { this.highest = m.n; }"],
   [
-    "it may be lowered on some condition",
+    "the maximum may be lowered on some condition",
     HIGHEST,
     "@On() lower(m: { n: number }): void { if (m.n > 3) this.highest = m.n; }",
   ],
   [
-    "it may be lowered by another maximum",
+    "the maximum may be lowered by another maximum",
     HIGHEST,
     "@On() lower(m: { n: number }): void { if (m.n > this.second) this.highest = m.n; }",
   ],
-])("sends everything where %s", (_when, order, more = "") => {
+])("suppresses no forward if %s", (_when, order, more = "") => {
   expect(boundOf(shop(order, more))).toBeUndefined();
 });
 

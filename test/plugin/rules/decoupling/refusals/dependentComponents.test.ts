@@ -1,4 +1,3 @@
-/** Where state would be needed on both sides of a split: each field once, at what asks, with what changes it. */
 import { applySource, textAt } from "../../../../support/protocolInMemory.ts";
 
 const shop = (body: string): string => `
@@ -16,30 +15,26 @@ const SEE = `@On() see(m: { id: string }, from: Ref<Client>): void { from.count(
 const [PUSH, SET] = ["this.book.push(m.id)", 'this.notes.set(m.id, "x")'];
 
 it.each<[string, string, readonly (readonly [at: string, changed: string])[]]>([
-  ["what stays reads", "this.refused = this.book.length;", [["this.book.length", PUSH]]],
+  ["reads it", "this.refused = this.book.length;", [["this.book.length", PUSH]]],
+  ["reads it twice", "this.refused = this.book.length; this.total = this.book.length;", [["this.book.length", PUSH]]],
   [
-    "what stays reads twice",
-    "this.refused = this.book.length; this.total = this.book.length;",
-    [["this.book.length", PUSH]],
-  ],
-  [
-    "what stays depends on, where what goes could not be cut out either",
+    "branches on it around a moved write",
     "if (this.book.length > 3) this.refused += 1; else this.book.push(m.id);",
     [["this.book.length", PUSH]],
   ],
   [
-    "what stays reads, and does nothing with",
+    "reads it and discards the value",
     "const unused = this.notes.size + this.book.length; this.refused += 1;",
     [
       ["this.notes.size", SET],
       ["this.book.length", PUSH],
     ],
   ],
-])("refuses to take away %s", (_what, put, refused) => {
+])("reports each moved field once if upstream code %s", (_what, put, refused) => {
   check(put, refused, "notes", "book");
 });
 
-it("refuses to take away what stays depends on, and names who goes and changes it", () => {
+it("points at the write in a handler that moves whole", () => {
   check(
     'if (this.book.length > 3) this.refused += 1; else this.notes.set(m.id, "y");',
     [["this.book.length", PUSH]],

@@ -1,4 +1,3 @@
-/** What is not understood may touch anything: that of others, all of the state, or what is left of itself. */
 import { applySource } from "../../../../support/protocolInMemory.ts";
 
 const node = (body: string): string => `
@@ -10,32 +9,32 @@ const node = (body: string): string => `
 
 it.each([
   [
-    "of a handler that uses a field",
+    "a handler that uses a field",
     "go",
     "@On() go(m: { id: string }): void { eval(m.id); } @On() odd(m: { id: string }): void { this.n += 1; }",
-    "`go` cannot be separated from `odd`: the analysis does not follow eval(), so `go` may touch any field, `n` too, which `odd` uses.",
-    "Suppose that this expression changes `n`.",
+    "cannot separate `go` from `odd`",
+    "changed `n`",
     "keep `go` and `odd` in one component.",
   ],
   [
-    "of a handler that is not understood either",
+    "another opaque handler",
     "go",
     "@On() go(m: { id: string }): void { eval(m.id); } @On() odd(m: { id: string }): void { eval(m.id); }",
-    "`go` cannot be separated from `odd`: the analysis does not follow eval(), so `go` may touch any field, and so may `odd`.",
-    "Suppose that this expression changes the state.",
+    "cannot separate `go` from `odd`",
+    "changed the state",
     "keep `go` and `odd` in one component.",
   ],
   [
-    "of the rest of the handler",
+    "the rest of its handler",
     "seen",
     "@On() go(m: { id: string }): void { this.n += 1; eval(m.id); this.seen.set(m.id, 1); }",
-    "`go` cannot be split: the analysis does not follow eval(), so `go` may touch any field, `n` too, which `go` uses.",
-    "Suppose that this expression changes `n`.",
+    "cannot split `go`",
+    "changed `n`",
     "keep all of `go` in one component.",
   ],
-])("the state %s", (_whose, moved, body, message, scenario, help) => {
+])("refuses to separate opaque code from %s", (_case, moved, body, message, scenario, help) => {
   const [diagnostic] = applySource(node(body), `plan(Node, { out: { moves: ["${moved}"] } })`).diagnostics;
   expect(diagnostic?.message).toContain(message);
-  expect(diagnostic?.scenario[0]).toBe(scenario);
+  expect(diagnostic?.scenario[1]).toContain(scenario);
   expect(diagnostic?.help).toContain(help);
 });

@@ -1,17 +1,16 @@
-/** Nothing may fail when the rest of its activation has happened; but all of an activation may. */
 import { applySource, codesOf } from "../../../../support/protocolInMemory.ts";
 
-it("lets a handler fail where all of it follows in order", () => {
-  // Whoever is told of an entry may strike it out, so `strike` cannot overtake `put`.
+it("accepts a handler that may throw if it is forwarded whole", () => {
+  // A client may send `strike` after the reply to `put`, so `strike` must be relayed in order.
   const source = `
-@Role({ external: true }) export abstract class Client { abstract told(m: { n: number }): void; }
+@Role({ external: true }) export abstract class Client { abstract reply(m: { n: number }): void; }
 @Role() export class Ledger {
   private entries = 0;
   private readonly book: string[] = [];
   @On() put(m: { id: string }, from: Ref<Client>): void {
     this.entries += 1;
     this.book.push(m.id);
-    from.told({ n: this.entries });
+    from.reply({ n: this.entries });
   }
   @On() strike(m: { id: string }): void { if (m.id === "") throw new Error("no"); this.book.push("-"); }
 }`;

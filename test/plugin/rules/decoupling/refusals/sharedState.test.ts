@@ -1,4 +1,3 @@
-/** What refusals tell of handlers that would have the same state, or the same timer, in two components. */
 import type { Diagnostic } from "../../../../../plugin/diagnostics/diagnostic.ts";
 import { applySource } from "../../../../support/protocolInMemory.ts";
 
@@ -12,14 +11,14 @@ const TIMERS = `
 
 const WRITERS = `
 @On() look(m: { id: string }): void {}
-@On() put(m: { id: string }): void { this.kept.set(m.id, "x"); }
-@On() drop(m: { id: string }): void { if (this.kept.has(m.id)) this.kept.delete(m.id); }
-@On() trim(m: { id: string }): void { if (this.total > 3) this.kept.delete(m.id); this.total += 1; }`;
+@On() put(m: { id: string }): void { this.items.set(m.id, "x"); }
+@On() drop(m: { id: string }): void { if (this.items.has(m.id)) this.items.delete(m.id); }
+@On() trim(m: { id: string }): void { if (this.total > 3) this.items.delete(m.id); this.total += 1; }`;
 
 interface Refused {
   readonly diagnostic: Diagnostic;
-  /** The entry of the plan that it points to last. */
-  readonly asked: string;
+  /** The entry of `moves` that the diagnostic points at. */
+  readonly requested: string;
   readonly others: readonly Diagnostic[];
 }
 
@@ -28,47 +27,48 @@ function refuse(body: string, moves: readonly string[]): Refused {
     `@Role() export class Node {
   private total = 0;
   private readonly timers = timers<"due" | "tick" | "again">();
-  private readonly kept = new Map<string, string>();
+  private readonly items = new Map<string, string>();
   ${body}
 }`,
-    `plan(Node, { part: { moves: ${JSON.stringify(moves)} } })`,
+    `plan(Node, { worker: { moves: ${JSON.stringify(moves)} } })`,
   );
   const [diagnostic, ...others] = diagnostics;
-  if (diagnostic === undefined) throw new Error("It is accepted.");
+  if (diagnostic === undefined) throw new Error("Expected a refusal.");
   const at = plans[0]?.components[0]?.moves?.findIndex(({ span }) => span === diagnostic.related.at(-1)?.span) ?? -1;
-  return { diagnostic, asked: moves[at] ?? "nothing", others };
+  return { diagnostic, requested: moves[at] ?? "nothing", others };
 }
 
 it.each([
-  ["put", "`put` arms it in `this.timers.due.set(1, m.id)`, and `stop` in `main` disarms it in"],
-  ["stop", "`stop` disarms it in `this.timers.due.clear(m.id)`, and `put` in `main` arms it in"],
-  ["due", "`due` runs when it fires, and `put` in `main` arms it in"],
-  ["tick", '`tick` disarms it in `this.timers.due.clear("x")`, and `put` in `main` arms it in'],
-  ["again", "`again` arms it in `this.timers.again.set(9, id)`, and `begin` in `main` arms it in"],
-])("tells what `%s` does to a timer, and what the others do", (moved, text) => {
-  expect(refuse(TIMERS, [moved]).diagnostic.message).toContain(text);
+  ["put", "`put` arms `due` in `worker`", "`stop` disarms `due` in `main`"],
+  ["stop", "`stop` disarms `due` in `worker`", "`put` arms `due` in `main`"],
+  ["due", "`due` handles `due` in `worker`", "`put` arms `due` in `main`"],
+  ["tick", "`tick` disarms `due` in `worker`", "`put` arms `due` in `main`"],
+  ["again", "`again` arms `again` in `worker`", "`begin` arms `again` in `main`"],
+])("labels how `%s` and the conflicting handler use a timer", (moved, label, other) => {
+  const { diagnostic } = refuse(TIMERS, [moved]);
+  expect([diagnostic.label, diagnostic.related[0]?.message]).toEqual([label, other]);
 });
 
-it("tells of a lost update where nobody looks before he writes, and of a stale one where somebody does", () => {
-  const { diagnostic, asked } = refuse(WRITERS, ["look", "trim", "put"]);
-  expect([diagnostic.code, diagnostic.scenario[2], asked]).toEqual([
+it("describes a lost update for a blind write, and a stale read otherwise", () => {
+  const { diagnostic, requested } = refuse(WRITERS, ["look", "trim", "put"]);
+  expect([diagnostic.code, diagnostic.scenario[0], requested]).toEqual([
     "RVN201",
-    "In one node the later of the two would have started from what the earlier one wrote. Here an update is lost.",
+    expect.stringContaining("would never be combined"),
     "put",
   ]);
   const stale = refuse(WRITERS, ["trim", "drop"]);
-  expect([stale.diagnostic.code, stale.diagnostic.scenario[2], stale.asked]).toEqual([
+  expect([stale.diagnostic.code, stale.diagnostic.scenario[0], stale.requested]).toEqual([
     "RVN201",
-    "`part` has its own `kept`, without the write: `drop` acts on stale state. What it writes, `put` never sees.",
+    expect.stringContaining("`drop` would miss the writes of `put`"),
     "drop",
   ]);
 });
 
-it("does not take a look at something else for one at what is written", () => {
-  const sum = "@On() sum(m: { id: string }): void { this.total += 1; if (this.total > 4) this.kept.delete(m.id); }";
+it("does not count a read of another field as a stale read", () => {
+  const sum = "@On() sum(m: { id: string }): void { this.total += 1; if (this.total > 4) this.items.delete(m.id); }";
   const { diagnostic, others } = refuse(`${WRITERS} ${sum}`, ["trim"]);
-  expect([diagnostic, ...others].map(({ scenario }) => scenario[2])).toEqual([
-    "`part` has its own `total`, without the write: `trim` acts on stale state. What it writes, `sum` never sees.",
-    "In one node the later of the two would have started from what the earlier one wrote. Here an update is lost.",
+  expect([diagnostic, ...others].map(({ scenario }) => scenario[0])).toEqual([
+    expect.stringContaining("`trim` would miss the writes of `sum`"),
+    expect.stringContaining("would never be combined"),
   ]);
 });

@@ -1,4 +1,3 @@
-/** State that follows in order: an activation arrives there in one piece, unless nobody can come in between. */
 import { applySource, codesOf } from "../../../../support/protocolInMemory.ts";
 
 const READ = "@On() read(m: { id: string }, from: Ref<Client>): void { from.listed({ ids: [...this.book] }); }";
@@ -19,75 +18,75 @@ const refusals = (put: string, more: string, ...moves: readonly string[]): reado
   codesOf(applySource(ledger(put, more), `plan(Ledger, { office: { moves: ${JSON.stringify(["book", ...moves])} } })`));
 
 const COUNT = "this.entries += 1;";
-const PIECES = `this.book.push(m.id); ${COUNT} this.book.push("copy");`;
+const TWO_FRAGMENTS = `this.book.push(m.id); ${COUNT} this.book.push("copy");`;
 const BRANCHES = `if (m.urgent) { ${COUNT} this.book.push("urgent"); ${COUNT} } else { this.book.push(m.id); ${COUNT} }`;
 
 it.each([
-  ["in one piece", `${COUNT} this.book.push(m.id);`],
-  ["in one piece, which has a loop", `${COUNT} for (const id of m.ids) this.book.push(id);`],
-  ["in one of two pieces", BRANCHES],
+  ["one fragment", `${COUNT} this.book.push(m.id);`],
+  ["one fragment that contains a loop", `${COUNT} for (const id of m.ids) this.book.push(id);`],
+  ["one of two alternatives", BRANCHES],
   [
-    "in one of several pieces that follow a test of one value",
+    "one branch of an else-if chain",
     `if (m.kind === "sale") { this.book.push("+"); ${COUNT} } else if (m.kind === "return") { ${COUNT} this.book.push("-"); }`,
   ],
   [
-    "in one of several pieces in clauses",
+    "one clause of a switch",
     `switch (m.kind) {
       case "sale": this.book.push("+"); ${COUNT} break;
       case "return": ${COUNT} this.book.push("-"); break;
       default: ${COUNT} this.book.push("?"); ${COUNT}
     }`,
   ],
-  ["in one of two pieces that are further inside", `if (this.entries < 9) { ${COUNT} ${BRANCHES} } ${COUNT}`],
-])("accepts what arrives %s", (_how, put) => {
+  ["one of two nested alternatives", `if (this.entries < 9) { ${COUNT} ${BRANCHES} } ${COUNT}`],
+])("accepts an activation that forwards %s", (_how, put) => {
   expect(refusals(put, READ, "read")).toEqual([]);
 });
 
 it.each([
-  ["in two pieces", PIECES],
-  ["in two pieces on one branch", `if (m.urgent) { ${PIECES} }`],
+  ["two fragments", TWO_FRAGMENTS],
+  ["two fragments on one branch", `if (m.urgent) { ${TWO_FRAGMENTS} }`],
   [
-    "in a piece in a clause and one in the clause that it goes on with",
+    "from two clauses that fall through",
     `switch (m.kind) { case "sale": this.book.push("+"); ${COUNT} case "return": this.book.push("-"); ${COUNT} }`,
   ],
   [
-    "in a piece in a clause and one behind all clauses, but for those that return",
+    "from a clause and from after the switch",
     `switch (m.kind) { case "sale": this.book.push("+"); ${COUNT} break; default: ${COUNT} return; } this.book.push("-");`,
   ],
   [
-    "in pieces under tests of two values",
+    "under two independent conditions",
     `if (m.kind === "sale") { this.book.push("+"); ${COUNT} } if (m.id === "x") { ${COUNT} this.book.push("-"); }`,
   ],
   [
-    "in a piece on a branch and one that begins on the other branch and goes on behind it",
+    "a branch, then a slice that starts with the opposite branch",
     `if (m.kind === "sale") { this.book.push("+"); ${COUNT} } if (m.kind === "return") this.book.push("-"); this.book.push(m.id);`,
   ],
   [
-    "in a piece that ends on a branch and one on the other branch",
+    "a slice that extends past a branch, then the opposite branch",
     `if (m.kind === "sale") this.book.push("+"); this.book.push(m.id); ${COUNT} if (m.kind === "return") this.book.push("-");`,
   ],
-  ["in a piece for each turn of a loop that calls a helper", "for (const id of m.ids) this.line(id);"],
-  ["in a piece for each turn of a loop", "for (const id of m.ids) { this.book.push(id); this.entries += id.length; }"],
-  ["in a piece for each element", `m.ids.forEach((id) => { this.book.push(id); ${COUNT} });`],
+  ["once per iteration through a helper", "for (const id of m.ids) this.line(id);"],
+  ["once per iteration", "for (const id of m.ids) { this.book.push(id); this.entries += id.length; }"],
+  ["once per callback", `m.ids.forEach((id) => { this.book.push(id); ${COUNT} });`],
   [
-    "in a piece for each turn of an inner loop",
+    "once per iteration of a nested loop",
     `if (m.urgent) { ${COUNT} for (const id of m.ids) { this.book.push(id); ${COUNT} } }`,
   ],
   [
-    "in a piece on a branch and one behind it",
+    "from a branch and from after it",
     `if (m.urgent) { ${COUNT} this.book.push(m.id); ${COUNT} } ${COUNT} this.book.push(m.id);`,
   ],
-])("refuses what arrives %s where others may look between them", (_how, put) => {
+])("refuses an activation that forwards %s if the receiver has direct inputs", (_how, put) => {
   expect(refusals(put, READ, "read")).toEqual(["RVN216"]);
   expect(refusals(put, `${READ} ${OPEN}`, "read", "open")).toEqual(["RVN216"]);
 });
 
-it("accepts several pieces where nobody looks, or only at the start", () => {
-  expect(refusals(PIECES, "")).toEqual([]);
-  expect(refusals(PIECES, OPEN, "open")).toEqual([]);
+it("accepts several fragments if the receiver has no direct input or only a start handler", () => {
+  expect(refusals(TWO_FRAGMENTS, "")).toEqual([]);
+  expect(refusals(TWO_FRAGMENTS, OPEN, "open")).toEqual([]);
 });
 
-it("refuses a piece for each turn of a loop when an entry may be forgotten between two turns", () => {
+it("refuses a fragment per iteration if an entry may be forgotten between iterations", () => {
   const teller = (mark: string, reply: string): string => `import { Forget, GrowMap, GrowSet } from "riven";
 @Role() export class Teller {
   private entries = 0;
@@ -98,13 +97,13 @@ it("refuses a piece for each turn of a loop when an entry may be forgotten betwe
     codesOf(applySource(teller(mark, reply), 'plan(Teller, { archive: { moves: ["replies"] } })'));
   const forget = "@Forget((ids: GrowSet<string>) => ids.size >= 2)";
   const add = "this.replies.at(m.ballot).add(id);";
-  const inTurns = `for (const id of m.ids) { ${add} ${COUNT} }`;
-  expect(codes(forget, inTurns)).toEqual(["RVN216"]);
-  expect(codes("", inTurns)).toEqual([]);
+  const perIteration = `for (const id of m.ids) { ${add} ${COUNT} }`;
+  expect(codes(forget, perIteration)).toEqual(["RVN216"]);
+  expect(codes("", perIteration)).toEqual([]);
   expect(codes(forget, `${COUNT} for (const id of m.ids) ${add}`)).toEqual([]);
 });
 
-it("lets a part of what a node does at the start leave when nobody can come before it", () => {
+it("slices a start handler only if no other activation can precede its forward", () => {
   const start = OPEN.replace("{ this", `{ ${COUNT} this`);
   const put = `${COUNT} this.book.push(m.id);`;
   expect(refusals(put, start)).toEqual([]);

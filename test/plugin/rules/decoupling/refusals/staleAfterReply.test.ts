@@ -1,4 +1,3 @@
-/** How somebody learns of an activation too early, as it is told: by whom, of what, and on which way. */
 import { applySource } from "../../../../support/protocolInMemory.ts";
 
 const ledger = (body: string): string => `
@@ -17,35 +16,30 @@ const ledger = (body: string): string => `
 }`;
 
 const WRITE = "this.entries += 1; this.book.push(m.id);";
-const TELL = "this.clerk.look(m);";
+const NOTIFY = "this.clerk.look(m);";
 
 it.each([
   [
-    "who sends it himself",
+    "the writer sends the direct input itself",
     `@On() put(m: { id: string }): void { ${WRITE} for (const f of this.friends) f.read(m); }`,
-    [
-      "`put` runs in `main`; what it forwards to `office` is slow. `Ledger.put` sends `read` to `Ledger`.",
-      "That is a message to `office` itself.",
-    ],
+    "put",
+    "`Ledger.put` sends `read` to `Ledger`",
   ],
   [
-    "who tells, though others write as well",
-    `@On() put(m: { id: string }): void { ${WRITE} } @On() add(m: { id: string }): void { ${WRITE} ${TELL} }`,
-    [
-      "`add` runs in `main`; what it forwards to `office` is slow. `Ledger.add` sends `look` to `Clerk`.",
-      "`Clerk.look` sends `read` to `Ledger`.",
-    ],
+    "one of several writers sends a message",
+    `@On() put(m: { id: string }): void { ${WRITE} } @On() add(m: { id: string }): void { ${WRITE} ${NOTIFY} }`,
+    "add",
+    "`Ledger.add` sends `look` to `Clerk` and then `Clerk.look` sends `read` to `Ledger`",
   ],
   [
-    "who comes after one that writes, and tells",
-    `@On() put(m: { id: string }): void { ${WRITE} } @On() add(m: { id: string }): void { if (this.entries > 3) ${TELL} }`,
-    [
-      "`put` runs in `main`; what it forwards to `office` is slow. `add` runs after it. `Ledger.add` sends `look` to `Clerk`.",
-      "`Clerk.look` sends `read` to `Ledger`.",
-    ],
+    "a later reader sends a message",
+    `@On() put(m: { id: string }): void { ${WRITE} } @On() add(m: { id: string }): void { if (this.entries > 3) ${NOTIFY} }`,
+    "put",
+    "`Ledger.add` sends `look` to `Clerk` and then `Clerk.look` sends `read` to `Ledger`",
   ],
-])("speaks of the one %s", (_who, body, scenario) => {
+])("traces the message path if %s", (_case, body, forwarder, path) => {
   const { diagnostics } = applySource(ledger(body), `plan(Ledger, { office: { moves: ["book", "read"] } })`);
   expect(diagnostics.map(({ code }) => code)).toEqual(["RVN215"]);
-  expect(diagnostics[0]?.scenario.slice(0, 2)).toEqual(scenario);
+  expect(diagnostics[0]?.scenario[0]).toContain(`the forward from \`${forwarder}\``);
+  expect(diagnostics[0]?.scenario[0]).toContain(path);
 });

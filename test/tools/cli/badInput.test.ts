@@ -31,8 +31,8 @@ test.each([
     "'--seeds <n>' argument 'many' is invalid. It has to be a whole number, 1 or more.\n",
   ],
   [["verify", "--seeds", "0"], "'0' is invalid. It has to be a whole number, 1 or more.\n"],
-  [["verify", "--crashes", "2"], "error: --crashes is for --exact.\n"],
-  [["verify", "--seconds", "9"], "error: --seconds is for --exact.\n"],
+  [["verify", "--crashes", "2"], "error: --crashes requires --exact.\n"],
+  [["verify", "--seconds", "9"], "error: --seconds requires --exact.\n"],
   [["verify", "--exact", "--save", "a.json"], "option '--exact' cannot be used with option '--save <file>'\n"],
   [["verify", "--replay", "a", "--crashes", "1"], "cannot be used with option '--crashes <n>'\n"],
   [["run", "--partitions", "1.5"], "'1.5' is invalid. It has to be a whole number, from 1 to 256.\n"],
@@ -84,14 +84,14 @@ test("a folder outside any TypeScript project", async () => {
   write({ "protocol.ts": "export class Leader {}" });
   const { exitCode, out } = await inFolder("check");
   expect(exitCode).toBe(1);
-  expect(out).toContain("error RVN401 no-tsconfig\n");
+  expect(out).toContain("error RVN401 no-tsconfig: ");
 });
 
 test("a folder without a role, and nothing is written", async () => {
   write({ "protocol.ts": "export class Leader {}", "tsconfig.json": "{}" });
   const { exitCode, out } = await inFolder("build");
   expect(exitCode).toBe(1);
-  expect(out).toContain("error RVN403 no-role\n");
+  expect(out).toContain("error RVN403 no-role: ");
   expect(out).toContain("Nothing was written.");
 });
 

@@ -87,7 +87,7 @@ test("build, verify, run: one after another", async () => {
     exitCode: 0,
     err: "loading the routing table again under another clock and seed ...\n",
   });
-  expect(verified.out).toContain("verified echo: 20 runs of the rewritten system");
+  expect(verified.out).toContain("verified echo: the rewritten system refined the original in 20 runs");
   expect(json(await inFolder("verify", "--seed", "7", "--json"))).toMatchObject({
     command: "verify",
     result: { verdict: "refines", violations: [], coverage: { runs: 1 } },
@@ -95,7 +95,7 @@ test("build, verify, run: one after another", async () => {
 
   const faulty = await inFolder("verify", "--seeds", "20", "--faults");
   expect(faulty.exitCode).toBe(0);
-  expect(faulty.out).toMatch(/\n {2}\d+ process(es)? died and \d+ messages? got lost; /);
+  expect(faulty.out).toMatch(/\n {2}\d+ process crash(es)?, \d+ lost messages?, /);
 
   const briefly = ["--seconds", "0.1", "--warm-up", "0.05"];
   const base = json(await inFolder("run", "--base", "--json", ...briefly));
@@ -118,7 +118,7 @@ test("a plan that is refused: diagnostics, exit code 1, and nothing is written",
     const { exitCode, out } = await inFolder("build");
     expect(exitCode).toBe(1);
     expect(out).toMatch(/^error RVN3\d\d /);
-    expect(out).toContain("What would go wrong:\n  1. ");
+    expect(out).toContain("\nnote: ");
     expect(out).toMatch(/\n\n1 error\n\nNothing was written\.\n$/);
     expect(readdirSync(folder)).toEqual(before);
   } finally {
@@ -136,7 +136,7 @@ test("a violation is told, with the seed that shows it again", async () => {
     const { exitCode, out } = await inFolder("verify", "--seeds", "5");
     expect(exitCode).toBe(1);
     expect(out).toMatch(/^violated replay mismatch in the run of seed 1\n/);
-    expect(out).toMatch(/\nriven verify \. --seed 1 shows it again\.\n$/);
+    expect(out).toMatch(/\nTo reproduce: riven verify \. --seed 1\n$/);
   } finally {
     writeFileSync(component, right);
   }

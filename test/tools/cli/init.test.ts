@@ -77,7 +77,7 @@ test("adds what is missing, keeps comments, and the example is in order; a secon
   expect((await inFolder("check", "src/voting")).out).toBe("3 roles and 2 plans in src/voting: nothing to report.\n");
   expect(await inFolder("build", "src/voting")).toMatchObject({ exitCode: 0 });
   const verified = await inFolder("verify", "src/voting", "--seeds", "20");
-  expect(verified.out).toContain("20 runs of the rewritten system, and each could have been one of the original");
+  expect(verified.out).toContain("the rewritten system refined the original in 20 runs");
 });
 
 test("where TypeScript wants .js in imports, the example and what is built from it have that; TypeScript 7 takes no plugin", async () => {

@@ -116,13 +116,13 @@ test("a verification with a forward that never ran is only partial", () => {
 
 test("a verification that holds, with what it rests on", () => {
   expect(renderVerification({ ...complete, verdict: "refines", violations: [], coverage }, "echo", ".", plain)).toBe(
-    `verified echo: 2 runs of the rewritten system, and each could have been one of the original.
+    `verified echo: the rewritten system refined the original in 2 runs.
   7 of 8 operations completed
-  20 activations, 6 of them in conflict with another
-  1 message between components of one node
-  2 of 4 parts of rewritten nodes took part
-  3 runs differed from all others; all nodes together were in 40 states
-  not counted: 1 run that showed nothing`,
+  20 activations, 6 of them conflicting
+  1 forward between components
+  2 of 4 instances of rewritten roles exercised
+  3 distinct traces, 40 distinct global states
+  1 idle run not counted`,
   );
 });
 
@@ -130,8 +130,8 @@ test("a verification of partitions that do some things together", () => {
   const coordination = { begun: 5, decided: 4, overlapping: 2, repeated: 1, stopped: 3, merged: 6 };
   const verification = { verdict: "refines", violations: [], coverage: { ...coverage, coordination } } as const;
   expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
-  4 messages of 5 that all partitions handle were decided, 2 of them began before the last one was, 1 were said again after a crash
-  3 messages waited for that; 6 were put together from what the partitions sent
+  4 of 5 coordination rounds decided, 2 overlapping, 1 retransmitted after a crash
+  3 messages waited at a frozen partition, 6 merged from partition outputs
 `);
 });
 
@@ -143,10 +143,10 @@ test("a verification of channels that keep state together", () => {
     coverage: { ...coverage, channels, witnessRuns: 2 },
   } as const;
   expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
-  1 message between components of one node
-  of these 2 repeatable, 3 acknowledged; 4 waited for earlier ones, 1 came again
-  5 messages were held until forwards had been applied, 6 waited for their other half
-  2 runs were another run of the original than the order of accesses suggests
+  1 forward between components
+  channels: 2 repeatable, 3 acknowledged; 4 stalled on a sequence gap, 1 redelivered
+  5 messages held until a forward was acknowledged, 6 parked
+  2 runs needed a witness that reorders commutative activations
 `);
 });
 
@@ -167,7 +167,7 @@ A comes before itself.
   1. A before B
   2. B before A
 
-riven verify samples/echo --seed 17 shows it again.`);
+To reproduce: riven verify samples/echo --seed 17`);
 });
 
 test("runs that did not come to rest are no verification", () => {
@@ -178,7 +178,7 @@ test("runs that did not come to rest are no verification", () => {
     ".",
     plain,
   );
-  expect(text).toMatch(/^not verified echo: 1 run of 3 had not come to rest/);
+  expect(text).toMatch(/^not verified echo: 1 run of 3 did not reach quiescence/);
 });
 
 test("runs that showed nothing are no verification", () => {

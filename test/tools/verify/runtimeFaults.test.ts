@@ -73,7 +73,7 @@ const wrong: readonly UnsafeCase[] = [
     title: "recovery that runs twice",
     interceptor: mutants.startsTwice,
     systems: [inVault, inVoter],
-    report: /during recovery and sent something else/,
+    report: /during recovery and sent different messages/,
   },
   {
     title: "recovery that is skipped",

@@ -8,8 +8,8 @@ import type { Sources } from "./sourceFiles.ts";
 /** A code frame shows only the first line of a span that has more lines than this. */
 const MAX_FRAME_LINES = 3;
 
-/** The largest indentation of a label that does not fit beside its underline. */
-const MAX_LABEL_INDENT = 40;
+/** A label below its underline moves left to fit on one line, but no further than this column. */
+const WRAPPED_LABEL_INDENT = 20;
 
 const SEVERITIES: readonly Severity[] = ["error", "warning", "hint"];
 
@@ -122,7 +122,7 @@ function renderFrame({ span, label, marker, paint }: Annotation, gutter: number,
 function placeLabel(underline: string, label: string, width: number): readonly string[] {
   if (label === "") return [underline];
   if (underline.length + 1 + label.length <= width && !label.includes("\n")) return [`${underline} ${label}`];
-  const indent = " ".repeat(Math.min(indentOf(underline), MAX_LABEL_INDENT));
+  const indent = " ".repeat(Math.min(indentOf(underline), Math.max(width - label.length, WRAPPED_LABEL_INDENT)));
   return [underline, ...wrap(label, indent, indent, width).split("\n")];
 }
 

@@ -7,6 +7,9 @@ import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
 
+/** The refusals whose failure no simulated run shows. Each page explains why. */
+const NOT_SIMULATED = ["RVN310", "RVN316", "RVN320", "RVN324", "RVN325"];
+
 it.each(CODES)("%s is reported for its wrong example as quoted, and not for its right example", (code) => {
   const page = readPage(code);
   const diagnostics = checkExample(page.wrong);
@@ -34,7 +37,8 @@ it("has a title, an explanation and help on every page", () => {
   expect(incomplete).toEqual([]);
 });
 
-it("illustrates every refused rewrite with a sequence diagram", () => {
+it("gives every refused rewrite a sequence diagram, and a workload if a run can show the failure", () => {
   const refusals = CODES.filter((code) => ["decoupling", "partitioning"].includes(catalog[code].group));
   expect(refusals.filter((code) => !readPage(code).markdown.includes("sequenceDiagram"))).toEqual([]);
+  expect(refusals.filter((code) => !readPage(code).markdown.includes("<!-- workload"))).toEqual(NOT_SIMULATED);
 });

@@ -1,32 +1,68 @@
-/** Runs the protocols of examples, also those that are refused: these are forced past the rules, to see what goes wrong. */
+/** Simulates the examples of a diagnostic, to confirm that the refused rewrite is unsafe and the accepted one is not. */
+import type { Code } from "../../plugin/diagnostics/catalog.ts";
+import type { DiagnosticPage, Example } from "../../plugin/diagnostics/readPage.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import type { Protocol, Role } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
 import { loadBoth } from "../support/fixtures.ts";
 
-/**
- * The protocol of an example and what its plan makes of it, ready to be run; undefined when that cannot be built.
- *
- * @param name Of the folder that it is written to.
- */
-export async function buildExample(
-  name: string,
-  files: ExampleFiles,
-  run: ExampleRun,
-): Promise<{ readonly system: SystemDefinition; readonly rewritten: RewrittenSystem } | undefined> {
-  const { protocol, files: emitted } = compileProject(openInMemory(files), { forceUnsafe: true });
-  if (emitted.length === 0) return undefined;
-  return loadBoth({ name, files: { ...files, "run.ts": runFile(protocol, run) } }, { files: emitted });
+const SEEDS = 1000;
+
+/** The JSON in a page's `<!-- workload -->` comment, which describes how a client uses the examples. */
+interface Workload {
+  /**
+   * The client's statements: `request` issues operation `n`, and each other key handles a received message `m`. The client
+   * reaches a role `Bank` as `this.bank`.
+   */
+  readonly client: { readonly request: string; readonly [message: string]: string };
+  /** Replaces `client` for the right example, if that has different messages. */
+  readonly rightClient?: Workload["client"];
+  /** The number of nodes of each role that has more than one. */
+  readonly nodes?: { readonly [role: string]: number };
+  /**
+   * Set if the failure needs a crash.
+   *
+   * @defaultValue false
+   */
+  readonly faults?: boolean;
 }
 
-function runFile({ roles }: Protocol, { client, nodes = {}, faults = false }: ExampleRun): string {
-  const inside = roles.filter((role) => !role.external);
-  const outside = roles.find((role) => role.external);
-  if (outside === undefined) throw new Error("Nobody uses the system.");
+/** Verifies both examples of a page, forcing the refused rewrite, and returns the unexpected outcomes. */
+export async function checkScenario(
+  code: Code,
+  { markdown, wrong, right }: DiagnosticPage,
+): Promise<readonly string[]> {
+  const json = /^<!-- workload\n(.*?)^-->$/ms.exec(markdown)?.[1];
+  if (json === undefined) return [];
+  const workload = JSON.parse(json) as Workload;
+  const rightWorkload = { ...workload, client: workload.rightClient ?? workload.client };
+  return [
+    ...((await misbehaves(`${code}-wrong`, wrong, workload)) ? [] : ["the wrong example has no counterexample"]),
+    ...((await misbehaves(`${code}-right`, right, rightWorkload)) ? ["the right example has a counterexample"] : []),
+  ];
+}
+
+/** Builds an example into the folder `name`, and tests whether the verifier finds a counterexample. */
+async function misbehaves(name: string, { files }: Example, workload: Workload): Promise<boolean> {
+  const { protocol, files: emitted } = compileProject(openInMemory(files), { forceUnsafe: true });
+  if (emitted.length === 0) throw new Error(`The example ${name} cannot be built.`);
+  const systems = await loadBoth(
+    { name, files: { ...files, "run.ts": runFile(protocol, workload) } },
+    { files: emitted },
+  );
+  return verifySystem({ ...systems, seeds: SEEDS }).verdict === "counterexample";
+}
+
+function runFile({ roles }: Protocol, { client, nodes = {}, faults = false }: Workload): string {
+  const internal = roles.filter((role) => !role.external);
+  const external = roles.find((role) => role.external);
+  if (external === undefined) throw new Error("The example has no external role.");
   const { request, ...replies } = client;
-  const handlers = outside.handlers.map(({ name }) => `  ${name}(m) { ${replies[name] ?? ""} return this.operation; }`);
-  const instances = inside.map(({ name }) => {
+  const handlers = external.handlers.map(
+    ({ name }) => `  ${name}(m) { ${replies[name] ?? ""} return this.operation; }`,
+  );
+  const instances = internal.map(({ name }) => {
     const ids = nodes[name] === undefined ? JSON.stringify([fieldFor(name)]) : String(nodes[name]);
     return `instances(${name}, ${ids})`;
   });
@@ -34,11 +70,11 @@ function runFile({ roles }: Protocol, { client, nodes = {}, faults = false }: Ex
 import { instances, system } from "riven/runtime";
 import { ${roles.map(({ name }) => name).join(", ")} } from "./protocol.ts";
 
-class Driver extends ${outside.name} {
+class Driver extends ${external.name} {
   self = self();
   operation = "";
-${inside.flatMap((role) => memberships(role, nodes)).join("\n")}
-  // Whatever comes answers the last request: then the next one is issued.
+${internal.flatMap((role) => memberships(role, nodes)).join("\n")}
+  // Any reply completes the current operation, and the next one is then issued.
   request(n) { ${request} return (this.operation = this.self.id + n); }
 ${handlers.join("\n")}
 }
@@ -52,11 +88,11 @@ export default system({
 `;
 }
 
-function memberships({ name }: Role, nodes: NonNullable<ExampleRun["nodes"]>): readonly string[] {
+function memberships({ name }: Role, nodes: NonNullable<Workload["nodes"]>): readonly string[] {
   return nodes[name] === undefined ? [`  ${fieldFor(name)} = peer(() => ${name});`] : [];
 }
 
-/** `lockServer` for `LockServer`: what clients of examples call the node, and its id. */
+/** Returns the id of a role's only node, which is also the client's field for it: `lockServer` for `LockServer`. */
 function fieldFor(role: string): string {
   return role.charAt(0).toLowerCase() + role.slice(1);
 }

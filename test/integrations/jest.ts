@@ -24,9 +24,7 @@ export function openJest(project: string): Integration {
     name: "Jest transformer",
     expected: (diagnostics) => {
       const errors = diagnostics.filter(({ severity }) => severity === "error");
-      return errors.length === 0
-        ? []
-        : [withoutFixes(renderDiagnostics(errors, sourceFiles(project, process.cwd()), false))];
+      return errors.length === 0 ? [] : [withoutFixes(renderDiagnostics(errors, sourceFiles(project, process.cwd())))];
     },
     ask: (folders) => Promise.resolve(folders.map(ask)),
     stop: () => Promise.resolve(),
@@ -35,5 +33,5 @@ export function openJest(project: string): Integration {
 
 /** Fixes are tried for `riven check`, each with a compilation of its own; a test run does not wait for that. */
 function withoutFixes(text: string): string {
-  return text.replace(/\n(?:fix: .*\n(?: {5}.*\n)*)+/g, "");
+  return text.replace(/^fix: .*\n(?: {5}.*\n)*/gm, "");
 }

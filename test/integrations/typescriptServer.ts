@@ -23,7 +23,7 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
         code: `RVN${String(code)}`,
         from: place(start),
         to: place(end),
-        text: text.replace(/\n\n`npx riven explain \w+` tells more\.$/, ""),
+        text: text.replace(/\n\nRun `npx riven explain \w+` for details\.$/, ""),
       }));
   };
   return {

@@ -17,20 +17,23 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     ...(brokenOutput === undefined
       ? []
       : [
-          createDiagnostic(
-            "RVN432",
-            `The rewritten protocol does not start, although the original does: ${brokenOutput}`,
-            plan,
-          ),
+          createDiagnostic("RVN432", "the rewritten protocol does not start, although the original does", plan, {
+            scenario: [brokenOutput],
+          }),
         ]),
     ...(unstableRoute === undefined
       ? []
       : [
           createDiagnostic(
             "RVN433",
-            `The key of \`${unstableRoute.handler}\` changes when the modules are loaded again.`,
+            `the key of \`${unstableRoute.handler}\` changes when the modules are loaded again`,
             planSpan(compiled, unstableRoute.handler),
-            { scenario: [unstableRoute.summary, "The two processes send the same message to different partitions."] },
+            {
+              scenario: [
+                asNote(unstableRoute.summary),
+                "two processes could send the same message to different partitions.",
+              ],
+            },
           ),
         ]),
   ];
@@ -39,16 +42,16 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     .map(({ handler, summary }) =>
       createDiagnostic(
         "RVN434",
-        `\`${handler}\` can run without bound, in the original too.`,
+        `\`${handler}\` can run without bound, even in the original protocol`,
         handlerSpan(compiled, handler) ?? plan,
         {
-          scenario: [`${summary}.`, "The activation did not end, and the watchdog stopped it."],
+          scenario: [asNote(summary), "the activation did not end, and the watchdog stopped it."],
         },
       ),
     );
   const hostCalls = caveats
     .filter(({ kind }) => kind === "host call")
-    .map(({ summary }) => `Runs were discarded, because ${summary}`);
+    .map(({ summary }) => `runs were discarded, because ${summary}`);
   const reason =
     unfinishedRuns > 0
       ? "the runs did not become quiescent"
@@ -58,17 +61,21 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   const unverified =
     runs > 0 || errors.length > 0 || report.reach === undefined
       ? []
-      : [`The rewrite was not verified, because ${reason}.`];
+      : [`the rewrite was not verified, because ${reason}`];
   return [
     ...errors,
     ...runaways,
-    ...[...skipped, ...hostCalls, ...unverified].map((message) => createDiagnostic("RVN435", message, plan)),
+    ...[...skipped, ...hostCalls, ...unverified].map((cause) =>
+      createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario: [asNote(cause)] }),
+    ),
   ];
 }
 
 /** Reports that the verifier's process gave no verdict. The build fails, because the output itself may be the cause. */
 export function diagnoseFailure(message: string, compiled: Compiled): Diagnostic {
-  return createDiagnostic("RVN436", message, planSpan(compiled, undefined));
+  return createDiagnostic("RVN436", "the verifier ended without a verdict", planSpan(compiled, undefined), {
+    scenario: [asNote(message)],
+  });
 }
 
 function diagnoseCounterexample(
@@ -77,34 +84,38 @@ function diagnoseCounterexample(
 ): Diagnostic {
   const isProtocolsFault = problem.kind === "invariant" || problem.kind === "assumption";
   const headline = isProtocolsFault
-    ? "The protocol violates one of its own declarations in a simulated run."
+    ? "the protocol violates one of its own declarations in a simulated run"
     : problem.kind === "crash"
-      ? "A simulated run of the rewritten protocol fails."
-      : "The rewritten protocol behaves differently from the original.";
+      ? "a simulated run of the rewritten protocol fails"
+      : "the rewritten protocol behaves differently from the original";
   const omitted = history.length - LONGEST_HISTORY;
+  const events = [
+    ...(omitted > 0 ? [`(${String(omitted)} earlier messages)`] : []),
+    ...history.slice(-LONGEST_HISTORY),
+  ];
   const replay = `riven verify --workload ${workload} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
   const help = isProtocolsFault
-    ? "Correct the protocol, its clients in run.ts, or the declaration."
-    : "Remove the step from the plan, or restate the code that the scenario names.";
+    ? "correct the protocol, its clients in `run.ts`, or the declaration."
+    : "remove the step from the plan, or simplify the handlers involved.";
   return createDiagnostic("RVN432", headline, planSpan(compiled, handlers.at(-1)), {
     related: handlers.flatMap((handler) => {
       const span = handlerSpan(compiled, handler);
       return span === undefined ? [] : [{ message: `\`${handler}\` takes part in the counterexample`, span }];
     }),
     scenario: [
-      ...(omitted > 0 ? [`Clients exchange ${String(omitted)} earlier messages.`] : []),
-      ...history.slice(-LONGEST_HISTORY),
-      problem.summary,
+      ...(events.length > 0 ? [["the clients observe this history:", ...events].join("\n")] : []),
+      asNote(problem.summary),
       ...(problem.kind === "replay mismatch"
-        ? problem.trace.filter((line) => line.startsWith("the ")).map(asSentence)
+        ? problem.trace.filter((line) => line.startsWith("the ")).map(asNote)
         : []),
     ],
     help: `${help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`.`,
   });
 }
 
-function asSentence(line: string): string {
-  return `${line.charAt(0).toUpperCase()}${line.slice(1)}.`;
+/** Formats a sentence as a note, with a lower-case article and a final period. Names keep their case. */
+function asNote(sentence: string): string {
+  return sentence.replace(/^(?:The|An?|No) /, (word) => word.toLowerCase()).replace(/(?<![.?!])$/, ".");
 }
 
 function handlerSpan({ protocol }: Compiled, name: string): Span | undefined {

@@ -1,26 +1,26 @@
 import type { Span } from "../../model/span.ts";
 import type { Edit } from "../diagnostic.ts";
 
-/** A comment in a source that begins with `riven-`, as it stands there: nothing of it need make sense. */
+/** A source comment that begins with `riven-`. It has been split into words, but not validated. */
 export interface DisablingComment {
   readonly span: Span;
-  /** `riven-disable-next-line`, or something like it. */
+  /** The directive, such as `riven-disable-next-line`. */
   readonly name: Word;
-  /** What follows, up to the two dashes or the end: the codes of diagnostics. */
+  /** The words between the directive and `--`, which should be diagnostic codes. */
   readonly words: readonly Word[];
-  /** What stands behind the two dashes; empty: nothing, or there are no dashes. */
+  /** The text after `--`, or an empty string. */
   readonly reason: string;
-  /** The line of the next code after the comment. */
+  /** The first line with code after the comment. */
   readonly nextLine: number;
-  /** Takes the comment away; the whole line if there is nothing else on it. */
+  /** Deletes the comment, and its line if that is otherwise empty. */
   readonly removal: Edit;
-  /** Whether the file belongs to this protocol alone. Another one may need a comment that is of no use to this one. */
+  /** True if only this protocol uses the file. In a shared file, another protocol may need a comment that seems unused. */
   readonly own: boolean;
 }
 
 export interface Word {
   readonly text: string;
   readonly span: Span;
-  /** Takes it away, with what separates it from the next. */
+  /** Deletes the word and the separator after it. */
   readonly removal: Edit;
 }

@@ -52,22 +52,18 @@ export function locateProtocol(
   absolute: string,
   name = absolute,
 ): LocatedProtocol | { readonly diagnostics: readonly Diagnostic[] } {
-  if (!existsSync(absolute)) return refuse("RVN400", absolute, `There is no folder ${name}.`);
+  if (!existsSync(absolute)) return refuse("RVN400", absolute, `the folder \`${name}\` does not exist`);
   if (!statSync(absolute).isDirectory()) {
-    return refuse("RVN400", absolute, `${name} is a file. Riven reads the folder of a protocol.`);
+    return refuse("RVN400", absolute, `\`${name}\` is a file, not a folder`);
   }
   const root = rootOf(absolute);
   if (root === undefined) {
-    return refuse(
-      "RVN401",
-      absolute,
-      `There is no tsconfig.json or package.json in ${name} or in any folder above it.`,
-    );
+    return refuse("RVN401", absolute, "no `tsconfig.json` or `package.json` in the protocol's folder or above it");
   }
   for (const module of [PLAN_FILE, "run.ts"]) {
     const [first = "", second] = variantsOf(absolute, module).filter((path) => existsSync(path));
     if (second !== undefined)
-      return refuse("RVN404", second, `${name} has both ${basename(first)} and ${basename(second)}.`);
+      return refuse("RVN404", second, `the folder has both \`${basename(first)}\` and \`${basename(second)}\``);
   }
   const configFile = nearestConfig(absolute);
   const config = readConfig(configFile, root);
@@ -156,14 +152,13 @@ function readConfig(
   );
   const first = serious[0];
   if (first !== undefined || parsed === undefined) {
-    const text = first === undefined ? "it could not be read" : ts.flattenDiagnosticMessageText(first.messageText, " ");
+    const text =
+      first === undefined ? "this file could not be read" : ts.flattenDiagnosticMessageText(first.messageText, " ");
     return {
       diagnostics: [
-        createDiagnostic(
-          "RVN402",
-          `${relativePath(process.cwd(), configFile)} is not usable: ${text}`,
-          diagnosticSpan(first, configFile, root),
-        ),
+        createDiagnostic("RVN402", `cannot load \`${basename(configFile)}\``, diagnosticSpan(first, configFile, root), {
+          label: text,
+        }),
       ],
     };
   }
@@ -194,8 +189,8 @@ function diagnosticSpan(error: ts.Diagnostic | undefined, file: string, root: st
 }
 
 function noRole(folder: string, files: readonly string[]): string {
-  if (files.length === 0) return `${folder} has no TypeScript source of a protocol.`;
-  return `No class in ${folder} is decorated with Role from "riven".`;
+  if (files.length === 0) return `\`${folder}\` has no TypeScript source files`;
+  return `no class in \`${folder}\` is decorated with \`@Role()\``;
 }
 
 function refuse(

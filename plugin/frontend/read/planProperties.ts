@@ -13,14 +13,18 @@ export function propertiesOf(node: Node, what: string, report: Report): readonly
   const bare = withoutAssertions(node as Expression); // arguments and initialisers are expressions
   if (!Node.isObjectLiteralExpression(bare)) {
     const isLiteral = literalOf(bare).kind === "literal";
-    if (isLiteral) report("RVN413", `${what} are an object, not ${bare.getText()}.`, bare);
-    else report("RVN411", `${what} are computed here. A plan is read, not run: write the object out.`, bare);
+    if (isLiteral)
+      report("RVN413", `${what} must be an object`, bare, {
+        label: "expected an object",
+        help: "write an object literal, `{ name: value }`.",
+      });
+    else report("RVN411", `${what} must be an object literal`, bare);
     return undefined;
   }
   return bare.getProperties().flatMap((property) => {
     const name = Node.isPropertyAssignment(property) ? literalName(property.getNameNode()) : undefined;
     if (!Node.isPropertyAssignment(property) || name === undefined) {
-      report("RVN411", "A plan is read, not run: write this property out, as name: value.", property);
+      report("RVN411", "a property in a plan must have the form `name: value`", property);
       return [];
     }
     return [{ name, nameNode: property.getNameNode(), value: property.getInitializerOrThrow() }];

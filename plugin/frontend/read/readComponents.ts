@@ -27,12 +27,12 @@ export function readComponents(
 ): readonly RequestedComponent[] {
   const [, second] = call.getArguments();
   if (second === undefined) {
-    report("RVN417", `The plan of ${role.name} names no component.`, call);
+    report("RVN417", `the plan of \`${role.name}\` has no components`, call);
     return [];
   }
-  const properties = propertiesOf(second, "The components of a plan", report);
+  const properties = propertiesOf(second, "the components of a plan", report);
   if (properties === undefined) return [];
-  if (properties.length === 0) report("RVN417", `The plan of ${role.name} names no component.`, second);
+  if (properties.length === 0) report("RVN417", `the plan of \`${role.name}\` has no components`, second);
   const components = properties.map((property) => readComponent(property, { owner: role.node, sources, root }, report));
   checkNames(properties, role.name, report);
   checkRests(properties, components, role.name, report);
@@ -45,7 +45,7 @@ function readComponent({ name, nameNode, value }: NamedValue, place: PlanPlace, 
   let by: RequestedComponent["by"];
   let into: RequestedComponent["into"];
   let hold: RequestedComponent["hold"];
-  const properties = propertiesOf(value, `The properties of component ${name}`, report) ?? [];
+  const properties = propertiesOf(value, `component \`${name}\``, report) ?? [];
   for (const property of properties) {
     switch (property.name) {
       case "moves":
@@ -62,8 +62,9 @@ function readComponent({ name, nameNode, value }: NamedValue, place: PlanPlace, 
         break;
       default: {
         const meant = nearestName(property.name, STEP_PROPERTIES);
-        const hint = meant === undefined ? "A component has moves, by, into and hold." : `Did you mean ${meant}?`;
-        report("RVN412", `A component has no property ${property.name}. ${hint}`, property.nameNode);
+        report("RVN412", `unknown component property \`${property.name}\``, property.nameNode, {
+          ...(meant !== undefined && { help: `did you mean \`${meant}\`?` }),
+        });
       }
     }
   }
@@ -75,28 +76,31 @@ function readMoves(value: Expression, component: string, root: string, report: R
   const bare = withoutAssertions(value);
   if (!Node.isArrayLiteralExpression(bare)) {
     const literal = literalOf(bare);
-    if (literal.kind === "computed")
-      report("RVN411", "What a component takes is computed here: write the list out.", literal.node);
-    else report("RVN413", `moves is a list of names: ["voted"], not ${bare.getText()}.`, bare);
+    if (literal.kind === "computed") report("RVN411", "`moves` must be an array literal", literal.node);
+    else
+      report("RVN413", "`moves` must be an array of names", bare, {
+        label: "expected an array",
+        help: 'write a list such as `["voted"]`.',
+      });
     return [];
   }
   const elements = bare.getElements();
   if (elements.length === 0) {
-    report(
-      "RVN417",
-      `${component} takes nothing: leave moves out for what stays at the role's address, or remove it.`,
-      bare,
-    );
+    report("RVN417", `component \`${component}\` moves nothing`, bare, {
+      help: "list what moves to it, omit `moves` to give it the remaining handlers, or remove it.",
+    });
   }
   return elements.flatMap((element) => {
     const literal = literalOf(element);
     if (literal.kind === "computed") {
-      report("RVN411", "What a component takes is computed here: write the name out.", literal.node);
+      report("RVN411", "each element of `moves` must be a string literal", literal.node);
       return [];
     }
     if (typeof literal.value !== "string" || !MOVE.test(literal.value)) {
-      const message = `${element.getText()} names neither a handler ("voted"), a field ("votes") nor a send ("propose -> Participant.vote").`;
-      report("RVN413", message, element);
+      report("RVN413", "an element of `moves` must name a handler, a field or a send", element, {
+        label: "not a valid name",
+        help: 'write a handler (`"voted"`), a field (`"votes"`) or a send (`"propose -> Participant.vote"`).',
+      });
       return [];
     }
     return [{ text: literal.value, span: spanOf(element, root) }];
@@ -106,15 +110,16 @@ function readMoves(value: Expression, component: string, root: string, report: R
 function readInto(value: Expression, root: string, report: Report): RequestedComponent["into"] {
   const literal = literalOf(value);
   if (literal.kind === "computed") {
-    report(
-      "RVN411",
-      "The number of partitions is computed here: write it out. A deployment may still choose another one.",
-      literal.node,
-    );
+    report("RVN411", "`into` must be a number literal", literal.node, {
+      help: "write the number; a deployment can override it.",
+    });
     return undefined;
   }
   if (typeof literal.value !== "number" || !Number.isSafeInteger(literal.value) || literal.value < 1) {
-    report("RVN413", `into is a number of partitions: 1, 2, 3 or more, not ${value.getText()}.`, value);
+    report("RVN413", "`into` must be a positive integer", value, {
+      label: "not a valid number of partitions",
+      help: "write the number of partitions, as in `into: 3`.",
+    });
     return undefined;
   }
   return { partitions: literal.value, span: spanOf(value, root) };
@@ -123,11 +128,14 @@ function readInto(value: Expression, root: string, report: Report): RequestedCom
 function readHold(value: Expression, root: string, report: Report): RequestedComponent["hold"] {
   const literal = literalOf(value);
   if (literal.kind === "computed") {
-    report("RVN411", "Whether messages are held back is computed here: write true, or leave it out.", literal.node);
+    report("RVN411", "`hold` must be a boolean literal", literal.node);
     return undefined;
   }
   if (typeof literal.value !== "boolean") {
-    report("RVN413", `hold is true or false, not ${value.getText()}.`, value);
+    report("RVN413", "`hold` must be `true` or `false`", value, {
+      label: "expected a boolean",
+      help: "write `hold: true`, or remove `hold`.",
+    });
     return undefined;
   }
   return literal.value ? spanOf(value, root) : undefined;
@@ -137,13 +145,15 @@ function checkNames(properties: readonly NamedValue[], role: string, report: Rep
   const seen = new Set<string>();
   for (const { name, nameNode } of properties) {
     if (!COMPONENT_NAME.test(name)) {
-      report(
-        "RVN418",
-        `${name} cannot name a component: its file and its class are called after it, so it has letters and digits and begins with a small letter.`,
-        nameNode,
-      );
+      report("RVN418", `\`${name}\` is not a valid component name`, nameNode, {
+        scenario: ["the generated file and class are named after the component."],
+      });
     } else if (seen.has(name.toLowerCase())) {
-      report("RVN418", `${role} has two components called ${name}.`, nameNode);
+      report("RVN418", `\`${role}\` has two components named \`${name}\``, nameNode, {
+        label: "duplicate name",
+        scenario: ["names are compared without case, because some file systems ignore case."],
+        help: "rename one of the two components.",
+      });
     }
     seen.add(name.toLowerCase());
   }
@@ -159,20 +169,19 @@ function checkRests(
   const rests = properties.filter((_, i) => components[i]?.moves === undefined);
   const [first, ...others] = rests;
   for (const other of others) {
-    const related = first === undefined ? [] : [{ message: `${first.name} has no moves either.`, at: first.nameNode }];
-    report(
-      "RVN419",
-      `${other.name} has no moves, so it is what stays at the address of ${role}; only one component can be that.`,
-      other.nameNode,
-      { related },
-    );
+    const related =
+      first === undefined ? [] : [{ message: `\`${first.name}\` has no \`moves\` either`, at: first.nameNode }];
+    report("RVN419", `\`${role}\` has more than one component without \`moves\``, other.nameNode, {
+      related,
+      scenario: ["the component without `moves` runs all remaining handlers, so there can be only one."],
+    });
   }
   const main = properties.find(({ name }) => name === "main");
   if (main !== undefined && first === undefined) {
-    report(
-      "RVN418",
-      `main is the name of what stays at the address of ${role}. Give the component that takes something away another name.`,
-      main.nameNode,
-    );
+    report("RVN418", "a component with `moves` cannot be named `main`", main.nameNode, {
+      label: "reserved name",
+      scenario: [`\`main\` is the default name of the component that runs the remaining handlers of \`${role}\`.`],
+      help: "rename this component.",
+    });
   }
 }

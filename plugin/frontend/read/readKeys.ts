@@ -7,7 +7,7 @@ import {
   type RequestedKey,
   type RequestedKeySegment,
 } from "../../model/requestedPlan.ts";
-import { printTerm, subterms, type Term } from "../../model/term.ts";
+import { subterms, type Term } from "../../model/term.ts";
 import { lowerKey } from "../lower/lowerKey.ts";
 import { propertiesOf } from "./planProperties.ts";
 import type { Report } from "../reporter.ts";
@@ -16,6 +16,13 @@ import { spanOf } from "../syntax/source/spanOf.ts";
 
 /** `id`, `order.sku`, `from.id`. */
 const COLUMN = /^[\w$]+(\.[\w$]+)*$/;
+
+const KEY_DETAILS = {
+  label: "not a valid key",
+  help: 'write a column path (`"id"`, `"order.sku"`, `"from.id"`), a list of paths, or a function of the message.',
+};
+
+const SENDER_NOTE = "each sender computes the key to choose a partition, without the receiver's state or private code.";
 
 /** Where a plan stands: the class that it is for, the files of the protocol, and the project's root. */
 export interface PlanPlace {
@@ -29,8 +36,12 @@ export function readBy(value: Expression, place: PlanPlace, report: Report): Req
   const bare = withoutAssertions(value);
   const span = spanOf(bare, place.root);
   if (Node.isObjectLiteralExpression(bare)) {
-    const properties = propertiesOf(bare, "The keys of the handlers", report) ?? [];
-    if (properties.length === 0) report("RVN413", "by names a key for no handler. Leave it out, or name one.", bare);
+    const properties = propertiesOf(bare, "`by`", report) ?? [];
+    if (properties.length === 0)
+      report("RVN413", "`by` gives no handler a key", bare, {
+        label: "empty object",
+        help: "give each handler a key, or remove `by`.",
+      });
     const keys: { [handler: string]: RequestedKey } = {};
     for (const property of properties) {
       const key = readKey(property.value, place, report);
@@ -47,27 +58,21 @@ function readKey(value: Expression, place: PlanPlace, report: Report): Requested
   if (Node.isArrowFunction(bare) || Node.isFunctionExpression(bare)) return readFunction(bare, place, report);
   const literal = literalOf(bare);
   if (literal.kind === "computed") {
-    const message =
-      'A key is a column path ("id", "order.sku", "from.id"), a list of them, or a function of the message, written out.';
-    report("RVN411", message, literal.node);
+    report("RVN411", "a key must be a literal or an inline function", literal.node, { help: KEY_DETAILS.help });
     return undefined;
   }
   const columns: readonly Literal[] = Array.isArray(literal.value)
     ? (literal.value as readonly Literal[])
     : [literal.value];
   if (columns.length === 0) {
-    report("RVN413", "A key needs at least one column.", value);
+    report("RVN413", "a key needs at least one column", value, KEY_DETAILS);
     return undefined;
   }
   const parts = columns.map((column) =>
     typeof column === "string" && COLUMN.test(column) ? requestedColumn(column) : undefined,
   );
   if (!parts.every((part) => part !== undefined)) {
-    report(
-      "RVN413",
-      `${value.getText()} is not a key: a key is a column path ("id", "order.sku", "from.id") or a list of them.`,
-      value,
-    );
+    report("RVN413", "a key must be a column path or a list of column paths", value, KEY_DETAILS);
     return undefined;
   }
   return parts;
@@ -82,33 +87,54 @@ function readFunction(
   const { parts, problems } = lowerKey(key, owner, sources, (node) => spanOf(node, root));
   const [problem] = problems;
   if (problem !== undefined) {
-    report("RVN420", `Senders cannot evaluate this key: ${problem.why}.`, problem.span);
+    report("RVN420", "senders cannot evaluate this key", problem.span, { label: problem.why, scenario: [SENDER_NOTE] });
     return undefined;
   }
   if (parts.length === 0) {
-    report("RVN413", "A key needs at least one column.", key.getBody());
+    report("RVN413", "a key needs at least one column", key.getBody(), KEY_DETAILS);
     return undefined;
   }
-  const flaws = parts.flatMap((part) => flawOf(part) ?? []);
-  for (const flaw of flaws) report("RVN420", flaw, key.getBody());
-  return flaws.length > 0 ? undefined : parts.filter(isKeySegment);
+  const defects = parts.flatMap((segment) => findDefect(segment) ?? []);
+  for (const { message, ...details } of defects) report("RVN420", message, key.getBody(), details);
+  return defects.length > 0 ? undefined : parts.filter(isKeySegment);
 }
 
 function isKeySegment(part: Term): part is RequestedKeySegment {
   return part.kind === "payload" || part.kind === "sender" || part.kind === "pure";
 }
 
-/** Why a term cannot be part of a key; undefined when it can. */
-function flawOf(part: Term): string | undefined {
-  if (part.kind === "payload" && part.path.length === 0) return "The whole message is no key: name the columns.";
-  const [kept] = unexportedIn(part);
-  if (kept !== undefined) {
-    return `Senders cannot evaluate this key: ${kept.file} keeps ${kept.name} to itself. Export it.`;
+/** Explains why a term cannot be a key segment, or returns undefined if it can. */
+function findDefect(
+  term: Term,
+): { readonly message: string; readonly label: string; readonly help: string } | undefined {
+  if (term.kind === "payload" && term.path.length === 0) {
+    return {
+      message: "the whole message cannot be a key",
+      label: "this is an object",
+      help: "return a column or a tuple of columns.",
+    };
   }
-  if (!isKeySegment(part) || !isPrintable(part)) {
-    return `Senders cannot evaluate this key: ${printTerm(part)} is more than a function of columns, the sender and constants.`;
+  const [unexported] = unexportedIn(term);
+  if (unexported !== undefined) {
+    return {
+      message: `senders cannot evaluate this key, because \`${unexported.name}\` is not exported`,
+      label: `depends on \`${unexported.name}\``,
+      help: `export \`${unexported.name}\` from \`${unexported.file}\`.`,
+    };
   }
-  return usesMessage(part) ? undefined : "This key is the same for all messages: they would all go to one partition.";
+  if (!isKeySegment(term) || !isPrintable(term)) {
+    return {
+      message: "senders cannot evaluate this key",
+      label: "not a supported function of columns and the sender",
+      help: "return a column, or the result of an exported `pure` function of columns.",
+    };
+  }
+  if (usesMessage(term)) return undefined;
+  return {
+    message: "this key is the same for all messages",
+    label: "every message would go to one partition",
+    help: "compute the key from a column or from `from.id`.",
+  };
 }
 
 function usesMessage(term: Term): boolean {

@@ -9,7 +9,6 @@ import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readComponents } from "./readComponents.ts";
 import { Reporter, type Report } from "../reporter.ts";
-import { excerpt } from "../syntax/source/excerpt.ts";
 import { withoutAssertions } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
@@ -33,7 +32,7 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
   const exported = open.plan.getExportAssignment((assignment) => !assignment.isExportEquals());
   if (exported === undefined) {
     const place = open.plan.getStatements()[0] ?? open.plan;
-    report("RVN410", "The plan file has no default export.", place);
+    report("RVN410", "the plan file has no default export", place, { label: "this file needs `export default`" });
     return { plans: [], diagnostics };
   }
   const calls = planCalls(exported.getExpression(), report);
@@ -44,8 +43,8 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
     if (role === undefined) continue;
     const earlier = seen.get(role.name);
     if (earlier !== undefined) {
-      const related = [{ message: "The first plan is here.", at: earlier }];
-      report("RVN416", `${role.name} is planned twice. One plan lists all components of a role.`, call, { related });
+      const related = [{ message: "the first plan", at: earlier }];
+      report("RVN416", `\`${role.name}\` has two plans`, call, { related });
       continue;
     }
     seen.set(role.name, call);
@@ -63,13 +62,16 @@ function planCalls(expression: Expression, report: Report): readonly CallExpress
   const bare = withoutAssertions(expression);
   if (!Node.isArrayLiteralExpression(bare)) return planCall(bare, report);
   const elements = bare.getElements();
-  if (elements.length === 0) report("RVN417", "The plan file plans nothing: the list is empty.", bare);
+  if (elements.length === 0)
+    report("RVN417", "the plan file exports an empty list", bare, {
+      help: "add a call of `plan`, or delete the plan file.",
+    });
   return elements.flatMap((element) => planCall(withoutAssertions(element), report));
 }
 
 function planCall(expression: Expression, report: Report): readonly CallExpression[] {
   if (Node.isCallExpression(expression) && rivenName(expression.getExpression()) === "plan") return [expression];
-  report("RVN410", `${excerpt(expression)} is not a call of plan from "riven".`, expression);
+  report("RVN410", "the default export must be a call of `plan`, or an array of such calls", expression);
   return [];
 }
 
@@ -81,7 +83,7 @@ function plannedRole(
 ): RoleDeclaration | undefined {
   const [first] = call.getArguments();
   if (!Node.isIdentifier(first) && !Node.isPropertyAccessExpression(first)) {
-    report("RVN414", "The first argument of plan is the class of a role, by its name.", first ?? call);
+    report("RVN414", "the first argument of `plan` must name a role class", first ?? call);
     return undefined;
   }
   const symbol = (Node.isIdentifier(first) ? first : first.getNameNode()).getSymbol();
@@ -91,21 +93,19 @@ function plannedRole(
     const name = first.getText();
     const internal = roles.filter(({ external }) => !external).map((known) => known.name);
     const meant = nearestName(name, internal);
-    const hint = meant === undefined || meant === name ? listRoles(internal) : `Did you mean ${meant}?`;
-    report("RVN414", `${name} is not a role of this protocol. ${hint}`, first);
+    const hint = meant === undefined || meant === name ? listRoles(internal) : `did you mean \`${meant}\`?`;
+    report("RVN414", `\`${name}\` is not a role of this protocol`, first, { help: hint });
     return undefined;
   }
   if (role.external) {
-    report(
-      "RVN415",
-      `${role.name} is external: it is outside the system, and what runs there is not Riven's to plan.`,
-      first,
-    );
+    report("RVN415", `cannot plan the external role \`${role.name}\``, first);
     return undefined;
   }
   return role;
 }
 
 function listRoles(names: readonly string[]): string {
-  return names.length === 0 ? "It has none that can be planned." : `It has ${names.join(", ")}.`;
+  return names.length === 0
+    ? "declare a role that is not external."
+    : `name one of its roles: ${names.map((name) => `\`${name}\``).join(", ")}.`;
 }

@@ -1,11 +1,11 @@
-/** Comments that disable diagnostics, as every door gets to feel them: through the whole compiler. */
+/** Tests disabling comments through the whole compiler, as every integration sees them. */
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
 import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
-/** A role whose handler has these lines; the first of them is line 4. */
+/** Returns a role whose handler body is `lines`, starting at line 4. */
 const role = (...lines: readonly string[]): string =>
   ['import { On, Role } from "riven";', "@Role() export class Leader {", "@On() propose(m: { id: string }): void {"]
     .concat(lines, "}}", "")
@@ -14,7 +14,7 @@ const role = (...lines: readonly string[]): string =>
 const check = (text: string): readonly Diagnostic[] =>
   compileProject(openInMemory({ "protocol.ts": text })).diagnostics;
 
-const brief = (diagnostics: readonly Diagnostic[]): readonly string[] =>
+const locations = (diagnostics: readonly Diagnostic[]): readonly string[] =>
   diagnostics.map(({ code, span }) => `${code} ${String(span.line)}:${String(span.column)}`);
 
 describe("a comment disables", () => {
@@ -34,16 +34,20 @@ describe("a comment disables", () => {
       [],
     ],
     [
-      "nothing from inside of a text",
+      "nothing from inside a template literal",
       ["console.log(`", "// riven-disable-next-line RVN104 -- why", "`, 1);"],
       ["RVN104 4:1"],
     ],
-    ["nothing when a sentence speaks of it", ["// Not riven-disable-line RVN104.", "console.log(1);"], ["RVN104 5:1"]],
-  ])("%s", (_, lines, left) => {
-    expect(brief(check(role(...lines)))).toEqual(left);
+    [
+      "nothing if it only mentions a directive",
+      ["// Not riven-disable-line RVN104.", "console.log(1);"],
+      ["RVN104 5:1"],
+    ],
+  ])("%s", (_, lines, remaining) => {
+    expect(locations(check(role(...lines)))).toEqual(remaining);
   });
 
-  test("a warning about the plan, in the plan", () => {
+  test("a warning about the plan, in the plan file", () => {
     const protocol = role("m.id;");
     const plan = [
       'import { plan } from "riven";',
@@ -52,60 +56,62 @@ describe("a comment disables", () => {
       'export default plan(Leader, { main: { by: "id" } });',
     ];
     const diagnostics = (lines: readonly string[]): readonly string[] =>
-      brief(compileProject(openInMemory({ "protocol.ts": protocol, "riven.plan.ts": lines.join("\n") })).diagnostics);
+      locations(
+        compileProject(openInMemory({ "protocol.ts": protocol, "riven.plan.ts": lines.join("\n") })).diagnostics,
+      );
     expect(diagnostics(plan.filter((line) => !line.startsWith("//")))).toEqual([expect.stringContaining("RVN455 3:")]);
     expect(diagnostics(plan)).toEqual([]);
   });
 });
 
-/** Every comment that is wrong, what is said of it, and what the fixes make of its line. */
+/** Snapshots the diagnostics of each invalid comment, and the result of each fix. */
 test.each([
-  ["an error", "// riven-disable-next-line RVN102 -- why", "Date.now();"],
-  ["an error among others", "// riven-disable-next-line RVN102, RVN104 -- why", "console.log(Date.now());"],
+  ["an error code", "// riven-disable-next-line RVN102 -- why", "Date.now();"],
+  ["an error code among warning codes", "// riven-disable-next-line RVN102, RVN104 -- why", "console.log(Date.now());"],
   ["no reason", "// riven-disable-next-line RVN104", "console.log(1);"],
   ["no dashes", "// riven-disable-next-line RVN104 for the workshop", "console.log(1);"],
   ["an unknown code", "// riven-disable-next-line RVN140404 -- why", "console.log(1);"],
-  ["small letters", "// riven-disable-next-line rvn104 -- why", "console.log(1);"],
+  ["a lower-case code", "// riven-disable-next-line rvn104 -- why", "console.log(1);"],
   ["a name instead of a code", "// riven-disable-next-line console-output -- why", "console.log(1);"],
   ["no code", "// riven-disable-next-line -- why", "console.log(1);"],
-  ["nothing at all", "// riven-disable-next-line", "console.log(1);"],
-  ["another comment", "// riven-disable-nextline RVN104 -- why", "console.log(1);"],
-  ["a comment that nobody knows", "// riven-trust-me", "console.log(1);"],
+  ["neither code nor reason", "// riven-disable-next-line", "console.log(1);"],
+  ["a misspelt directive", "// riven-disable-nextline RVN104 -- why", "console.log(1);"],
+  ["an unknown directive", "// riven-trust-me", "console.log(1);"],
   ["nothing to disable", "// riven-disable-next-line RVN104 -- why", "m.id;"],
-  ["one of two that is not there", "// riven-disable-next-line RVN127, RVN104 -- why", "console.log(1);"],
-  ["what is said of comments", "// riven-disable-next-line RVN153 -- why", "m.id;"],
-])("%s", (_, ...lines) => {
+  ["one unused code of two", "// riven-disable-next-line RVN127, RVN104 -- why", "console.log(1);"],
+  ["the code of a comment diagnostic", "// riven-disable-next-line RVN153 -- why", "m.id;"],
+])("reports a comment with %s", (_, ...lines) => {
   const text = role(...lines);
-  const said = check(text).map(({ code, severity, message, span, fixes }) => ({
+  const reported = check(text).map(({ code, severity, message, span, fixes }) => ({
     [`${severity} ${code} at ${text.slice(span.start, span.end)}`]: message,
     fixes: fixes.map(({ title, edits }) => {
       const fixed = applyEdits(text, edits);
-      return `${title}: ${fixed.split("\n").slice(3, -2).join(" ⏎ ")} → ${brief(check(fixed)).join(", ")}`;
+      return `${title}: ${fixed.split("\n").slice(3, -2).join(" ⏎ ")} → ${locations(check(fixed)).join(", ")}`;
     }),
   }));
-  expect({ line: lines[0], said }).toMatchSnapshot();
+  expect({ line: lines[0], reported }).toMatchSnapshot();
 });
 
-describe("a warning can be disabled where it is", () => {
-  test("by a fix that leaves it to people to say why", () => {
+describe("the fix that disables a warning", () => {
+  test("inserts a comment that still needs a reason", () => {
     const text = role("  console.log(m.id);");
-    const fixes = check(text)[0]?.fixes.filter(({ disables }) => disables === true) ?? [];
+    const fixes = check(text)[0]?.fixes.filter(({ suppresses }) => suppresses === true) ?? [];
     expect(fixes.map(({ title }) => title)).toEqual(["Disable RVN104 for this line"]);
     const fixed = applyEdits(text, fixes[0]?.edits ?? []);
     expect(fixed).toContain("\n  // riven-disable-next-line RVN104\n  console.log(m.id);\n");
-    expect(brief(check(fixed))).toEqual(["RVN151 4:3"]);
+    expect(locations(check(fixed))).toEqual(["RVN151 4:3"]);
   });
 
-  test("but not an error, and not in the middle of a text", () => {
+  test("is not offered for an error, or inside a template literal", () => {
     const disabling = (text: string): number =>
-      check(text).flatMap(({ fixes }) => fixes.filter(({ disables }) => disables === true)).length;
+      check(text).flatMap(({ fixes }) => fixes.filter(({ suppresses }) => suppresses === true)).length;
     expect(disabling(role("Date.now();"))).toBe(0);
     expect(disabling(role("`", "${console.log(1)}`;"))).toBe(0);
   });
 
-  test("and never unasked", () => {
+  test("is never applied automatically", () => {
     const { applied, result } = applyFixes(openInMemory({ "protocol.ts": role("console.log(m.id);") }));
     expect(applied).toEqual([]);
-    expect(brief(result.diagnostics)).toEqual(["RVN104 4:1"]);
+    expect(locations(result.diagnostics)).toEqual(["RVN104 4:1"]);
   });
 });

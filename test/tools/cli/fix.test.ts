@@ -43,13 +43,13 @@ test("check names the fix, and writes nothing", async () => {
   const before = read(cwd, "riven.plan.ts");
   const { exitCode, out } = await riven(["check"], { cwd });
   expect(exitCode).toBe(1);
-  expect(out).toContain("\nfix: Hold messages back until `table` has applied what it was forwarded\n");
+  expect(out).toContain("\nfix: Add `hold: true` to `table` in the plan\n");
   const { diagnostics } = json(await riven(["check", "--json"], { cwd })) as {
     readonly diagnostics: readonly { readonly code: string; readonly fixes: readonly unknown[] }[];
   };
   expect(diagnostics.map(({ code }) => code)).toEqual(["RVN215"]);
   expect(diagnostics[0]?.fixes[0]).toMatchObject({
-    promises: false,
+    addsAssumption: false,
     edits: [{ span: { file: "riven.plan.ts", line: 4 }, newText: " hold: true," }],
   });
   expect(read(cwd, "riven.plan.ts")).toBe(before);
@@ -63,7 +63,7 @@ test("check --fix does it, and says so", async () => {
     exitCode: 0,
     err: "",
     out: expect.stringMatching(
-      /^fixed {3}RVN215 at protocol\.ts:\d+: Hold messages back .*\nwrote {3}riven\.plan\.ts\n2 roles and 1 plan in \.: nothing to report\.\n$/,
+      /^fixed {3}RVN215 at protocol\.ts:\d+: Add `hold: true` .*\nwrote {3}riven\.plan\.ts\n2 roles and 1 plan in \.: nothing to report\.\n$/,
     ) as string,
   });
   expect(read(cwd, "riven.plan.ts")).toContain("table: { hold: true, moves:");

@@ -2,7 +2,7 @@
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
-import { printTerm } from "../../../../plugin/model/term.ts";
+import { termSignature } from "../../../../plugin/model/term.ts";
 
 const protocol = `
 import { On, Role, injective, pure } from "riven";
@@ -41,13 +41,13 @@ function read(by: string): { readonly keys: unknown; readonly diagnostics: reado
   const { plans, diagnostics } = readPlans(open, roleDeclarations(open.sources));
   const request = plans[0]?.components[0]?.by;
   const said = diagnostics.map(
-    ({ code, message, span }) => `${code} at ${text.slice(span.start, span.end)}: ${message}`,
+    ({ code, message, span, label = "" }) => `${code} at ${text.slice(span.start, span.end)}: ${message}: ${label}`,
   );
   if (request === undefined) return { keys: undefined, diagnostics: said };
   const keys =
     request.kind === "everywhere"
-      ? request.key.map(printTerm)
-      : Object.entries(request.keys).map(([handler, key]) => `${handler}: ${key.map(printTerm).join(", ")}`);
+      ? request.key.map(termSignature)
+      : Object.entries(request.keys).map(([handler, key]) => `${handler}: ${key.map(termSignature).join(", ")}`);
   return { keys, diagnostics: said };
 }
 
@@ -85,18 +85,18 @@ describe("a key that is a function", () => {
   });
 
   it.each([
-    ["idOf(m)", "(m) => idOf(m)", "protocol.ts keeps hidden to itself. Export it."],
+    ["idOf(m)", "(m) => idOf(m)", "`hidden` is not exported"],
     ["hidden", "(m) => hidden(m.key)", "the name hidden, which is not declared"],
     ["salt", "(m) => salted(m.key)", "every node in the process shares it"],
-    ["m", "(m) => m", "The whole message is no key"],
-    ['"x"', '(m) => "x"', "is more than a function"],
+    ["m", "(m) => m", "the whole message cannot be a key"],
+    ['"x"', '(m) => "x"', "not a supported function"],
     ["WIDTH + 1", "(m) => WIDTH + 1", "the same for all messages"],
-    ["[]", "(m) => []", "A key needs at least one column."],
-    ["{ id: m.key }", "(m) => ({ id: m.key })", "is more than a function"],
-    ["m.tags.map", "(m) => m.tags.map((tag) => tag + m.key).join()", "is more than a function"],
+    ["[]", "(m) => []", "a key needs at least one column"],
+    ["{ id: m.key }", "(m) => ({ id: m.key })", "not a supported function"],
+    ["m.tags.map", "(m) => m.tags.map((tag) => tag + m.key).join()", "not a supported function"],
     ["Math.random()", "(m) => m.key + Math.random()", "it is not a function of the message and the state"],
     ["throw", "(m) => strict(m.key)", "a sender must not fail"],
-    ["prefix", "prefix", "written out"],
+    ["prefix", "prefix", "a literal or an inline function"],
   ])("is refused at %s", (_, by, message) => {
     const { keys, diagnostics } = read(by);
     expect(keys).toBeUndefined();

@@ -130,14 +130,14 @@ describe("readPlans", () => {
   });
 
   it("suggests what was meant", () => {
-    expect(read(`export default plan(Leader, { a: { move: ["voted"] } });`).diagnostics[0]?.message).toContain(
-      "Did you mean moves?",
+    expect(read(`export default plan(Leader, { a: { move: ["voted"] } });`).diagnostics[0]?.help).toContain(
+      "did you mean `moves`?",
     );
-    expect(read(`class Laeder {}\nexport default plan(Laeder, { a: {} });`).diagnostics[0]?.message).toContain(
-      "Did you mean Leader?",
+    expect(read(`class Laeder {}\nexport default plan(Laeder, { a: {} });`).diagnostics[0]?.help).toContain(
+      "did you mean `Leader`?",
     );
-    expect(read(`class Bus {}\nexport default plan(Bus, { a: {} });`).diagnostics[0]?.message).toContain(
-      "It has Leader, Participant.",
+    expect(read(`class Bus {}\nexport default plan(Bus, { a: {} });`).diagnostics[0]?.help).toContain(
+      "`Leader`, `Participant`.",
     );
   });
 });

@@ -60,15 +60,15 @@ export function forceSlices(
   const proper = infer(fragment.effects, [...owned, ...changed]);
   if (proper.refused.length === 0) return proper.slices.map((slice) => ({ handler: handler.name, slice }));
 
-  const everything = stateFields(inferFootprint(role, handler));
-  const naive = infer(fragment.effects, everything);
+  const allFields = stateFields(inferFootprint(role, handler));
+  const naive = infer(fragment.effects, allFields);
   const whole = infer(
     effects.map(({ id }) => id),
-    everything,
+    allFields,
   );
   // A private replica cannot replace a local that is declared in one component and used in the other.
-  const isTorn = naive.refused.some(({ blocker }) => blocker.kind === "assigns" && declares(blocker));
-  const found = [naive, ...(isTorn ? [whole] : [])].find(({ refused }) => refused.length === 0);
+  const splitsDeclaration = naive.refused.some(({ blocker }) => blocker.kind === "assigns" && declares(blocker));
+  const found = [naive, ...(splitsDeclaration ? [whole] : [])].find(({ refused }) => refused.length === 0);
   const slices = found?.slices ?? [
     ...proper.slices,
     ...smallestStatements(

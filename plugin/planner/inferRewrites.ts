@@ -249,12 +249,12 @@ function inferFields(
   groups: readonly HandlerGroup[],
   beforeTrial: () => void,
 ): readonly FieldOption[] {
-  const everything = fieldsOf(
+  const allFields = fieldsOf(
     role,
     role.handlers.map(({ name }) => name),
   );
   return role.fields
-    .filter(({ name, is }) => is.kind === "state" && everything.includes(name))
+    .filter(({ name, is }) => is.kind === "state" && allFields.includes(name))
     .filter(({ name }) => !groups.some(({ fields, proof }) => proof !== undefined && fields.join() === name))
     .flatMap(({ name, nameSpan }) => {
       beforeTrial();

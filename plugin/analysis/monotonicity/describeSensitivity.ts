@@ -1,9 +1,10 @@
-/** What was found, in sentences for a proof. */
 import { printTerm } from "../../model/term.ts";
+import { names } from "../quote.ts";
 import type { ComponentView } from "./component.ts";
 import { locationOf } from "./terms/locations.ts";
 import type { Rule } from "./rules.ts";
 
+/** Returns the facts of a monotonicity proof as sentences. A fact that holds for several locations is stated once. */
 export function describeSensitivity(
   { role, writes, handlers }: ComponentView,
   rules: readonly Rule[],
@@ -14,32 +15,41 @@ export function describeSensitivity(
     const kinds = places.get(name) ?? new Set();
     places.set(name, kinds.add(growth.kind));
   }
-  const growth = [...places].flatMap(([name, kinds]) => {
-    if (kinds.has("max")) return [`\`${name}\` keeps the largest of what comes`];
-    if (kinds.has("count")) return [`\`${name}\` counts messages that come once`];
-    if (kinds.has("delete")) return [`\`${name}\` is deleted when nothing will look at it again`];
-    const hasParts = [...places.keys()].some((other) => other !== name && other.startsWith(name));
-    if (hasParts && !kinds.has("value")) return [];
-    if (kinds.has("value") || kinds.has("create")) return [`\`${name}\` gets the same value whoever writes it`];
-    return kinds.has("element") ? [`\`${name}\` only grows`] : [];
-  });
-  const once = rules.flatMap(({ effect, steering, handler }) => {
+  const byUpdate = new Map<string, readonly string[]>();
+  for (const [name, kinds] of places) {
+    const hasNested = [...places.keys()].some((other) => other !== name && other.startsWith(name));
+    const update = describeUpdate(kinds, hasNested);
+    if (update !== undefined) byUpdate.set(update, [...(byUpdate.get(update) ?? []), name]);
+  }
+  const growth = [...byUpdate].map(([update, locations]) => `Writes to ${names(locations)} ${update}`);
+  const once = rules.flatMap(({ effect, steering }) => {
     if (effect.kind !== "send" || steering.once === undefined) return [];
     const { mark, keys } = steering.once;
-    const keyed = keys.length === 0 ? "" : ` per ${keys.map((key) => `\`${printTerm(key)}\``).join(", ")}`;
-    const what = `\`${effect.message}\` of \`${effect.roles.join("|")}\``;
-    return [`\`${mark.effect.cell.field}\` lets ${what} in \`${handler.handler.name}\` fire once${keyed}`];
+    const areColumns = keys.every(({ kind }) => kind === "payload" || kind === "sender");
+    const keyed = keys.length === 0 ? "" : ` per ${areColumns ? names(keys.map(printTerm)) : "key"}`;
+    return [
+      `\`${mark.effect.cell.field}\` ensures that \`${effect.roles.join("|")}.${effect.message}\` is sent once${keyed}`,
+    ];
   });
   const waiting = handlers.flatMap(({ handler, parking }) =>
     parking === undefined
       ? []
       : [
-          `\`${handler.name}\` does nothing until there is \`${parking.field}[${printTerm(parking.key)}]\`, which is never deleted`,
+          `\`${handler.name}\` has no effect without \`${parking.field}[${printTerm(parking.key)}]\`, which is never deleted, so its message is parked until that entry exists`,
         ],
   );
   return [...new Set([...growth, ...once, ...waiting])];
 }
 
-function printLocation([field = "", ...parts]: readonly string[]): string {
-  return `${field}${parts.map((part) => (part === "*" ? "[…]" : part)).join("")}`;
+function describeUpdate(kinds: ReadonlySet<string>, hasNested: boolean): string | undefined {
+  if (kinds.has("max")) return "keep the maximum";
+  if (kinds.has("count")) return "count messages that are delivered exactly once";
+  if (kinds.has("delete")) return "delete an entry only after its last use";
+  if (hasNested && !kinds.has("value")) return undefined;
+  if (kinds.has("value") || kinds.has("create")) return "always store the same value";
+  return kinds.has("element") ? "only add elements" : undefined;
+}
+
+function printLocation([field = "", ...segments]: readonly string[]): string {
+  return `${field}${segments.map((segment) => (segment === "*" ? "[…]" : segment)).join("")}`;
 }

@@ -58,7 +58,7 @@ describe("one-shot timers", () => {
     const { partitioning, proofs } = componentOf(applied, "Store", "main");
     expect(partitioning?.keys).toEqual({ put: [{ kind: "column", path: ["id"] }] });
     expect(partitioning?.positions).toMatchObject({ "timers.due": [0], records: [0] });
-    expect(proofs.flatMap(({ facts }) => facts).join()).toContain("`due` runs on the partition that armed its timer");
+    expect(proofs.flatMap(({ facts }) => facts).join()).toContain("`due` is routed by its timer key");
   });
 
   it.each([
@@ -148,12 +148,12 @@ describe("a durable field in a component of its own", () => {
   const COUNTED = put("this.seen += 1;");
   const GET = `@On() get(m: { id: string }, from: Ref<Client>): void { from.ok({ id: this.marks.get(m.id) ?? "" }); }`;
   const KEEP = `@On() keep(m: { id: string }): void { this.records.set(m.id, { client: "", tries: 0 }); }`;
-  const ASK = `@On() ask(m: { id: string }, from: Ref<Client>): void { this.asked += 1; from.count({ n: this.seen }); }`;
+  const ASK = `@On() ask(m: { id: string }, from: Ref<Client>): void { this.queries += 1; from.count({ n: this.seen }); }`;
   const applied = (body: string, plan: string): PlannedModel =>
     applySource(
       store(`${body} @After("due") due(): void {} @After("tick") tick(): void {}`).replace(
         "private readonly clients",
-        "private seen = 0; private asked = 0; private readonly clients",
+        "private seen = 0; private queries = 0; private readonly clients",
       ),
       `plan(Store, { ${plan} })`,
     );
@@ -225,7 +225,7 @@ describe("recovery", () => {
       componentOf(applied, "Store", "main")
         .proofs.flatMap(({ facts }) => facts)
         .join(),
-    ).toContain("`back` runs on every partition");
+    ).toContain("each partition runs `back`");
   });
 
   it.each([

@@ -24,13 +24,17 @@ export function refuseOpaque(
     const [why] = opaque.opaque;
     return why === undefined || user === undefined ? [] : [{ opaque, user, why }];
   });
-  const distinct = conflicts.filter(({ why }, i) => conflicts.findIndex((one) => contains(one.why.span, why.span)) === i);
+  const distinct = conflicts.filter(
+    ({ why }, i) => conflicts.findIndex((one) => contains(one.why.span, why.span)) === i,
+  );
   return distinct.map(({ opaque, user, why }) => {
     const declaration = findHandler(step.role, user.handler);
     const field = user.uses[0] ?? user.accesses[0]?.cell.field;
     const state = field === undefined ? "the state" : `\`${field}\``;
     const isSameHandler = opaque.handler === user.handler;
-    const action = isSameHandler ? `split \`${opaque.handler}\`` : `separate \`${opaque.handler}\` from \`${user.handler}\``;
+    const action = isSameHandler
+      ? `split \`${opaque.handler}\``
+      : `separate \`${opaque.handler}\` from \`${user.handler}\``;
     const code = isSameHandler ? `all of \`${opaque.handler}\`` : `\`${opaque.handler}\` and \`${user.handler}\``;
     const use = `\`${user.handler}\` ${field === undefined ? "may use any field" : `uses ${state}`}`;
     return createDiagnostic(
@@ -65,6 +69,6 @@ export function refuseOpaqueComponents(step: DecouplingStep, split: Split): read
 }
 
 /** Tests whether a handler uses a field. Configuration counts, because opaque code may reassign it. */
-function usesFields({ uses, opaque: everything }: Footprint): boolean {
-  return uses.length > 0 || everything.length > 0;
+function usesFields({ uses, opaque }: Footprint): boolean {
+  return uses.length > 0 || opaque.length > 0;
 }

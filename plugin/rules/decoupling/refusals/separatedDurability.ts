@@ -48,9 +48,11 @@ export function refuseDurableBehindState(step: DecouplingStep, split: Split): re
     const durable = durableEffectOf(step, slice);
     const access = handler === undefined ? undefined : findUpstreamAccess(step.role, handler, step.owned, true);
     if (durable === undefined || access === undefined) return [];
-    const elsewhere = split.senders.find((half) => durableField(half) !== undefined);
+    const elsewhere = split.senders.find((sender) => durableField(sender) !== undefined);
     if (elsewhere !== undefined) return [refuseTwoLogs(split, slice, durable, elsewhere, [describeAccess(access)])];
-    return step.hold === undefined && isRevealed(step, split) ? [refuseRevealedWrite(split, slice, durable, access)] : [];
+    return step.hold === undefined && isRevealed(step, split)
+      ? [refuseRevealedWrite(split, slice, durable, access)]
+      : [];
   });
 }
 
@@ -75,7 +77,12 @@ export function findUpstreamAccess(
 /** Tests whether a sliced handler, or a handler that follows one, sends a message from outside the new component. */
 function isRevealed(step: DecouplingStep, split: Split): boolean {
   // The components share no state, so searching all handlers finds only upstream followers.
-  const all: OtherComponent = { name: "", handlers: step.role.handlers.map(({ name }) => name), left: [], forwarded: [] };
+  const all: OtherComponent = {
+    name: "",
+    handlers: step.role.handlers.map(({ name }) => name),
+    left: [],
+    forwarded: [],
+  };
   return causesOf(step, all, split.slices).some(({ handler, effects }) => {
     const own = findHandler(step.role, handler)?.body?.effects ?? [];
     return own.some(({ id, kind }) => kind === "send" && effects?.includes(id) !== false);
@@ -125,7 +132,13 @@ function refuseEarlySend(split: Split, slice: SplitSlice, write: Effect, send: E
   });
 }
 
-function refuseTwoLogs(split: Split, slice: SplitSlice, write: Effect, other: SplitComponent, related: readonly Related[]): Diagnostic {
+function refuseTwoLogs(
+  split: Split,
+  slice: SplitSlice,
+  write: Effect,
+  other: SplitComponent,
+  related: readonly Related[],
+): Diagnostic {
   const field = durableField(other) ?? "";
   return refuse(split, slice, write, {
     summary: "the node would have two logs",

@@ -25,13 +25,20 @@ interface Move {
   readonly component: string;
 }
 
-export function refuseSlice({ component }: DecouplingStep, fragment: MovedFragment, { effect, blocker }: RefusedEffect): Diagnostic {
+export function refuseSlice(
+  { component }: DecouplingStep,
+  fragment: MovedFragment,
+  { effect, blocker }: RefusedEffect,
+): Diagnostic {
   const { handler, request } = fragment;
   const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, blocker);
   const moved = `this ${effect.kind} would move to \`${component}\``;
   return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
     label,
-    related: [...(span === effect.span ? [] : [{ message: moved, span: effect.span }]), ...requestedAt(request, "the move")],
+    related: [
+      ...(span === effect.span ? [] : [{ message: moved, span: effect.span }]),
+      ...requestedAt(request, "the move"),
+    ],
     scenario: notes,
     help,
   });
@@ -46,7 +53,9 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         summary: "its statement has another effect",
         span: blocker.effect.span,
         label: `this ${blocker.effect.kind} must stay in \`${handler}\``,
-        notes: [`only whole statements move, so this ${blocker.effect.kind} would also run in \`${component}\`, on the wrong state.`],
+        notes: [
+          `only whole statements move, so this ${blocker.effect.kind} would also run in \`${component}\`, on the wrong state.`,
+        ],
         help: "put the two effects in separate statements.",
       };
     case "exits":
@@ -64,7 +73,9 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         summary: `it assigns \`${blocker.name}\``,
         span: blocker.region.span,
         label: `this assigns \`${blocker.name}\`, which the rest of the handler can read`,
-        notes: [`the assignment would happen in \`${component}\`, so \`${handler}\` would continue without the new value.`],
+        notes: [
+          `the assignment would happen in \`${component}\`, so \`${handler}\` would continue without the new value.`,
+        ],
         help: `assign \`${blocker.name}\` in a separate statement.`,
       };
     case "conditional":
@@ -90,7 +101,9 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         summary: `it reads \`${blocker.other}\``,
         span: blocker.operand.span,
         label: `this reads both \`${blocker.owned}\` and \`${blocker.other}\``,
-        notes: [`\`${blocker.owned}\` moves to \`${component}\` and \`${blocker.other}\` does not, so neither component could evaluate this.`],
+        notes: [
+          `\`${blocker.owned}\` moves to \`${component}\` and \`${blocker.other}\` does not, so neither component could evaluate this.`,
+        ],
         help: `read \`${blocker.other}\` into a local before the moved statement, so that its value is forwarded.`,
       };
     case "owned-name":
@@ -99,7 +112,9 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         summary: `\`${blocker.name}\` is bound too early`,
         span: blocker.region.span,
         label: `this uses \`${blocker.name}\`, which refers into \`${blocker.field}\``,
-        notes: [`\`${handler}\` would bind \`${blocker.name}\` before it forwards, but only \`${component}\` has \`${blocker.field}\`.`],
+        notes: [
+          `\`${handler}\` would bind \`${blocker.name}\` before it forwards, but only \`${component}\` has \`${blocker.field}\`.`,
+        ],
         help: `declare \`${blocker.name}\` directly before the statements that use it.`,
       };
     case "stored-copy":
@@ -108,7 +123,9 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         summary: "it stores a forwarded object",
         span: blocker.effect.span,
         label: `this stores \`${blocker.name}\` in the state`,
-        notes: [`\`${component}\` would receive a frozen copy of \`${blocker.name}\`, so a later change to the stored object would throw.`],
+        notes: [
+          `\`${component}\` would receive a frozen copy of \`${blocker.name}\`, so a later change to the stored object would throw.`,
+        ],
         help: "create the object in the statement that stores it.",
       };
     case "no-data":
@@ -119,7 +136,9 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         summary: "it depends on object identity",
         span: blocker.span,
         label: "this compares objects by identity",
-        notes: [`\`${component}\` would receive a separate copy for each name, so two names for one object would compare as different.`],
+        notes: [
+          `\`${component}\` would receive a separate copy for each name, so two names for one object would compare as different.`,
+        ],
         help: "compare ids instead of objects, or compare before the moved statement and use the result.",
       };
     case "unaccounted": {
@@ -137,7 +156,10 @@ function operandReason(move: Move, { span, reads: [read], throws }: Operand, bec
     throws === undefined
       ? readsState(move, span, read === undefined ? "mutable state" : `\`${read.cell.field}\``)
       : mayThrow(move, span, throws.why);
-  return { ...reason, notes: [...reason.notes, `the compiler cannot evaluate this before forwarding, because ${because}.`] };
+  return {
+    ...reason,
+    notes: [...reason.notes, `the compiler cannot evaluate this before forwarding, because ${because}.`],
+  };
 }
 
 function readsState({ handler, component }: Move, span: Span, state: string): Reason {
@@ -146,7 +168,9 @@ function readsState({ handler, component }: Move, span: Span, state: string): Re
     summary: `it reads ${state}`,
     span,
     label: `this would read ${state} in \`${component}\``,
-    notes: [`\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`],
+    notes: [
+      `\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`,
+    ],
     help: "compute the value in a local before the moved statement, so that it is forwarded.",
   };
 }
@@ -157,20 +181,23 @@ function mayThrow({ handler, component }: Move, span: Span, why: string): Reason
     summary: "it may throw",
     span,
     label: "this may throw",
-    notes: [`${why}.`, describeLateThrow(handler, component)],
+    notes: [`${why}, and ${describeLateThrow(handler, component)}`],
     help: `compute the value in a local before the moved statement, so that \`${handler}\` fails as a whole.`,
   };
 }
 
 function notSerializable({ component }: Move, value: Operand | LocalUse, statement: Span): Reason {
   const local = "name" in value ? value : undefined;
-  const nature = local?.whyNotSerializable === undefined ? `has type \`${value.type}\`` : `is ${local.whyNotSerializable}`;
+  const nature =
+    local?.whyNotSerializable === undefined ? `has type \`${value.type}\`` : `is ${local.whyNotSerializable}`;
   return {
     code: "RVN207",
     summary: `${local === undefined ? "a value" : `\`${local.name}\``} is not serializable`,
     span: "name" in value ? statement : value.span,
     label: local === undefined ? `this ${nature}` : `this uses \`${local.name}\`, which ${nature}`,
-    notes: [`\`${component}\` is another process, and a forward can carry only plain data: no functions, iterators or references.`],
+    notes: [
+      `\`${component}\` is another process, and a forward can carry only plain data: no functions, iterators or references.`,
+    ],
     help:
       local?.whyNotSerializable === "a function"
         ? `call \`${local.name}\` before the moved statement and use its result.`

@@ -19,9 +19,8 @@ describe("what is said", () => {
   it("names what grows and what happens once", () => {
     const component = componentOf(COLLECT.replace("m.client", "m.id"));
     expect(sensitivityOf(component).facts).toEqual([
-      "`votes[…][…]` only grows",
-      "`decided[…]` only grows",
-      "`decided` lets `done` of `Client` in `voted` fire once per `m.id`",
+      "Writes to `votes[…][…]` and `decided[…]` only add elements",
+      "`decided` ensures that `Client.done` is sent once per `m.id`",
     ]);
   });
 
@@ -65,11 +64,14 @@ describe("what is said", () => {
   });
 
   it.each([
-    ["private n = 0; @On() h(m: { id: string }) { this.n += 1; }", ["`n` counts messages that come once"]],
+    [
+      "private n = 0; @On() h(m: { id: string }) { this.n += 1; }",
+      ["Writes to `n` count messages that are delivered exactly once"],
+    ],
     ["private n = 0; @On() h(m: { id: string }) { this.n = this.n; }", []],
     [
       'private told = false; @On() h(m: { id: string }) { if (!this.told) { this.told = true; this.only.take({ id: "x" }); } }',
-      ["`told` gets the same value whoever writes it", "`told` lets `take` of `Other` in `h` fire once"],
+      ["Writes to `told` always store the same value", "`told` ensures that `Other.take` is sent once"],
     ],
   ])("says of %s", (body, facts) => {
     expect(sensitivityOf(componentOf(body), ["h"]).facts).toEqual(facts);

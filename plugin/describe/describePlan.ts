@@ -1,4 +1,4 @@
-/** What the plan made of the roles, and why that is safe, as plain JSON. */
+/** Describes the components that a plan produces, and their proofs, as plain JSON. */
 import type { Component, Forward, Rewrite, RoutingKey } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 
@@ -7,21 +7,19 @@ export type PlannedRole = { readonly role: string; readonly components: readonly
 export type PlannedComponent = {
   readonly name: string;
   readonly handlers: readonly string[];
-  /** What runs here of handlers whose messages enter elsewhere: `propose, after main`. */
+  /** The fragments that run here, of handlers whose messages enter at another component. */
   readonly forwards: readonly string[];
   readonly partitions: number;
-  /** `vote by m.id` */
+  /** One entry per message, such as `vote by id`. */
   readonly keys: readonly string[];
-  /** Fields that are spread, as their keys say. */
   readonly partitionedFields: readonly string[];
-  /** Fields of which every partition has a copy. */
   readonly replicatedFields: readonly string[];
-  /** What every partition runs, in the order that a coordinator decides. */
+  /** Handlers that every partition runs, in an order that a coordinator decides. */
   readonly replicatedHandlers: readonly string[];
   readonly proofs: readonly { readonly rule: string; readonly statement: string; readonly facts: readonly string[] }[];
 };
 
-/** The roles that a plan changes. */
+/** Describes the roles that a plan changes. */
 export function describePlan(rewrite: Rewrite): readonly PlannedRole[] {
   return rewrite.roles
     .filter(({ components }) => components.some(isPlanned))
@@ -48,12 +46,12 @@ function describeComponent(component: Component): PlannedComponent {
 }
 
 function describeForward({ name, handler, from }: Forward): string {
-  return `${name}, part of ${handler}, from ${from}`;
+  return `${name} (a fragment of ${handler}, forwarded from ${from})`;
 }
 
-/** `id`, `(tenant, user)`, `from.id` */
+/** Prints a routing key: `id`, `(tenant, user)`, `from.id`. */
 export function printKey(key: RoutingKey): string {
   const segments = key.map((segment) => printKeySegment(segment));
-  if (segments.length === 0) return "nothing: the first partition takes it";
+  if (segments.length === 0) return "no key (first partition)";
   return segments.length === 1 ? segments.join() : `(${segments.join(", ")})`;
 }

@@ -1,43 +1,43 @@
-/** What could be rewritten, plan or no plan, and what could not and why, as plain JSON. */
+/** Describes the legal and the refused rewrites of each role as plain JSON, independently of any plan. */
 import type { KeyOptions, RoleRewrites } from "../planner/inferRewrites.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { printPlace } from "../model/span.ts";
 
 export type RewriteOptions = {
   readonly role: string;
-  /** Handlers that share state, and can be a component of their own. One entry: there is nothing to take apart. */
+  /** Groups of handlers that share state. Each can become a component, unless it is the only group. */
   readonly groups: readonly {
     readonly handlers: readonly string[];
     readonly fields: readonly string[];
     readonly rule: string | null;
     readonly keys: RoutingOptions;
-    /** Why its handlers cannot be told apart from each other. */
+    /** The reasons why the group's handlers cannot be decoupled from each other. */
     readonly inseparable: readonly Refusal[];
   }[];
-  /** Handlers that share state with others, and can be a component of their own by forwarding what concerns the rest. */
+  /** Handlers that share state with others, but can still become a component by exchanging forwards with them. */
   readonly handlers: readonly {
     readonly name: string;
-    /** Handlers of which a part would go there. */
+    /** Other handlers that would run a fragment in the new component. */
     readonly split: readonly string[];
-    /** The state that what it does to goes back. */
+    /** Fields that remain behind, and whose updates the new component would forward back. */
     readonly returned: readonly string[];
     readonly rule: string;
   }[];
-  /** Sends that can leave their handler by a rule, or cannot. */
+  /** Sends, each with the rule that lets it move out of its handler or the reasons why it cannot. */
   readonly sends: readonly {
     readonly name: string;
     readonly rule: string | null;
     readonly refused: readonly Refusal[];
   }[];
-  /** State that can, or cannot, go to a component of its own with what is done to it. */
+  /** Fields, each with the rule that lets it move to its own component or the reasons why it cannot. */
   readonly fields: readonly {
     readonly name: string;
-    /** Handlers of which a part would go there. */
+    /** Handlers that would run a fragment in the new component. */
     readonly split: readonly string[];
     readonly rule: string | null;
     readonly refused: readonly Refusal[];
   }[];
-  /** Of the role as a whole. */
+  /** The routing keys for partitioning the whole role. */
   readonly keys: RoutingOptions;
 };
 
@@ -45,11 +45,10 @@ export type RoutingOptions = {
   readonly legal: readonly {
     readonly by: string;
     readonly rule: string;
-    /** It is taken when a plan names none. */
+    /** True for the key that the compiler chooses when the plan names none. */
     readonly chosen: boolean;
-    /** Fields of which every partition would have a copy. */
     readonly replicatedFields: readonly string[];
-    /** What every partition would run, in the order that a coordinator decides. */
+    /** Handlers that every partition would run, in an order that a coordinator decides. */
     readonly replicatedHandlers: readonly string[];
   }[];
   readonly refused: readonly { readonly by: string; readonly why: readonly Refusal[] }[];
@@ -108,7 +107,7 @@ export function describeRewrites(
   }));
 }
 
-/** Why something is not legal. */
+/** Converts diagnostics to JSON. `name` maps a file path to the name that users see. */
 export function refusalsOf(diagnostics: readonly Diagnostic[], name: (file: string) => string): readonly Refusal[] {
   return diagnostics.map(({ code, message, span, scenario, help }) => ({
     code,

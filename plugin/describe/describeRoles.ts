@@ -1,4 +1,4 @@
-/** What Riven found in a protocol, as plain JSON: what `riven explain` prints, as text or as it is. */
+/** Describes the roles of a protocol as plain JSON, which `riven explain` prints or renders as text. */
 import { printEffect, printSend, type HandlerBody } from "../model/effect.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
@@ -17,19 +17,19 @@ export type FieldDescription = { readonly name: string; readonly is: string };
 
 export type HandlerDescription = {
   readonly name: string;
-  /** `on propose(m: Ballot) from Client`, `every 500 ms tick()` */
+  /** For example `on propose(m: Ballot) from Client`, or `every 500 ms tick()`. */
   readonly signature: string;
-  /** The cells that it observes and changes, keyed by where their keys come from. */
+  /** The cells that the handler reads, such as `votes[m.id]`. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly sends: readonly string[];
   readonly effects: readonly string[];
-  /** What the analysis does not follow; anything here makes the footprint everything. */
+  /** Constructs that the analysis cannot follow. If there are any, the handler may access all state. */
   readonly opaque: readonly string[];
   readonly mayThrow: readonly string[];
 };
 
-/** How a file of the protocol is called in front of people. */
+/** Maps the path of a protocol file to the name that users see. */
 type DisplayName = (file: string) => string;
 
 export function describeRoles(protocol: Protocol, name: DisplayName): readonly RoleDescription[] {
@@ -75,7 +75,7 @@ export function describeHandler(handler: Handler, name: DisplayName): HandlerDes
     reads: body === undefined ? [] : distinct(body.reads.map(({ cell }) => printCell(cell))),
     writes: body === undefined ? [] : writes(body),
     sends: body === undefined ? [] : distinct(sends(handler.name, body)),
-    effects: body === undefined ? [] : body.effects.map(printEffect),
+    effects: body === undefined ? [] : body.effects.map((effect) => printEffect(effect)),
     opaque: body === undefined ? [] : problems(body.opaque),
     mayThrow: body === undefined ? [] : problems(body.throws),
   };
@@ -85,7 +85,7 @@ function printSignature({ name, trigger, payload, from }: Handler): string {
   switch (trigger.kind) {
     case "message": {
       const sender = from === undefined ? "" : ` from ${from.roles.join(" or ")}`;
-      const order = trigger.fifo ? ", in the order of each sender" : "";
+      const order = trigger.fifo ? ", FIFO per sender" : "";
       return `on ${name}(${payload === undefined ? "" : `${payload.name}: ${payload.type}`})${sender}${order}`;
     }
     case "every":
@@ -93,9 +93,9 @@ function printSignature({ name, trigger, payload, from }: Handler): string {
     case "after":
       return `after ${trigger.timer} ${name}(${trigger.key === undefined ? "" : `${trigger.key.name}: ${trigger.key.type}`})`;
     case "start":
-      return `at the start ${name}()`;
+      return `on start ${name}()`;
     case "recover":
-      return `at a recovery ${name}()`;
+      return `on recovery ${name}()`;
   }
 }
 

@@ -1,163 +1,173 @@
-/** The result of applying a plan: which code runs where, by which rule, and how messages find it. */
-import type { LocalUse,Operand } from "./effect.ts";
+/** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
+import type { LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
 
-/** Why a step is safe: the rule that applies, and what was checked, in sentences about this protocol. */
+/** The rule that makes a step safe, and the facts that it checked, as sentences about the protocol. */
 export interface Proof {
   readonly rule: string;
   readonly statement: string;
   readonly facts: readonly string[];
 }
 
-/** What a message is routed by, as a function of the message as its sender writes it. */
+/** A function of a message that determines its partition. Several segments form a tuple. */
 export type RoutingKey = readonly KeySegment[];
 export type KeySegment =
   | { readonly kind: "column"; readonly path: readonly string[] }
   | { readonly kind: "sender" }
-  /** Only as an argument. */
+  /** Occurs only as an argument of a function. */
   | { readonly kind: "literal"; readonly value: string | number | boolean }
-  /** A pure function of what is routed by, named as in a pure term: senders evaluate it. */
+  /** A pure function that senders evaluate. Names follow pureForm.ts. */
   | { readonly kind: "applied"; readonly name: string; readonly args: readonly KeySegment[] };
 
 /**
- * What a forward may rely on between the two instances that it travels between. A rule chooses it, and its argument rests
- * on it; the runtime and the simulator keep it.
+ * The delivery guarantee of a forward between two component instances. A rule chooses the guarantee that its proof
+ * needs, and the runtime and the simulator provide it.
  */
 export type Channel =
-  /** It arrives at most once, in any order: losing it is an omission, repeating it would be a new message. */
+  /** At most once, in any order. A loss is an omission failure, whereas a duplicate would be a new message. */
   | "once"
-  /** It arrives at least once while both ends live, in any order: what it does commutes, and may be done twice. */
+  /** At least once while both ends are up, in any order. The effects must be commutative and idempotent. */
   | "repeatable"
-  /** It is applied exactly once, in the order in which the sending instance sent. A receiver that misses one stalls. */
+  /** Exactly once, in the order in which the sending instance sent. A receiver that misses a forward stalls. */
   | "ordered"
-  /** As `ordered`; and no message leaves the sender before all that it has forwarded until then has been applied. */
+  /** Like `ordered`, and the sender holds each output until the receiver has applied all earlier forwards. */
   | "acknowledged";
 
 /**
- * A piece of a handler that runs in another component: the statements that leave, and what has to travel with them.
- * The handler's message enters at `from`, which forwards the live values once each time the statements are reached.
+ * A fragment of a handler that runs in another component, with the values that it captures. The handler's message
+ * enters at `from`, which sends one forward each time execution reaches the moved statements.
  */
 export interface Forward {
   /** The name of the internal handler at the receiving component. */
   readonly name: string;
   readonly handler: string;
-  /** The component that the statement left. */
+  /** The upstream component. */
   readonly from: string;
-  /** One statement, or several that follow each other. */
+  /** One statement, or several consecutive ones. */
   readonly region: Span;
   readonly effects: readonly number[];
-  /** Local names that travel, narrowed to the columns used. The sender travels by itself. */
+  /** The captured local names, narrowed to the columns that are used. Every forward carries the sender anyway. */
   readonly live: readonly LocalUse[];
-  /** Expressions that are evaluated before the move, and the names under which their values travel. */
+  /** Expressions that the upstream component evaluates, and the names under which it forwards their values. */
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
-  /** Local names of nodes: their ids travel, and the receiver finds the nodes again. Left out: there are none. */
+  /** Captured local names that are bound to nodes. @defaultValue none */
   readonly references?: readonly Reference[];
-  /** Left out: `once`. */
+  /** @defaultValue "once" */
   readonly channel?: Channel;
   /**
-   * On an acknowledged channel, what does nothing at the receiver unless it exceeds all that was applied there before: a
-   * live value (with the path to it), or a hoisted one. Left out: every forward may matter.
+   * On an acknowledged channel, a captured or hoisted value that makes the forward a no-op unless it exceeds the value
+   * of every earlier forward. If absent, every forward may have an effect.
    */
   readonly above?: { readonly name: string; readonly path: readonly string[] };
-  /** What the receiver writes under which a parked message may be waiting. Left out: none. */
+  /** The entries that this forward writes and that parked messages may await. @defaultValue none */
   readonly wakes?: readonly AwaitedEntry[];
 }
 
-/** An entry of a map or a set that a message waits for: `field[key]`, the key in columns of the handler's message. */
+/**
+ * The entry `field[key]` of a map or set that a parked message awaits. The key is a function of the message's columns.
+ */
 export interface AwaitedEntry {
   readonly field: string;
   readonly key: RoutingKey;
 }
 
-/** A local name bound to a node, such as the variable of a loop over peers. Nodes are no data, so the id travels. */
+/**
+ * A local name bound to a node, such as the variable of a loop over peers. Nodes are not serializable, so the forward
+ * carries the id.
+ */
 export interface Reference {
   readonly name: string;
-  /** A `peers` field of the role: `this.field.at(id)` is the node again. */
+  /** A `peers` field of the role. The receiver recovers the node with `this.field.at(id)`. */
   readonly field: string;
 }
 
-/** How the state and the messages of a component are spread. */
+/** The distribution of a component's state and messages over its partitions. */
 export interface Partitioning {
   readonly partitions: number;
   /**
-   * What each message is routed by: for a handler its columns, for a forward the columns of its handler's message
-   * (emission finds them in the forward, or adds them to it). Empty: the first partition takes it.
+   * The routing key of each message. The key of a forward refers to the columns of its handler's message; the emitter
+   * finds them in the forward or adds them. An empty key selects the first partition.
    */
   readonly keys: { readonly [handlerOrForward: string]: RoutingKey };
-  /** Which key of each field's cells is the routing key: 0 for `field[key]`, 1 for `field[x][key]`; tuples name several. */
+  /**
+   * The position of the routing key among the keys of each field: 0 for `field[key]`, 1 for `field[x][key]`. A tuple
+   * has one position per segment.
+   */
   readonly positions: { readonly [field: string]: readonly number[] };
   /**
-   * What decides which partition an entry of a field is on, as a function of the keys that lead to it: a column `["0"]` is
-   * `field[key]`, `["1"]` is `field[x][key]`. Left out: the keys at `positions`, as they are.
+   * The function that maps the keys of an entry to its routing key. Column `["0"]` stands for the key in `field[key]`,
+   * and `["1"]` for the key in `field[x][key]`.
+   *
+   * @defaultValue the keys at `positions`, unchanged
    */
   readonly owners?: { readonly [field: string]: RoutingKey };
-  /** Left out: everything is spread. */
+  /** Absent if all state is partitioned. */
   readonly replication?: Replication;
 }
 
 /**
- * What every partition of a component does, and has a copy of. A coordinator, which the runtime provides, puts it in one
- * order: the message goes to the coordinator, which has all partitions stop, and then handle it.
+ * The state that every partition replicates, and the handlers that every partition runs. Their messages go to a
+ * coordinator, which orders them, pauses all partitions, and has each partition handle them.
  */
 export interface Replication {
   /** The name of the coordinator among the components of the role. */
   readonly coordinator: string;
-  /** Fields of which every partition has the same copy; the others are spread. */
+  /** The replicated fields. All others are partitioned. */
   readonly fields: readonly string[];
-  /** Message handlers, repeated timers and start handlers that every partition runs. */
+  /** The message handlers, periodic timers and start handlers that every partition runs. */
   readonly handlers: { readonly [handler: string]: ReplicatedHandler };
 }
 
 export interface ReplicatedHandler {
-  /** What becomes of a send, by `Role.message`. Left out: `once`. */
+  /** The treatment of each send, by `Role.message`. Sends that are not listed are `once`. */
   readonly sends: { readonly [message: string]: ReplicatedSend };
 }
 
 export type ReplicatedSend =
-  /** It does not depend on what is spread: the first partition sends it. */
+  /** The send depends on no partitioned state, so only the first partition performs it. */
   | { readonly kind: "once" }
-  /** It is sent for entries of what is spread: every partition sends it for its own. */
+  /** The send happens once per entry, so each partition performs it for its own entries. */
   | { readonly kind: "each" }
-  /** One message, of which every partition sends a fragment: these columns are put together for the receiver. */
+  /** Each partition sends a fragment of one message, and the receiver merges these columns. */
   | { readonly kind: "sealed"; readonly columns: readonly SealedColumn[] };
 
-/** A column that lists entries of what is spread. Lists are put one after another, maps, sets and records united. */
+/**
+ * A column that lists partitioned entries. Merging concatenates lists and takes the union of maps, sets and records.
+ */
 export interface SealedColumn {
   readonly path: readonly string[];
-  /** A comparison that the sender has sorted a list by, as text of an expression that is valid in the role's module. */
+  /** The comparator by which the sender sorted the list, as an expression that is valid in the role's module. */
   readonly order?: string;
-  /** The sorted list was turned into a map, set or record, and `order` declares the types of its parameters. Left out: it was not. */
+  /** The sorted list was converted to a map, set or record, and `order` declares the types of its parameters. */
   readonly isKeyed?: true;
 }
 
-/** Part of a role that runs as a process (or several) of its own. */
+/** A portion of a role that runs in its own process, or in one process per partition. */
 export interface Component {
   readonly role: string;
-  /** `main` for what stays at the role's address and has no name in the plan. */
+  /** The component that remains at the role's address is called `main` unless the plan names it. */
   readonly name: string;
-  /** Handlers that run here; less the statements that left, when this is where their messages enter. */
+  /** The handlers whose messages enter here. Some of their statements may have moved to other components. */
   readonly handlers: readonly string[];
-  /** What runs here of handlers that enter elsewhere. */
+  /** The fragments that run here, of handlers whose messages enter at another component. */
   readonly forwards: readonly Forward[];
   readonly partitioning: Partitioning | undefined;
-  /** Handlers whose messages wait until an entry is there that another component feeds. Left out: none. */
+  /** Handlers whose messages are parked until another component supplies an entry. @defaultValue none */
   readonly parks?: { readonly [handler: string]: AwaitedEntry };
   readonly proofs: readonly Proof[];
 }
 
-/** A role after its plan. */
 export interface RewrittenRole {
   readonly role: string;
   readonly components: readonly Component[];
 }
 
-/** A protocol after its plans; roles without a plan have one component, `main`, with everything. */
+/** A protocol after its plans are applied. A role without a plan has the single component `main`. */
 export interface Rewrite {
   readonly roles: readonly RewrittenRole[];
 }
 
-
-/** The columns that a key part reads, at any depth. */
+/** Returns the paths of the columns that a key segment reads, at any depth. */
 export function columnsOf(segment: KeySegment): readonly (readonly string[])[] {
   if (segment.kind === "column") return [segment.path];
   return segment.kind === "applied" ? segment.args.flatMap(columnsOf) : [];

@@ -1,37 +1,37 @@
 /**
- * Effects: what a handler does, after helpers are inlined and branches have become guards. They are the counterpart of
- * the paper's rules: a field or a message in flight is a relation, configuration and pure functions are extensional, a
- * guard with a negative membership test is negation, sizes and loops over state are aggregation.
+ * Effects describe a handler after helpers are inlined and branches are converted to guards. They correspond to the
+ * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
+ * negative membership test is negation, and sizes and loops over state are aggregation.
  */
 import type { Span } from "./span.ts";
-import { printCell, printTerm, type Cell, type Term } from "./term.ts";
+import { printCell, printTerm, type Cell, type Term, type TermPrinter } from "./term.ts";
 
-/** One observation of mutable state, at the expression that makes it. */
+/** A read of mutable state. */
 export interface Access {
   readonly cell: Cell;
   readonly span: Span;
-  /** How many effects come before it: it observes what the effects with smaller ids have done. Left out: not known. */
+  /** The number of preceding effects: the read observes all effects with smaller ids. Absent if unknown. */
   readonly after?: number;
-  /** The loops that it stands in, and the functions called for each element, outermost first. Left out: none. */
+  /** The enclosing loops and per-element callbacks, outermost first. @defaultValue none */
   readonly iterations?: readonly number[];
 }
 
-/** A condition on the way to an effect. */
+/** A condition that guards an effect. */
 export interface Condition {
   readonly term: Term;
   /** The effect happens when the condition is false. */
   readonly negated: boolean;
-  /** It says which turns a loop has: of a list that is not whether it is there. Left out: it is asked as a truth value. */
+  /** The term determines the iterations of a loop, rather than being tested as a truth value. */
   readonly ofLoop?: true;
   readonly span: Span;
 }
 
 interface EffectBase {
-  /** Position among the effects of the handler; its name in regions and plans. */
+  /** The index among the handler's effects, by which regions and plans refer to the effect. */
   readonly id: number;
   /** The whole expression. */
   readonly span: Span;
-  /** The loops that it stands in, and the functions called for each element, outermost first. Left out: none. */
+  /** The enclosing loops and per-element callbacks, outermost first. @defaultValue none */
   readonly iterations?: readonly number[];
   readonly guard: readonly Condition[];
   /** Every cell that the guard and the operands of this effect observe. */
@@ -40,26 +40,24 @@ interface EffectBase {
 
 export type WriteOperation = "set" | "putIfAbsent" | "add" | "delete" | "clear" | "increment" | "max" | "append";
 
-/** A write to the node's state. The cell's last key is what `set`, `add` and `delete` name. */
+/** A write to the node's state. For `set`, `add` and `delete`, the cell's last key is the method's key argument. */
 export interface WriteEffect extends EffectBase {
   readonly kind: "write";
   readonly operation: WriteOperation;
   readonly cell: Cell;
   readonly value: Term | undefined;
   /**
-   * What `@Forget` does after the handler's statements, wherever the entry is written: no region has it, and it goes where
-   * the writes to its field go.
+   * Marks the deletion that `@Forget` performs after the handler's statements. It belongs to no region, and moves with
+   * the writes to its field.
    */
   readonly forgets?: true;
 }
 
-/** Where a message goes. */
 export type Destination =
-  /** Every configured member of the role (`others`: but the node itself). */
+  /** Every configured member of the role. `others` excludes the node itself. */
   | { readonly kind: "all"; readonly field: string; readonly others: boolean }
-  /** The member of that id. */
   | { readonly kind: "one"; readonly field: string; readonly id: Term }
-  /** The only member. */
+  /** The role's only member. */
   | { readonly kind: "only"; readonly field: string }
   /** The sender of the message being handled. */
   | { readonly kind: "reply" };
@@ -67,15 +65,17 @@ export type Destination =
 export interface SendEffect extends EffectBase {
   readonly kind: "send";
   readonly destination: Destination;
-  /** The roles that may be at the destination; several only for a reply to one of several. */
+  /** The possible roles of the receiver. Only a reply can have several. */
   readonly roles: readonly string[];
   readonly message: string;
-  /** 1 for the first send of this message to this role in the handler, and so on: `#2` in plans. */
+  /** Counts, from 1, the handler's sends of this message to this role. Plans write it as `#2`. */
   readonly ordinal: number;
   readonly payload: Term | undefined;
 }
 
-/** A record that goes to a journal: stable before any message of the activation leaves, and read by no handler. */
+/**
+ * A record appended to a journal. It is durable before any message of the activation leaves, and no handler reads it.
+ */
 export interface AppendEffect extends EffectBase {
   readonly kind: "append";
   /** The `journal()` field. */
@@ -83,46 +83,52 @@ export interface AppendEffect extends EffectBase {
   readonly value: Term | undefined;
 }
 
-/** A one-shot timer that is armed, or disarmed. */
+/** Arms or disarms a one-shot timer. */
 export interface TimerEffect extends EffectBase {
   readonly kind: "timer";
   readonly operation: "set" | "clear";
   /** The `timers()` field, and the name of the timer in it. */
   readonly field: string;
   readonly timer: string;
-  /** Undefined: the timer itself, of which the node has one. */
+  /** Undefined for a timer without a key, of which the node has a single instance. */
   readonly key: Term | undefined;
   readonly milliseconds: Term | undefined;
 }
 
 export type Effect = WriteEffect | SendEffect | AppendEffect | TimerEffect;
 
-/** A construct that the analysis does not follow. Its handler's footprint becomes everything. */
+/** A construct that the analysis cannot follow. Its handler may access all state. */
 export interface OpaqueConstruct {
   readonly why: string;
   readonly span: Span;
 }
 
+/**
+ * The `why` of a throw site that may produce a lone surrogate. The exception comes when the string is sent or stored, not
+ * where it is computed. A routing key is neither sent nor stored, so senders may still compute it.
+ */
+export const SPLITS_SURROGATE_PAIR = "it may split a surrogate pair, which messages cannot encode";
+
 /** An expression that may throw, and so roll back its activation. */
 export interface ThrowSite {
   readonly why: string;
   readonly span: Span;
-  /** The conditions on the way to it. Left out: not known. */
+  /** The conditions under which the expression is evaluated. Absent if unknown. */
   readonly guard?: readonly Condition[];
-  /** It throws only if this is absent. Left out: that is not what it depends on. */
+  /** If set, the expression throws only when this value is absent. */
   readonly unless?: Term;
 }
 
 /**
- * The statements of a handler as nested regions: what a cut through the handler needs to know, without syntax trees.
- * A region is a statement; `children` are the statements directly inside it.
+ * A statement of a handler, with the statements directly inside it as `children`. Regions hold the facts that slicing
+ * needs, without syntax trees.
  */
 export interface Region {
   readonly kind: "block" | "statement" | "branch" | "loop" | "call";
   readonly span: Span;
   /**
-   * For a call: the private helper whose body the children are (their spans lie there), and how many expressions in
-   * the class call it. A cut may go through the body only when there is one.
+   * For a call, the private helper whose body the children are, and the number of its call sites in the class. The
+   * children's spans lie in the helper. A slice may enter the helper only if it has a single call site.
    */
   readonly helper: { readonly name: string; readonly callSites: number } | undefined;
   /** The effects performed anywhere inside, helpers included. */
@@ -132,58 +138,61 @@ export interface Region {
   readonly declares: readonly string[];
   /** The local names, parameters included, that occur anywhere inside and are bound outside of this region. */
   readonly uses: readonly LocalUse[];
-  /** The expressions directly at this level (not in children) that a moved copy could not evaluate by itself. */
+  /** The expressions at this level, excluding children, that another component could not evaluate. */
   readonly operands: readonly Operand[];
-  /** `return`, `break`, `continue` or `throw` that leaves this region. */
+  /** True if a `return`, `break`, `continue` or `throw` leaves this region. */
   readonly exits: boolean;
-  /** All that leaves it ends the function around it, without a value. Left out: it does not, or nothing leaves it. */
+  /** True if the region has exits, and each of them returns from the enclosing function without a value. */
   readonly endsFunction?: boolean;
   /** Local variables bound outside that this region assigns. */
   readonly assigns: readonly string[];
-  /** Local names, bound outside, of objects that are changed inside: a copy of the object would not do. */
+  /**
+   * Local names, bound outside, of objects that this region mutates. A serialized copy of such an object would diverge.
+   */
   readonly changes: readonly string[];
-  /** Where two objects are compared by identity, which copies do not keep. */
+  /** Comparisons of objects by identity, which serialization does not preserve. */
   readonly comparisons: readonly Span[];
 }
 
 /** A local name as one region uses it. */
 export interface LocalUse {
   readonly name: string;
-  /** What it is bound to: the payload parameter, the sender parameter, or a variable. */
   readonly binding: "payload" | "sender" | "variable";
   /** The properties read from it, when it is only used as `name.property`; undefined when it is used whole. */
   readonly columns: readonly string[] | undefined;
-  /** Types of columns that are narrower where the region begins than they were declared; left out: there are none. */
+  /** The column types that are narrower at the start of the region than in their declaration. @defaultValue none */
   readonly columnTypes?: { readonly [column: string]: string } | undefined;
-  /** Its type, as text that is valid where the handler stands. */
+  /** The type, as text that is valid in the scope of the handler. */
   readonly type: string;
   readonly term: Term | undefined;
-  /** Why its value cannot travel in a message (a function, a reference other than the sender); undefined: it can. */
+  /** Undefined if the value is serializable. Functions and node references other than the sender are not. */
   readonly whyNotSerializable?: string | undefined;
 }
 
 /**
- * An expression that reads mutable state, or may throw: if its statement moves, its value has to be computed before
- * the move, and forwarded. Maximal within its statement.
+ * A maximal expression within its statement that reads mutable state or may throw. If the statement moves, the upstream
+ * component must compute the value and forward it.
  */
 export interface Operand {
   readonly span: Span;
   readonly reads: readonly Access[];
   readonly throws: ThrowSite | undefined;
-  /** Local names that it uses; a value that depends on a loop's variable cannot be computed before the loop. */
+  /** The local names that it uses. A value that depends on a loop variable cannot be hoisted out of the loop. */
   readonly uses: readonly string[];
   readonly type: string;
-  /** It is not evaluated each time that its statement is (right of `&&`, a branch of `?:`, inside a callback). */
+  /**
+   * True if the statement may run without evaluating it: on the right of `&&`, in a branch of `?:`, or in a callback.
+   */
   readonly conditional: boolean;
-  /** The codec would refuse or change its value. Left out: it would not. */
+  /** The codec would reject or alter the value. */
   readonly isUnencodable?: true;
-  /** The effects that evaluating it has: `this.next++`. Left out: none. */
+  /** The side effects of evaluating it, as in `this.next++`. @defaultValue none */
   readonly effects?: readonly number[];
-  /** The largest such expressions inside it, for when not all of it can be computed before. Left out: none, or not needed. */
+  /** The maximal operands nested in it, used when the whole expression cannot be hoisted. @defaultValue none */
   readonly parts?: readonly Operand[];
 }
 
-/** What a handler does: the result of lowering. */
+/** The result of lowering a handler. */
 export interface HandlerBody {
   readonly effects: readonly Effect[];
   /** Every observation of mutable state, whether or not an effect depends on it. */
@@ -195,48 +204,51 @@ export interface HandlerBody {
   readonly members: readonly string[];
 }
 
-/** `propose -> Participant.vote`, the name of a send in plans. */
+/** Prints the name by which plans refer to a send: `propose -> Participant.vote`. */
 export function printSend(handler: string, send: SendEffect): string {
   const again = send.ordinal > 1 ? `#${String(send.ordinal)}` : "";
   return `${handler} -> ${send.roles.join("|")}.${send.message}${again}`;
 }
 
-/** One effect on one line, for `riven explain --effects`. */
-export function printEffect(effect: Effect): string {
-  const guard = effect.guard.map((c) => (c.negated ? `not ${printTerm(c.term)}` : printTerm(c.term))).join(" and ");
+/** Prints an effect and its guard on one line, for `riven explain --effects`. */
+export function printEffect(effect: Effect, print: TermPrinter = printTerm): string {
+  // Without parentheses, `not a === b and c || d` would read as another condition.
+  const operand = (term: Term): string =>
+    print === printTerm && print(term).includes(" ") ? `(${print(term)})` : print(term);
+  const guard = effect.guard.map((c) => (c.negated ? `not ${operand(c.term)}` : operand(c.term))).join(" and ");
   const when = guard === "" ? "" : `  when ${guard}`;
   switch (effect.kind) {
     case "write": {
-      const value = effect.value === undefined ? "" : ` ${printTerm(effect.value)}`;
-      return `${effect.forgets === true ? "forget" : effect.operation} ${printCell(effect.cell)}${value}${when}`;
+      const value = effect.value === undefined ? "" : ` ${print(effect.value)}`;
+      return `${effect.forgets === true ? "forget" : effect.operation} ${printCell(effect.cell, print)}${value}${when}`;
     }
     case "send":
-      return `send ${effect.roles.join("|")}.${effect.message} to ${printDestination(effect.destination)} ${
-        effect.payload === undefined ? "" : printTerm(effect.payload)
+      return `send ${effect.roles.join("|")}.${effect.message} to ${printDestination(effect.destination, print)} ${
+        effect.payload === undefined ? "" : print(effect.payload)
       }${when}`;
     case "append":
-      return `append to ${effect.journal}${effect.value === undefined ? "" : ` ${printTerm(effect.value)}`}${when}`;
+      return `append to ${effect.journal}${effect.value === undefined ? "" : ` ${print(effect.value)}`}${when}`;
     case "timer": {
-      const after = effect.milliseconds === undefined ? "" : ` after ${printTerm(effect.milliseconds)} ms`;
-      return `${effect.operation} timer ${printCell(timerCell(effect.field, effect.timer, effect.key))}${after}${when}`;
+      const after = effect.milliseconds === undefined ? "" : ` after ${print(effect.milliseconds)} ms`;
+      return `${effect.operation} timer ${printCell(timerCell(effect.field, effect.timer, effect.key), print)}${after}${when}`;
     }
   }
 }
 
 /**
- * Whether a timer is pending, as a piece of state: arming and disarming write it, and so does firing. It is named after
- * the field and the timer, which no field of a class is called.
+ * Returns the cell that records whether a timer is pending. Arming, disarming and firing all write it. Its name
+ * contains a dot, so it cannot collide with a field.
  */
 export function timerCell(field: string, timer: string, key: Term | undefined): Cell {
   return { field: `${field}.${timer}`, keys: key === undefined ? [] : [key], aspect: "value" };
 }
 
-function printDestination(destination: Destination): string {
+function printDestination(destination: Destination, print: TermPrinter): string {
   switch (destination.kind) {
     case "all":
       return destination.others ? `${destination.field}.others` : `each of ${destination.field}`;
     case "one":
-      return `${destination.field}[${printTerm(destination.id)}]`;
+      return `${destination.field}[${print(destination.id)}]`;
     case "only":
       return destination.field;
     case "reply":

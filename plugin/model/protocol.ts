@@ -1,18 +1,18 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
 import type { HandlerBody } from "./effect.ts";
 import type { Span } from "./span.ts";
-import type { Primitive,Term } from "./term.ts";
+import type { Primitive, Term } from "./term.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
 
 /**
- * The shape of a field's value, as far as the analysis tells pieces of it apart. A lattice has the shape of the container
- * that it consists of: a GrowSet and a Once are sets, a GrowMap, a Counter (by source) and a Tally (of sets) are maps, and a
- * MaxReg is a record of its `value`. Effects and reads on them name the pieces of that container.
+ * The shape of a field's value, to the depth at which the analysis distinguishes cells. A lattice has the shape of its
+ * underlying container, and its effects and reads name cells of that container. GrowSet and Once are sets. GrowMap,
+ * Counter (keyed by source) and Tally (of sets) are maps. MaxReg is a record with the field `value`.
  */
 export type Shape =
-  /** `gives`: what it is if it is there; left out: one of several types. */
+  /** `gives` is the primitive type of the value when it is present. It is absent for a union of several types. */
   | ({ readonly kind: "scalar"; readonly gives?: Primitive } & Presence)
   | ({ readonly kind: "map"; readonly value: Shape; readonly lattice?: Lattice } & Presence)
   | ({ readonly kind: "set"; readonly lattice?: Lattice } & Presence)
@@ -22,20 +22,20 @@ export type Shape =
       readonly fields: { readonly [name: string]: Shape };
       readonly lattice?: Lattice;
     } & Presence)
-  /** Not plain data that the analysis knows. */
+  /** A value that is not plain data. */
   | { readonly kind: "opaque" };
 
 interface Presence {
-  /** It may be null, or left out. */
+  /** The value may be null or absent. */
   readonly optional?: true;
-  /** It may be null. */
+  /** The value may be null. */
   readonly orNull?: true;
 }
 
 export type FieldRole =
-  /** Written by some handler. */
+  /** At least one handler writes the field. */
   | { readonly kind: "state"; readonly shape: Shape }
-  /** Written by none: fixed for a run. */
+  /** No handler writes the field, so it is constant during a run. */
   | { readonly kind: "configuration" }
   | { readonly kind: "peers"; readonly role: string }
   | { readonly kind: "peer"; readonly role: string }
@@ -48,9 +48,9 @@ export type FieldRole =
 export interface Field {
   readonly name: string;
   readonly is: FieldRole;
-  /** Its value survives a crash. */
+  /** The value survives a crash. */
   readonly durable: boolean;
-  /** The value that it starts with: a `literal`, a `record` of properties or of a collection's values, or `unknown`. */
+  /** The initial value: a `literal`, a `record` of properties or of a collection's values, or `unknown`. */
   readonly initial: Term;
   readonly type: string;
   readonly span: Span;
@@ -60,10 +60,10 @@ export interface Field {
 export type HandlerTrigger =
   | { readonly kind: "message"; readonly fifo: boolean }
   | { readonly kind: "every"; readonly milliseconds: number }
-  /** A one-shot timer of that name. `key` is the parameter that takes the key with which it was armed. */
+  /** A one-shot timer. `key` is the parameter that receives the key with which the timer was armed. */
   | { readonly kind: "after"; readonly timer: string; readonly key: Parameter | undefined }
   | { readonly kind: "start" }
-  /** Once, when the node comes back with its durable state. */
+  /** Runs once after a restart, when the durable state has been restored. */
   | { readonly kind: "recover" };
 
 export interface Parameter {
@@ -76,22 +76,31 @@ export interface Parameter {
 export interface Column {
   readonly path: readonly string[];
   readonly type: string;
-  /** A string, number, bigint, boolean, or a union of those: what a key may be. */
+  /** True if the type can be a routing key: a string, number, bigint, boolean, or a union of those. */
   readonly keyable: boolean;
-  /** Which of them it is, if it is there: enumerations and brands are strings or numbers too. Left out: not known. */
+  /**
+   * The primitive type of the value when it is present. Enums and branded types count as strings or numbers. Absent if
+   * unknown.
+   */
   readonly gives?: Primitive;
-  /** Its type lists all its values: true and false, or some literals. Left out: it does not. */
+  /** The type enumerates its values: it is `boolean` or a union of literals. */
   readonly listed?: true;
   readonly optional: boolean;
-  /** It may be null. Left out: it is undefined where it is missing. */
+  /** The column may be null, not only undefined. */
   readonly orNull?: true;
-  /** What it is a property of may have others that are no columns: it has an index, or is one of several. Left out: it has not. */
+  /**
+   * The enclosing object may have properties that are not columns, because its type is a union or has an index
+   * signature.
+   */
   readonly partial?: true;
-  /** Of an array, a tuple or a `Record<string, T>`, whose parts are no columns. Left out: it is none of these. */
+  /** Set for an array, a tuple or a `Record<string, T>`, whose elements are not columns. */
   readonly collection?: Shape;
 }
 
-/** Messages with the same `from` have the same `to`: columns, as a plan names them. */
+/**
+ * A functional dependency: messages that agree on the column `from` agree on the column `to`. Columns are named as in
+ * plans.
+ */
 export interface DeclaredDependency {
   readonly from: string;
   readonly to: string;
@@ -105,23 +114,23 @@ export interface Handler {
   readonly nameSpan: Span;
   readonly payload: (Parameter & { readonly columns: readonly Column[] }) | undefined;
   readonly from: (Parameter & { readonly roles: readonly string[] }) | undefined;
-  /** Functional dependencies between columns of the payload that the senders guarantee: `from` decides `to`. Left out: none. */
+  /** The assumptions that the handler declares with `@Determines`. @defaultValue none */
   readonly determines?: readonly DeclaredDependency[];
-  /** The body of an external role's handler is not part of the system, so it is undefined. */
+  /** Undefined for the handler of an external role, which is outside the system. */
   readonly body: HandlerBody | undefined;
 }
 
-/** A member of a role's class as text: what emission keeps or drops. */
+/** A member of a role's class, as source text that the emitter copies or omits. */
 export interface Member {
   readonly name: string;
   readonly kind: "field" | "handler" | "helper" | "constructor";
   /** From its first leading comment or decorator to the end of its line. */
   readonly span: Span;
-  /** Those that components do not keep: Riven's decorators except `@Forget`; and the word `override`. */
+  /** The spans that the emitter may remove: Riven's decorators except `@Forget`, and the `override` modifier. */
   readonly decorators: readonly Span[];
-  /** Other members it uses directly. */
+  /** The other members that it uses directly. */
   readonly uses: readonly string[];
-  /** Names declared at the top of its module (imports included) that it uses directly. */
+  /** The top-level names of its module, including imports, that it uses directly. */
   readonly names: readonly string[];
 }
 
@@ -135,11 +144,14 @@ export interface Role {
   readonly fields: readonly Field[];
   readonly handlers: readonly Handler[];
   readonly members: readonly Member[];
-  /** Riven's decorators on the class itself, which components do not keep. */
+  /** Riven's decorators on the class itself, which the emitter removes. */
   readonly decorators: readonly Span[];
-  /** The decorators that are not Riven's, anywhere on the class or its base classes. `notUnderstood` lists them too. */
+  /** Other decorators, anywhere on the class or its base classes. `opaque` lists them too. */
   readonly foreignDecorators: readonly Span[];
-  /** Set when the class itself is outside the language (a base class not found, for instance): it runs, unrewritten. */
+  /**
+   * Nonempty if the class itself is outside the supported language, for example because a base class was not found.
+   * Such a role runs, but cannot be rewritten.
+   */
   readonly opaque: readonly { readonly why: string; readonly span: Span }[];
 }
 
@@ -148,14 +160,14 @@ export interface ModuleDeclaration {
   readonly name: string;
   readonly kind: "import" | "type" | "function" | "constant" | "variable" | "class";
   readonly exported: boolean;
-  /** Of the statement. Several names may share one. */
+  /** The span of the whole statement, which may declare several names. */
   readonly span: Span;
   readonly uses: readonly string[];
-  /** For imports: what stands behind `from`, and the name over there. */
+  /** For an import, the module specifier and the name under which that module exports it. */
   readonly imported: { readonly module: string; readonly name: string; readonly typeOnly: boolean } | undefined;
 }
 
-/** A source file that roles are declared in. */
+/** A source file that declares roles. */
 export interface ModuleSource {
   readonly file: string;
   readonly text: string;
@@ -167,12 +179,11 @@ export interface Protocol {
   readonly modules: readonly ModuleSource[];
 }
 
-/** The role of that name, or undefined. */
 export function findRole(protocol: Protocol, name: string): Role | undefined {
   return protocol.roles.find((role) => role.name === name);
 }
 
-/** The `timers()` field and the name behind `field.timer`, as cells name a timer; undefined for anything else. */
+/** Resolves a cell name of the form `field.timer`. Returns undefined if the cell is not a timer. */
 export function findTimer(
   role: Role,
   cellField: string,
@@ -182,7 +193,7 @@ export function findTimer(
   return field?.is.kind === "timers" && timer !== undefined ? { field, timer } : undefined;
 }
 
-/** What the cells of this name are pieces of: a field, or a timer, which is like a map from its keys to whether it is pending. */
+/** Returns the field that a cell belongs to. A timer is presented as a map from its keys to whether it is pending. */
 export function findStateField(role: Role, cellField: string): Field | undefined {
   const timer = findTimer(role, cellField);
   if (timer === undefined) return role.fields.find(({ name }) => name === cellField);
@@ -191,20 +202,17 @@ export function findStateField(role: Role, cellField: string): Field | undefined
   return { ...timer.field, name: cellField, initial, is: { kind: "state", shape }, type: "Map<string, boolean>" };
 }
 
-/** The handler of that name, or undefined. */
 export function findHandler(role: Role, name: string): Handler | undefined {
   return role.handlers.find((handler) => handler.name === name);
 }
 
-
-/** The column at this path; undefined: there is none. */
 export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {
   return handler?.payload?.columns.find(
     (column) => column.path.length === path.length && column.path.every((segment, i) => segment === path[i]),
   );
 }
 
-/** Whether a message may be without this column: it need not have it, or it need not have what the column is in. */
+/** Tests whether a message may lack a column, because the column or one of its ancestors is optional. */
 export function mayBeMissing(handler: Handler | undefined, path: readonly string[]): boolean {
   return path.some((_, i) => findColumn(handler, path.slice(0, i + 1))?.optional !== false);
 }

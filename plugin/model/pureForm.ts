@@ -1,26 +1,28 @@
 /**
- * What the names of pure terms mean. Lowering gives a computation its name; whoever compares, judges or prints pure terms
- * reads it here.
+ * The syntax that the name of a pure term stands for. Lowering assigns the names; analyses and printers parse them here.
  *
  * | name | arguments | written |
  * |---|---|---|
- * | `` `${}/${}` `` | what stands in the holes | the template; in the texts between, `\`, `` ` ``, `$` and `{` are escaped |
+ * | `` `${}/${}` `` | the values in the holes | the template; in its literal text, `\`, `` ` ``, `$` and `{` are escaped |
  * | `+`, `%`, `>>>`, `===` … | two | `a + b` |
  * | `!`, `-`, `+`, `~`, `typeof` | one | `-a` |
  * | `?:` | condition, then, else | `a ? b : c` |
  * | `[]` | object, index | `a[b]` |
  * | `array` | elements | `[a, b]` |
- * | `.slice` … (a method of the language) | receiver, arguments | `a.slice(b)` |
+ * | `.slice` … (a built-in method) | receiver, arguments | `a.slice(b)` |
  * | `.length`, `.0` … (any other property) | object | `a.length`, `a[0]` |
- * | `String`, `Math.floor` … (a function of the language) | arguments | `Math.floor(a)` |
+ * | `String`, `Math.floor` … (a built-in function) | arguments | `Math.floor(a)` |
  * | `folder/file.ts#hash` (a function of that module) | arguments | `hash(a)` |
  * | `folder/file.ts#LIMIT` (a constant of that module) | none | `LIMIT` |
- * | `folder/file.ts#(hash)` (the module keeps it to itself, or in a namespace) | as above | cannot be written elsewhere |
+ * | `folder/file.ts#(hash)` (not exported, or in a namespace) | as above | cannot be written elsewhere |
  *
- * What modules declare is named with the module, since two modules may use one name for different things.
+ * A module's declarations are qualified by its path, because two modules may use the same name.
  */
 export type PureForm =
-  /** The texts between the holes: one more than there are arguments. As written in a template, escapes included. */
+  /**
+   * `texts` are the literal strings around the holes, with their escapes. There is one more text than there are
+   * arguments.
+   */
   | { readonly kind: "template"; readonly texts: readonly string[] }
   | { readonly kind: "binary"; readonly operator: string }
   | { readonly kind: "prefix"; readonly operator: string }
@@ -32,10 +34,13 @@ export type PureForm =
   | { readonly kind: "language"; readonly name: string }
   | { readonly kind: "module"; readonly file: string; readonly name: string; readonly exported: boolean };
 
-/** The form of a pure term of this name and so many arguments; undefined for what lowering gives a name of its own. */
+/**
+ * Parses the name of a pure term with `args` arguments. Returns undefined for synthetic names, which have no source
+ * syntax.
+ */
 export function pureForm(name: string, args: number): PureForm | undefined {
-  const { file, exported, kept } = MODULE_NAME.exec(name)?.groups ?? {};
-  const declared = exported ?? kept;
+  const { file, exported, unexported } = MODULE_NAME.exec(name)?.groups ?? {};
+  const declared = exported ?? unexported;
   if (file !== undefined && declared !== undefined) {
     return { kind: "module", file, name: declared, exported: exported !== undefined };
   }
@@ -56,33 +61,33 @@ export function pureForm(name: string, args: number): PureForm | undefined {
   return args >= 1 && (FUNCTIONS.has(name) || name.startsWith("Math.")) ? { kind: "language", name } : undefined;
 }
 
-/** The name of what a module declares. @param exported Under that name. */
+/** Returns the term name of a module's declaration. `exported` says whether the module exports it under that name. */
 export function moduleName(file: string, name: string, exported: boolean): string {
   return `${file}#${exported ? name : `(${name})`}`;
 }
 
-/** The name as people know it: less the module. */
+/** Removes the module from a term name. */
 export function shortName(name: string): string {
-  const { exported, kept } = MODULE_NAME.exec(name)?.groups ?? {};
-  return exported ?? kept ?? name;
+  const { exported, unexported } = MODULE_NAME.exec(name)?.groups ?? {};
+  return exported ?? unexported ?? name;
 }
 
-/** The text between the holes of a template, as it is written there: a carriage return as it stands would be a line feed. */
+/** Escapes text for use in a template literal. JavaScript would read a raw carriage return there as a line feed. */
 export function escapeTemplate(text: string): string {
   return text.replace(/[\\`${]/g, "\\$&").replace(/\r/g, "\\r");
 }
 
-/** The text that {@link escapeTemplate} has written. */
+/** Inverts {@link escapeTemplate}. */
 export function unescapeTemplate(text: string): string {
   return text.replace(/\\(.)/g, (_, escaped: string) => (escaped === "r" ? "\r" : escaped));
 }
 
 const MODULE_NAME =
-  /^(?<file>[^`#]*\.[cm]?[jt]sx?)#(?:(?<exported>[\p{ID_Continue}$]+)|\((?<kept>[\p{ID_Continue}$.]+)\))$/u;
+  /^(?<file>[^`#]*\.[cm]?[jt]sx?)#(?:(?<exported>[\p{ID_Continue}$]+)|\((?<unexported>[\p{ID_Continue}$.]+)\))$/u;
 
 const PREFIXES: ReadonlySet<string> = new Set(["!", "-", "+", "~", "typeof"]);
 
-/** Ordered by how tightly they bind, the loosest first. */
+/** Binary operators by increasing precedence. */
 export const PRECEDENCE: readonly (readonly string[])[] = [
   ["??"],
   ["||"],
@@ -133,7 +138,7 @@ const METHODS: ReadonlySet<string> = new Set([
   "trimStart",
 ]);
 
-/** Functions of the language that compute a value from plain arguments; those of `Math` too. */
+/** Built-in functions that compute a value from plain arguments. All functions of `Math` qualify too. */
 const FUNCTIONS: ReadonlySet<string> = new Set([
   "BigInt",
   "BigInt.asIntN",

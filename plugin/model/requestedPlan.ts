@@ -1,14 +1,14 @@
-/** A plan as the author wrote it, with the places of its parts. What it names need not exist. */
+/** A plan as the author wrote it, with source spans. Its names have not been resolved yet. */
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
 
-/** One part, or a tuple of them. */
+/** Several segments form a tuple. */
 export type RequestedKey = readonly RequestedKeySegment[];
 
-/** A column, the sender, or what a function makes of columns, the sender and constants. */
+/** A column, the sender, or a function of columns, the sender and constants. */
 export type RequestedKeySegment = Extract<Term, { readonly kind: "payload" | "sender" | "pure" }>;
 
-/** What a column path names: `from.id` is the sender, anything else a column. */
+/** Parses a column path. `from.id` names the sender. */
 export function requestedColumn(path: string): RequestedKeySegment {
   return path === "from.id" ? { kind: "sender" } : { kind: "payload", path: path.split(".") };
 }
@@ -21,15 +21,15 @@ export interface RequestedMove {
 export interface RequestedComponent {
   readonly name: string;
   readonly nameSpan: Span;
-  /** The object that says what it is; undefined when nobody wrote one. */
+  /** The object literal that describes the component. Undefined if the component is implicit. */
   readonly span?: Span | undefined;
-  /** Undefined: what stays at the role's address. */
+  /** Undefined for the component that remains at the role's address. */
   readonly moves: readonly RequestedMove[] | undefined;
   readonly by:
     | { readonly kind: "everywhere"; readonly key: RequestedKey; readonly span: Span }
     | { readonly kind: "perHandler"; readonly keys: { readonly [handler: string]: RequestedKey }; readonly span: Span }
     | undefined;
-  /** What the rest of the role sends waits until this component has applied what it was forwarded. */
+  /** If set, the other components hold their outputs until this component has applied their forwards. */
   readonly hold?: Span | undefined;
   readonly into: { readonly partitions: number; readonly span: Span } | undefined;
 }

@@ -2,15 +2,15 @@
  * Terms say where a value comes from. They are the counterpart of the attributes and functions in the paper's rules:
  * equal terms in one activation denote equal values, which is all that the rules may rely on.
  */
+import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
 import { shortName } from "./pureForm.ts";
 import type { Span } from "./span.ts";
 
-/** The types of which every value is one value, whatever its name in the program. */
+/** The types whose values are compared by value rather than by identity. */
 export type Primitive = "string" | "number" | "bigint" | "boolean";
 
 /** A value, by its provenance within one activation. */
 export type Term =
-  /** A constant of the program. */
   | {
       readonly kind: "literal";
       readonly value: string | number | boolean | null | undefined | { readonly bigint: string };
@@ -19,19 +19,21 @@ export type Term =
   | { readonly kind: "payload"; readonly path: readonly string[] }
   /** `from.id`, the logical id of the sender. */
   | { readonly kind: "sender" }
-  /** The key with which the one-shot timer was armed that started the activation. */
+  /** The key of the one-shot timer that started the activation. */
   | { readonly kind: "timerKey" }
   /** `self.id`. The same in every component and partition of a node, different between nodes. */
   | { readonly kind: "self" }
-  /** Something that is fixed for a run: membership, or a field that no handler writes. `path` is for people. */
+  /**
+   * A value that is constant during a run: membership, or a field that no handler writes. `path` is its source text.
+   */
   | { readonly kind: "configuration"; readonly field: string; readonly path: string }
   /**
-   * The variable of a loop, or the parameter of a callback that runs per element. One `loop` number per loop. These numbers and
-   * the `turns` of effects come from one counter, and an iteration has a larger number than its own variable and a smaller one
-   * than the variables of the loops in its body.
+   * A loop variable, or the parameter of a per-element callback. Each loop has its own `loop` number. These numbers and
+   * the `iterations` of effects come from one counter: an iteration's number is greater than that of its own variable,
+   * and less than those of the variables of nested loops.
    */
   | { readonly kind: "element"; readonly loop: number; readonly of: Term }
-  /** A value observed in the node's mutable state. `gives`: what it is if it is there. */
+  /** A value read from the node's mutable state. `gives` is its primitive type when it is present. */
   | { readonly kind: "read"; readonly cell: Cell; readonly gives?: Primitive }
   /** A deterministic function of its arguments and of nothing else. */
   | {
@@ -40,32 +42,35 @@ export type Term =
       readonly args: readonly Term[];
       /** Distinct arguments have distinct results. */
       readonly injective: boolean;
-      /** Of `?:` and `??`: it is the one that the language would choose. Left out: one of them, and it is not said which. */
+      /**
+       * For `?:` and `??`, the term selects an operand exactly as the operator does. Otherwise the value is an
+       * unspecified one of the alternatives.
+       */
       readonly certain?: true;
       /**
-       * Of a function of a module with one argument: what it computes, if that can be said in a term; the whole payload stands
-       * for the argument there. Left out: it cannot.
+       * The body of a one-argument module function, if a term can express it. The whole payload stands for the
+       * argument.
        */
       readonly means?: Term;
-      /** What the results of a function of a module are. Left out: not known. */
+      /** The text that users see instead of the name and arguments. Set on terms that an analysis invents. */
+      readonly display?: string;
+      /** The result type of a module function, if known. */
       readonly gives?: Primitive;
     }
   /** An object literal; `spreads` come first and are overridden by `fields`. */
   | { readonly kind: "record"; readonly spreads: readonly Term[]; readonly fields: { readonly [name: string]: Term } }
   /** One of several, depending on the path taken. */
   | { readonly kind: "choice"; readonly of: readonly Term[] }
-  /** Computed from these inputs in a way that the analysis does not follow, but without effects and from nothing else. */
+  /** A value computed from `inputs` alone, without side effects, in a way that the analysis does not follow. */
   | { readonly kind: "mixed"; readonly inputs: readonly Term[]; readonly why: string; readonly span: Span }
-  /** Not understood: it may depend on anything. */
+  /** An opaque value, which may depend on anything. */
   | { readonly kind: "unknown"; readonly why: string; readonly span: Span };
 
-/** What of a location an access concerns. */
+/** The property of a location that an access observes or changes. */
 export type Aspect =
-  /** The value there. */
   | "value"
-  /** Whether there is one: `map.has(k)`, `set.has(x)`. */
+  /** Membership: `map.has(k)`, `set.has(x)`. */
   | "has"
-  /** How many entries the collection at this location has. */
   | "size"
   /** All entries, in a way that does not depend on their order. */
   | "entries"
@@ -73,8 +78,8 @@ export type Aspect =
   | "order";
 
 /**
- * A piece of the mutable state of a node: a field, and the keys that lead from the field to the piece. `votes`
- * keyed by the payload column `id` is one cell per ballot; without keys it is the whole field.
+ * A location in a node's mutable state: a field and a path of keys. For example, `votes` keyed by the column `id` is
+ * one cell per ballot. A cell without keys is the whole field.
  */
 export interface Cell {
   readonly field: string;
@@ -82,7 +87,10 @@ export interface Cell {
   readonly aspect: Aspect;
 }
 
-/** Structural equality: equal terms of one activation denote equal values (except `unknown`, equal to nothing). */
+/**
+ * Tests structural equality. Equal terms of one activation denote equal values. Reads, choices and opaque terms equal
+ * nothing, not even themselves.
+ */
 export function sameTerm(a: Term, b: Term): boolean {
   if (a.kind !== b.kind) return false;
   switch (a.kind) {
@@ -139,13 +147,13 @@ function sameLiteral(a: LiteralValue, b: LiteralValue): boolean {
   return Object.is(a, b);
 }
 
-/** The name of the property that a key written out in the program denotes; undefined for any other key. */
+/** Returns the property name that a literal key denotes, or undefined if the key is not a literal. */
 export function writtenKey(key: Term): string | undefined {
   if (key.kind !== "literal") return undefined;
   return typeof key.value === "object" && key.value !== null ? key.value.bigint : String(key.value);
 }
 
-/** The terms directly inside a term. */
+/** Returns the direct subterms. */
 export function subterms(term: Term): readonly Term[] {
   switch (term.kind) {
     case "literal":
@@ -171,14 +179,99 @@ export function subterms(term: Term): readonly Term[] {
   }
 }
 
-/** Every cell that a term reads, at any depth. */
+/** Returns every cell that a term reads, at any depth. */
 export function cellsRead(term: Term): readonly Cell[] {
   const inside = subterms(term).flatMap(cellsRead);
   return term.kind === "read" ? [term.cell, ...inside] : inside;
 }
 
-/** A term as an author would write it: `m.id`, `from.id`, `hash(m.key)`, `each participants`. */
+/** Prints a term for users, as close to TypeScript as possible: `m.id`, `hash(m.key) % 4`, `each participants`. */
 export function printTerm(term: Term): string {
+  return printTermWith(term, "m");
+}
+
+/** Prints a term like {@link printTerm}, with another name for the payload. An empty name prints bare columns. */
+export function printTermWith(term: Term, payloadName: string): string {
+  return printExpression(term, payloadName).text;
+}
+
+function printExpression(term: Term, payloadName: string): Printed {
+  const print = (subterm: Term): string => printTermWith(subterm, payloadName);
+  switch (term.kind) {
+    case "literal":
+      return typeof term.value === "number" ? printLiteral(term.value) : tight(termSignature(term));
+    case "payload":
+      return tight([...(payloadName === "" ? [] : [payloadName]), ...term.path].join(".") || "m");
+    case "sender":
+    case "self":
+    case "configuration":
+      return tight(termSignature(term));
+    case "timerKey":
+      return tight("timerKey");
+    case "element":
+      return loose(`each ${print(term.of)}`);
+    case "read": {
+      const text = printCell(term.cell, print);
+      return term.cell.aspect === "value" || term.cell.aspect === "size" ? tight(text) : loose(text);
+    }
+    case "pure": {
+      if (term.display !== undefined) return tight(term.display);
+      const args = term.args.map((arg) => printExpression(arg, payloadName));
+      return printSynthetic(term.name, args) ?? printApplication(term.name, args);
+    }
+    case "record":
+      return tight(printRecord(term, print));
+    case "choice":
+      return loose([...new Set(term.of.map(print))].join(" or "));
+    case "mixed": {
+      const inputs = [...new Set(term.inputs.map(print))];
+      return loose(inputs.length === 0 ? "a computed value" : `a value computed from ${inputs.join(", ")}`);
+    }
+    case "unknown":
+      return loose("an unknown value");
+  }
+}
+
+/** Prints the functions that lowering invents for constructs that are not expressions. */
+function printSynthetic(name: string, args: readonly Printed[]): Printed | undefined {
+  const texts = args.map(({ text }) => text);
+  const [first = "", ...others] = texts;
+  switch (name) {
+    case "when":
+    case "overridden":
+      return args[0];
+    case "...":
+      return loose(`...${first}`);
+    case "entry":
+      return tight(`[${texts.join(", ")}]`);
+    case "map":
+    case "set":
+      return tight(`new ${name === "map" ? "Map" : "Set"}(${texts.join(", ")})`);
+    case "in":
+      return loose(`${first} in ${others.join(", ")}`);
+    case "element":
+    case "index":
+    case "key":
+    case "end":
+    case "rest":
+    case "sum":
+      return loose(`${name} of ${first}`);
+    case "somewhere":
+      return loose(`index of ${first}`);
+    case "assigned":
+    case "in a turn":
+    case "so far":
+    case "?.":
+      return loose(`a value computed from ${[...new Set(texts)].join(", ")}`);
+    case "the start":
+      return loose("the initial value");
+    default:
+      return undefined;
+  }
+}
+
+/** Prints the structure of a term in prefix notation, for comparisons and tests. Never show the result to users. */
+export function termSignature(term: Term): string {
   switch (term.kind) {
     case "literal":
       if (typeof term.value === "object" && term.value !== null) return `${term.value.bigint}n`;
@@ -194,28 +287,33 @@ export function printTerm(term: Term): string {
     case "configuration":
       return term.path;
     case "element":
-      return `each ${printTerm(term.of)}`;
+      return `each ${termSignature(term.of)}`;
     case "read":
-      return printCell(term.cell);
+      return printCell(term.cell, termSignature);
     case "pure":
-      return `${shortName(term.name)}(${term.args.map(printTerm).join(", ")})`;
-    case "record": {
-      const spreads = term.spreads.map((spread) => `...${printTerm(spread)}`);
-      const fields = Object.entries(term.fields).map(([name, value]) => `${name}: ${printTerm(value)}`);
-      return `{ ${[...spreads, ...fields].join(", ")} }`;
-    }
+      return `${shortName(term.name)}(${term.args.map(termSignature).join(", ")})`;
+    case "record":
+      return printRecord(term, termSignature);
     case "choice":
-      return term.of.map(printTerm).join(" | ");
+      return term.of.map(termSignature).join(" | ");
     case "mixed":
-      return `mix(${term.inputs.map(printTerm).join(", ")})`;
+      return `mix(${term.inputs.map(termSignature).join(", ")})`;
     case "unknown":
       return `unknown (${term.why})`;
   }
 }
 
-/** `votes[m.id].size` */
-export function printCell(cell: Cell): string {
-  const location = `${cell.field}${cell.keys.map((key) => `[${printTerm(key)}]`).join("")}`;
+export type TermPrinter = (term: Term) => string;
+
+function printRecord(term: Extract<Term, { readonly kind: "record" }>, print: TermPrinter): string {
+  const spreads = term.spreads.map((spread) => `...${print(spread)}`);
+  const fields = Object.entries(term.fields).map(([name, value]) => `${name}: ${print(value)}`);
+  return `{ ${[...spreads, ...fields].join(", ")} }`;
+}
+
+/** Prints a cell: `votes[m.id].size`. */
+export function printCell(cell: Cell, print: TermPrinter = printTerm): string {
+  const location = `${cell.field}${cell.keys.map((key) => `[${print(key)}]`).join("")}`;
   switch (cell.aspect) {
     case "value":
       return location;

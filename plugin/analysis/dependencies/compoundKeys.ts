@@ -1,27 +1,26 @@
 /**
- * Keys that are put together from parts: which parts can be told from the whole. Messages may be routed by such a part,
- * since the entries of one key then have one part.
+ * Decides which segments of a compound key can be recovered from the whole key. Messages may be routed by such a
+ * segment, because equal keys have equal values of it. There are three kinds of compound keys:
  *
- * - A template (`${slot}/${ballot}`) with at most one text among its parts. The text of a number consists of digits, signs,
- *   points and the letters of `e`, `Infinity` and `NaN`; that of a bigint of digits and a sign; that of a boolean of the letters
- *   of `true` and `false`; none is empty. So such a part ends where the separator behind it begins, provided that the separator
- *   begins with another character; and it begins where the separator in front of it ends, provided that this ends with another
- *   character. Taking off parts from the left up to the free text, and from the right down to it, leaves the free text. Two
- *   texts cannot be told apart (`a/b` and `c`, `a` and `b/c`). The texts of 0 and -0 are the same, and so are their routes.
- * - `JSON.stringify([a, b])`, whose result can be read again. It writes Infinity and -Infinity as `null`, so numbers are
- *   not among the parts that can be told, though they may be beside them.
- * - A call of a function that is promised to be `injective`: distinct arguments have distinct results.
+ * - A template (`${slot}/${ballot}`) with at most one string segment. A printed number consists of digits, signs,
+ *   points and the letters of `e`, `Infinity` and `NaN`; a bigint of digits and a sign; a boolean of the letters of
+ *   `true` and `false`. None is empty. Such a segment therefore ends at the next separator, provided that the separator
+ *   starts with a character outside that alphabet, and likewise starts after the previous separator. Removing segments
+ *   from both ends leaves the string segment. Two strings are ambiguous (`a/b` and `c`, or `a` and `b/c`). 0 and -0
+ *   print alike, and are routed alike.
+ * - `JSON.stringify([a, b])`, which can be parsed again. It writes Infinity and -Infinity as `null`, so numeric
+ *   segments are not recoverable, although their neighbours are.
+ * - A call of a function that is declared `injective`.
  *
- * A part is told as a value of its type, so wherever the collection is used the parts have to have the same types.
+ * A segment is recovered as a value of its type, so it must have the same type in every access to the collection.
  */
 import type { Handler } from "../../model/protocol.ts";
 import { escapeTemplate, pureForm, unescapeTemplate } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 
-/** A key as what it was put together from. */
 export interface Compound {
-  /** Keys with one of these are put together in the same way, from parts of the same types. */
+  /** Keys with the same id are built in the same way from segments of the same types. */
   readonly id: string;
   readonly segments: readonly CompoundSegment[];
   readonly texts: readonly string[];
@@ -30,25 +29,29 @@ export interface Compound {
 export interface CompoundSegment {
   readonly term: Term;
   readonly type: Primitive;
-  /** Why it cannot be told from the whole; undefined: it can. */
+  /** Undefined if the segment can be recovered from the key. */
   readonly reason: Ambiguity | undefined;
 }
 
 export type Ambiguity =
-  /** Two parts may be any text. */
+  /** Two segments are arbitrary strings. */
   | "two-strings"
-  /** What stands between it and its neighbour could belong to either. */
+  /** The characters between the segment and its neighbour could belong to either. */
   | "no-separator"
-  /** The text of it does not say what it is the text of. */
+  /** The printed segment does not reveal its type. */
   | "type"
-  /** JSON has no infinite numbers. */
+  /** JSON cannot represent infinite numbers. */
   | "number-in-json";
 
-/** What a term of this handler is put together from; undefined: it is one piece. */
+/** Splits a key into segments. Returns undefined if the key is not compound. */
 export function compoundOf(handler: Handler | undefined, term: Term): Compound | undefined {
   if (term.kind !== "pure") return undefined;
   if (term.injective) {
-    const segments = term.args.map((arg): CompoundSegment => ({ term: arg, type: primitiveOfTerm(handler, arg), reason: undefined }));
+    const segments = term.args.map((arg): CompoundSegment => ({
+      term: arg,
+      type: primitiveOfTerm(handler, arg),
+      reason: undefined,
+    }));
     return { id: term.name, segments, texts: [] };
   }
   const [tuple] = term.args;
@@ -65,13 +68,13 @@ function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Co
     const reason = type === "number" ? "number-in-json" : type === "string" || type === "boolean" ? undefined : "type";
     return { term, type, reason };
   });
-  // A part that is no string, number or boolean may be written as anything, or not at all.
+  // JSON may write a value of any other type as anything, or omit it.
   const isKnown = segments.every(({ type }) => type === "string" || type === "number" || type === "boolean");
   const checked = isKnown ? segments : segments.map((segment): CompoundSegment => ({ ...segment, reason: "type" }));
   return { id: `JSON of ${String(args.length)}`, segments: checked, texts: [] };
 }
 
-/** Texts and values in turn, beginning and ending with a text. */
+/** Alternating literal texts and values, starting and ending with a text. */
 interface Pieces {
   readonly texts: readonly string[];
   readonly values: readonly Term[];
@@ -80,14 +83,15 @@ interface Pieces {
 const EMPTY_TEMPLATE: Pieces = { texts: [""], values: [] };
 
 /**
- * A template, or texts that are added up or joined, as its pieces; what is written out in a hole belongs to the text around
- * it. `String(a)` is what a template writes of `a`; so is what `join` writes, apart from null and undefined.
+ * Normalises a template, a string concatenation or a `join` to pieces. Literal values become part of the surrounding
+ * text. `String(a)` prints a value as a template does, and so does `join`, except for null and undefined.
  */
 function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined {
   if (term.kind !== "pure") return undefined;
   const form = pureForm(term.name, term.args.length);
   const [first, separator] = term.args;
-  if (form?.kind === "language" && form.name === "String" && first !== undefined) return appendHole(EMPTY_TEMPLATE, first, "");
+  if (form?.kind === "language" && form.name === "String" && first !== undefined)
+    return appendHole(EMPTY_TEMPLATE, first, "");
   if (form?.kind === "method" && form.name === "join" && first?.kind === "pure" && first.name === "array") {
     return separator?.kind === "literal" && typeof separator.value === "string"
       ? joinPieces(handler, first.args, separator.value)
@@ -132,7 +136,7 @@ function compoundOfTemplate(handler: Handler | undefined, { texts, values }: Pie
   return { id, segments, texts };
 }
 
-/** The characters of which the texts of a type consist; undefined: any. */
+/** Returns the characters that a printed value of the type may contain, or undefined if it may contain any. */
 function alphabetOf(type: Primitive): RegExp | undefined {
   switch (type) {
     case "number":
@@ -154,12 +158,16 @@ function findAmbiguity(texts: readonly string[], types: readonly Primitive[], in
   return pivotOf(texts, types) === undefined ? "no-separator" : undefined;
 }
 
-/** The part up to which others can be taken off from the left, and down to which they can from the right. Undefined: there is none. */
+/** Returns the first pivot, if there is one. */
 function pivotOf(texts: readonly string[], types: readonly Primitive[]): number | undefined {
   return pivotsOf(texts, types)[0];
 }
 
-/** All of them: the free text, if there is one; each, if none is free and all are kept apart. */
+/**
+ * Returns the pivots: the segments such that all segments to their left can be removed from the left, and all others
+ * from the right. A string segment is the only possible pivot. Without one, every segment of a well-delimited template
+ * is a pivot.
+ */
 function pivotsOf(texts: readonly string[], types: readonly Primitive[]): readonly number[] {
   const endsBefore = (i: number): boolean => isDelimited(types[i], texts[i + 1]?.at(0));
   const beginsAfter = (i: number): boolean => isDelimited(types[i], texts[i]?.at(-1));
@@ -168,7 +176,7 @@ function pivotsOf(texts: readonly string[], types: readonly Primitive[]): readon
   );
 }
 
-/** Whether the text of a part ends where the separator behind it first begins. */
+/** Tests whether a segment ends at the first occurrence of the separator that follows it. */
 export function endsBeforeSeparator({ segments, texts }: Compound, index: number): boolean {
   return isDelimited(segments[index]?.type, texts[index + 1]?.at(0));
 }
@@ -178,20 +186,20 @@ function isDelimited(type: Primitive | undefined, neighbour: string | undefined)
   return alphabet !== undefined && neighbour !== undefined && !alphabet.test(neighbour);
 }
 
-/** The part of a template, as senders and tools can compute it from the whole; undefined: they cannot. */
+/** Returns a term that extracts a segment from the key `whole`, or undefined if the key is not a parsable template. */
 export function readSegment(compound: Compound, index: number, whole: Term): Term | undefined {
   const [text] = segmentReaders(compound, index, whole);
   return text === undefined ? undefined : parseAs(text, compound.segments[index]?.type);
 }
 
-/** The text of a part of a template, in all ways in which it can be computed from the whole. */
+/** Returns one term per pivot that extracts the text of a segment from the key `whole`. */
 export function segmentReaders({ segments, texts }: Compound, index: number, whole: Term): readonly Term[] {
   if (texts.length === 0) return [];
   const types = segments.map(({ type }) => type);
   return pivotsOf(texts, types).map((pivot) => readUpTo(texts, pivot, index, whole));
 }
 
-/** Takes off parts from the left up to `pivot`, and from the right down to it, until the one at `index` is reached. */
+/** Removes segments from the left and from the right, towards `pivot`, until the segment at `index` is exposed. */
 function readUpTo(texts: readonly string[], pivot: number, index: number, whole: Term): Term {
   let rest = dropPrefix(whole, texts[0] ?? "");
   for (let i = 0; i < Math.min(index, pivot); i += 1) {
@@ -213,7 +221,6 @@ function dropPrefix(whole: Term, text: string): Term {
   return text === "" ? whole : pure(".slice", whole, literal(text.length));
 }
 
-/** The value that a text is the text of. */
 function parseAs(text: Term, type: Primitive | undefined): Term {
   switch (type) {
     case "number":

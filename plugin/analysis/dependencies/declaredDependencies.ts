@@ -1,13 +1,13 @@
 /**
- * Dependencies that a handler declares: `@Determines("a", "b")`, messages with the same `a` have the same `b`. So b is some
- * function of a, which nobody knows, and which is that handler's alone. State that only this handler touches may be kept under
- * `a` although its messages are routed by `b`.
+ * Dependencies that a handler declares. `@Determines("a", "b")` says that messages with the same `a` have the same `b`,
+ * so `b` is an unknown function of `a`, specific to that handler. State that only this handler accesses may then be
+ * keyed by `a` although its messages are routed by `b`.
  *
- * The senders guarantee it; but if they can only do so because the component that would be partitioned answers the same
- * to everybody (the first writer wins, say), then it would no longer be true once the component is several: each partition would have
- * its own first writer. So it does not count when something that the role sends can lead to such a message, and whether or how
- * that is sent depends on the component's state: by its guard, its destination, its payload, by an exception that the state causes,
- * or because it is sent when a one-shot timer fires, which the state has armed. (Message flow as everywhere: clients are one node.)
+ * The senders guarantee the assumption. However, they may be able to do so only because the component gives all of them
+ * the same answer, as when the first writer wins. Partitioning would then break it, because each partition would have
+ * its own first writer. The assumption is therefore rejected if a send of the role can lead to such a message and
+ * depends on the component's state: through its guard, destination or payload, through an exception, or through a
+ * one-shot timer that the state armed. As usual, the message-flow graph treats all external roles as one node.
  */
 import type { Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
@@ -18,12 +18,11 @@ import { findPath, type Causes } from "../footprints/inferStaleReads.ts";
 import type { Equation } from "./equations.ts";
 
 export interface DeclaredEquation extends Equation {
-  /** As declared, columns as a plan names them. */
+  /** The declared columns, named as in plans. */
   readonly from: string;
   readonly to: string;
 }
 
-/** The dependencies that a handler declares of its message. */
 export function declaredDependencies(handler: Handler): readonly DeclaredEquation[] {
   return (handler.determines ?? []).map(({ from, to }) => ({
     from,
@@ -33,15 +32,19 @@ export function declaredDependencies(handler: Handler): readonly DeclaredEquatio
       kind: "pure",
       name: `${DECLARED}${to} of ${handler.role}.${handler.name} for`,
       args: [columnNamed(from)],
+      display: to,
       injective: false,
     },
   }));
 }
 
-/** How the names of functions begin of which nothing is known but that somebody declares them. */
+/** The prefix of the names of these unknown functions. */
 const DECLARED = "the declared ";
 
-/** Whether a function is only declared to exist. It is one of values, of which 0 and -0 are the same. */
+/**
+ * Tests whether a term name denotes the unknown function of a declared dependency. Such a function does not distinguish
+ * 0 from -0.
+ */
 export function isDeclared(name: string): boolean {
   return name.startsWith(DECLARED);
 }
@@ -50,18 +53,17 @@ function columnNamed(path: string): Term {
   return path === "from.id" ? { kind: "sender" } : { kind: "payload", path: path.split(".") };
 }
 
-/** A component, and the role that it is of. */
 export interface ComponentSends {
   readonly protocol: Protocol;
-  /** The role as the component sees it. */
+  /** The role, projected onto the component. */
   readonly role: Role;
   readonly original: Role;
   readonly handlers: readonly string[];
 }
 
 /**
- * A way from what is sent, depending on the component's state, to a message of this handler; undefined: there is none.
- * Other components may send it, which are told what to send, or keep what they were told.
+ * Finds a message-flow path to `handler` from a send that depends on the component's state. The send may run in another
+ * component, which received the value in a forward and may have stored it.
  */
 export function findStateDependentPath(component: ComponentSends, handler: string): readonly FlowEdge[] | undefined {
   const { protocol, role, original, handlers } = component;
@@ -76,7 +78,7 @@ export function findStateDependentPath(component: ComponentSends, handler: strin
   return findPath(inferMessageFlow(protocol), original, causes, [handler]);
 }
 
-/** These fields, and those that are written depending on them. */
+/** Returns the transitive closure of `fields` under "is written depending on". */
 function dependingOn(role: Role, fields: readonly string[]): ReadonlySet<string> {
   const all = new Set(fields);
   const written = role.handlers
@@ -85,7 +87,7 @@ function dependingOn(role: Role, fields: readonly string[]): ReadonlySet<string>
   return written.every((field) => all.has(field)) ? all : dependingOn(role, [...fields, ...written]);
 }
 
-/** What a handler does depending on these fields. */
+/** Returns the effects of a handler that depend on `fields`. */
 function effectsBy(role: Role, handler: Handler, fields: ReadonlySet<string>): readonly Effect[] {
   const touches = inferFootprint(role, handler).accesses.some(({ cell }) => fields.has(cell.field));
   const isRolledBack = touches && (handler.body?.throws.length ?? 0) > 0;

@@ -1,20 +1,21 @@
 /**
- * Functions that take apart what was put together: of every `${shard}:${n}` with a number `n`,
- * `id.slice(0, id.lastIndexOf(":"))` is the shard. So an id that contains what an entry belongs to says where the entry is.
+ * Simplifies functions that extract a segment from a compound key. If `id` is `${shard}:${n}` and `n` is a number, then
+ * `id.slice(0, id.lastIndexOf(":"))` equals `shard`, so an id can determine the partition of its entry.
  *
- * A function of a key is replaced by the part only where it is exactly the function that reads this part from every key
- * which is put together so (see `readSegment`), written as is, with `substring`, or by splitting at the separator. The separator
- * must not occur in the parts that are split off: these are no free texts, and it begins with what their texts do not have.
+ * A function is replaced by the segment only if it extracts that segment from every key of this form. It must be one of
+ * the `segmentReaders`, possibly written with `substring`, or a `split` at the separator. For `split`, the separator
+ * must not occur in the segments up to the extracted one: they cannot be strings, and the separator must start with a
+ * character outside their alphabets.
  */
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { sameTerm,type Term } from "../../model/term.ts";
-import { compoundOf,endsBeforeSeparator,segmentReaders,type Compound } from "./compoundKeys.ts";
-import { KEY,replaceTerm } from "./equations.ts";
+import { sameTerm, type Term } from "../../model/term.ts";
+import { compoundOf, endsBeforeSeparator, segmentReaders, type Compound } from "./compoundKeys.ts";
+import { KEY, replaceTerm } from "./equations.ts";
 import { isFunction } from "./inferDependencies.ts";
 import { primitiveOfTerm } from "./primitives.ts";
 
-/** The term with everything in it taken apart that can be. */
+/** Replaces every recognised extraction in a term by the segment that it extracts. */
 export function decompose(handler: Handler | undefined, term: Term): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map((arg) => decompose(handler, arg));
@@ -37,7 +38,7 @@ export function decompose(handler: Handler | undefined, term: Term): Term {
   return whole;
 }
 
-/** What a function of a module computes, if that takes something apart. */
+/** Inlines a module function if its body then simplifies. */
 function expandDefinition(handler: Handler | undefined, { args, means }: Applied): Term | undefined {
   const [argument] = args;
   if (means === undefined || argument === undefined) return undefined;
@@ -46,7 +47,9 @@ function expandDefinition(handler: Handler | undefined, { args, means }: Applied
   return known === written || !isFunction(known) ? undefined : known;
 }
 
-/** The term as a function of what is put together in it: that one value, for it may hold what is read only once. */
+/**
+ * Replaces `whole` by `KEY`. Compares by identity, because `whole` may contain a read, which `sameTerm` never equates.
+ */
 function abstractOver(term: Term, whole: Term): Term {
   if (term === whole) return KEY;
   return term.kind === "pure" ? { ...term, args: term.args.map((arg) => abstractOver(arg, whole)) } : term;
@@ -67,21 +70,21 @@ function compoundsIn(handler: Handler | undefined, { args }: Applied): readonly 
   });
 }
 
-/** Whether a function of the key is the text of a part of it. */
+/** Tests whether a function of `KEY` extracts the text of a segment. */
 function isReadingOf(compound: Compound, index: number, term: Term): boolean {
   const written = withSlices(term);
   const readings = segmentReaders(compound, index, KEY);
   return readings.some((reading) => sameTerm(reading, written)) || isSplitOff(term, compound, index);
 }
 
-/** Between places that are there, and in order, `substring` is `slice`: the separators are there. */
+/** Rewrites `substring` as `slice`. They agree here, because the separators exist and are in order. */
 function withSlices(term: Term): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map(withSlices);
   return { ...term, name: term.name === ".substring" ? ".slice" : term.name, args };
 }
 
-/** `id.split(":")[0]`: no separator is in the parts up to this one. */
+/** Recognises `id.split(":")[0]`, provided that no segment up to `index` can contain the separator. */
 function isSplitOff(term: Term, of: Compound, index: number): boolean {
   if (term.kind !== "pure" || of.texts[0] !== "") return false;
   const form = pureForm(term.name, term.args.length);
@@ -100,7 +103,7 @@ function isSplitOff(term: Term, of: Compound, index: number): boolean {
   );
 }
 
-/** `Number(String(n))` is the number again. */
+/** Simplifies `Number(String(n))` to `n`. */
 function cancelRoundTrip(handler: Handler | undefined, { name, args }: Applied): Term | undefined {
   const [text] = args;
   const isNumber = args.length === 1 && (name === "Number" || name === "+");

@@ -1,13 +1,14 @@
 /**
- * Dependencies between the columns of messages: that in every message of a name one column is a certain function of others
- * (or of the sender), because everybody who sends it computes it so. (Chu et al., appendix B.2.1, union and intersection.)
+ * Infers equations between the columns of messages. A column equals a function of other columns, or of the sender, if
+ * every send statement computes it that way. (Chu et al., appendix B.2.1, union and intersection.)
  *
- * The greatest fixpoint: first assume the union of all equations that some send statement suggests, then remove each that some
- * statement that sends the message does not justify, given what is still assumed of the message that the statement answers to;
- * until nothing is removed. By induction over the steps of a run, what is left holds for every message: the
- * first message that broke an equation would have been sent by a statement that justifies it from messages which kept theirs.
- * What clients send justifies nothing, nor what a handler sends that is not understood; what is read from state is equal to
- * nothing, since other messages have written it. Names are compared, not meanings: a function is what its module says.
+ * The result is a greatest fixpoint. The analysis first assumes every equation that any send suggests. It then
+ * repeatedly removes each equation that some send does not justify, given the remaining assumptions about the message
+ * that the sending handler received. The surviving equations hold for every message, by induction over a run: the first
+ * message to violate one would come from a send that justifies it from a message that satisfied its own equations.
+ *
+ * External roles and opaque handlers justify nothing. A value read from state equals nothing, because other messages
+ * wrote it. Functions are compared by their module-qualified names.
  */
 import type { SendEffect } from "../../model/effect.ts";
 import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
@@ -16,26 +17,26 @@ import { sameTerm, type Term } from "../../model/term.ts";
 import { inferMessageFlow, sendersOf, type Sender } from "../footprints/inferMessageFlow.ts";
 import { areEqual, formsOf, leavesOf, type Equation } from "./equations.ts";
 
-/** A statement that sends a message, or somebody of whom no statement is known. */
+/** A send statement, or a sender whose code is unknown. */
 export interface SendSite {
   readonly by: Sender;
-  /** Undefined: what is sent is not known. */
+  /** The sending handler. Undefined if the sender is external or opaque. */
   readonly from: Handler | undefined;
   readonly payload: Term | undefined;
 }
 
 export interface RefutedEquation extends Equation {
-  /** The first sender that does not keep to it. */
+  /** The first sender that does not justify the equation. */
   readonly by: Sender;
 }
 
 export interface MessageDependencies {
   readonly established: readonly Equation[];
-  /** What some statements keep to, and others do not. */
+  /** Equations that only some senders justify. */
   readonly refuted: readonly RefutedEquation[];
 }
 
-/** What is known of each message, by `role.handler`. */
+/** Keyed by `role.handler`. */
 export type Dependencies = ReadonlyMap<string, MessageDependencies>;
 
 const MAX_EQUATIONS = 48;
@@ -75,7 +76,7 @@ export function inferDependencies(protocol: Protocol): Dependencies {
     known = next;
   }
   return new Map(
-    [...sites.keys()].map((name) => [name, { kept: known.get(name) ?? [], refuted: refuted.get(name) ?? [] }]),
+    [...sites.keys()].map((name) => [name, { established: known.get(name) ?? [], refuted: refuted.get(name) ?? [] }]),
   );
 }
 
@@ -88,7 +89,7 @@ interface Sites {
   readonly sends: readonly SendSite[];
 }
 
-/** Everything that sends each message. */
+/** Returns the send sites of each message. */
 function sitesOf(protocol: Protocol): ReadonlyMap<string, Sites> {
   const flow = inferMessageFlow(protocol);
   const inside = protocol.roles.filter(({ external }) => !external).flatMap(({ handlers }) => handlers);
@@ -110,12 +111,14 @@ function siteOf(protocol: Protocol, by: Sender): SendSite {
   return { by, from, payload: send?.payload };
 }
 
-/** What is assumed of the message that the statement answers to. Timers and starts have none. */
+/**
+ * Returns the equations assumed of the message that the sending handler received. Timer and start handlers have none.
+ */
 function equationsAt(known: ReadonlyMap<string, readonly Equation[]>, { from }: SendSite): readonly Equation[] {
   return from === undefined ? [] : (known.get(messageName(from.role, from.name)) ?? []);
 }
 
-/** The equations that hold for what one statement sends. */
+/** Returns the equations that hold for the messages of one send site. */
 function suggestedBy(handler: Handler, site: SendSite, equations: readonly Equation[]): readonly Equation[] {
   const columns = (handler.payload?.columns ?? []).filter(({ keyable, optional }) => keyable && !optional);
   const sent = columns.flatMap(({ path }) => {
@@ -136,7 +139,7 @@ function suggestedBy(handler: Handler, site: SendSite, equations: readonly Equat
   });
 }
 
-/** A term of the sending handler in columns of what it sends; undefined: they do not suffice. */
+/** Expresses a term of the sending handler in the columns that it sends. Returns undefined if they do not suffice. */
 function inColumns(
   term: Term,
   sources: readonly { readonly column: Term; readonly forms: readonly Term[] }[],
@@ -156,7 +159,7 @@ function isJustified(site: SendSite, { of, is }: Equation, equations: readonly E
   return areEqual(left, right, equations);
 }
 
-/** A term of the message in terms of the handler that sends it; undefined when that is not known. */
+/** Translates a term over the message into a term of the sending handler, if possible. */
 function sentAs(site: SendSite, term: Term): Term | undefined {
   switch (term.kind) {
     case "payload":
@@ -174,7 +177,7 @@ function sentAs(site: SendSite, term: Term): Term | undefined {
   }
 }
 
-/** What a payload has at a path; undefined when that is not known. */
+/** Returns the term at a path of a payload, if it is known. */
 function valueAt(payload: Term | undefined, path: readonly string[]): Term | undefined {
   const [name, ...rest] = path;
   if (payload === undefined || name === undefined) return payload;
@@ -192,7 +195,7 @@ function valueAt(payload: Term | undefined, path: readonly string[]): Term | und
   }
 }
 
-/** Whether a term is the value of its function at its arguments, in whatever handler it stands. */
+/** Tests whether a term's value depends only on its name and arguments, regardless of the handler that contains it. */
 export function isFunction(term: Term): boolean {
   if (term.kind !== "pure") return true;
   const form = pureForm(term.name, term.args.length);
@@ -201,7 +204,7 @@ export function isFunction(term: Term): boolean {
   return term.args.every((arg) => isFunction(arg) && !(form.kind === "tuple" && mayBeList(arg)));
 }
 
-/** Of what lists are made of, and spread into them, a term does not say where in the list it is. */
+/** Tests whether a tuple element may be a spread list. Terms do not record the positions of elements in that case. */
 function mayBeList(element: Term): boolean {
   if (element.kind !== "pure") return false;
   const form = pureForm(element.name, element.args.length);

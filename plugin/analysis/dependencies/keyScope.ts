@@ -1,33 +1,34 @@
-/** What is known of the columns of each message that a component handles. */
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { FlowEdge, Sender } from "../footprints/inferMessageFlow.ts";
 import { declaredDependencies, findStateDependentPath } from "./declaredDependencies.ts";
 import { inferDependencies, messageName, type Dependencies } from "./inferDependencies.ts";
 import type { Equation } from "./equations.ts";
 
-/** What keys may be, besides columns as they arrive and the sender: functions of them. */
+/**
+ * The equations known for a component's messages. With a scope, routing keys may be functions of columns and the
+ * sender.
+ */
 export interface KeyScope {
-  /** What holds for every message of each handler. */
+  /** The equations that hold for every message, by handler. */
   readonly equations: ReadonlyMap<string, readonly Equation[]>;
-  /** What holds for some messages, or could not be relied on, and why. */
+  /** The equations that the analysis considered and rejected, by handler. Diagnostics explain them. */
   readonly unreliable: ReadonlyMap<string, readonly UnreliableEquation[]>;
 }
 
 export interface UnreliableEquation extends Equation {
   readonly why:
     | { readonly kind: "sender"; readonly by: Sender }
-    /** Declared, but it may be true only because the component is one. */
+    /** The equation is declared, but may hold only while the component is unpartitioned. */
     | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly FlowEdge[] };
 }
 
-/** A component, as far as it matters to its keys. */
 export interface KeyedComponent {
   readonly protocol: Protocol;
-  /** The role as the component sees it, and as it was written. */
+  /** The role, projected onto the component. */
   readonly role: Role;
   readonly original: Role;
   readonly handlers: readonly string[];
-  /** Those of `handlers` that are pieces of handlers whose messages enter elsewhere. */
+  /** The `handlers` that are fragments of handlers whose messages enter at another component. */
   readonly fragments: readonly { readonly name: string; readonly handler: string }[];
 }
 
@@ -66,7 +67,7 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
 
 const inferred = new WeakMap<Protocol, Dependencies>();
 
-/** A protocol is asked about many times in a search, and does not change. */
+/** Caches the analysis, because a search for rewrites queries the same immutable protocol many times. */
 function dependenciesOf(protocol: Protocol): Dependencies {
   const found = inferred.get(protocol) ?? inferDependencies(protocol);
   inferred.set(protocol, found);

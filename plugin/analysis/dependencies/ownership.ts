@@ -1,11 +1,11 @@
 /**
- * What decides the partition of an entry, as a function of the key under which the entry is kept: the key itself, a part of
- * a key that is put together, a function of either. One entry has one key, so it has one partition, whatever the function is;
- * what the rules have to show is that every handler that touches the entry is routed by the value of that function.
+ * An ownership is the function that maps an entry's key to its routing key: the identity, a segment of a compound key,
+ * or a function of either. An entry has one key, so it has one partition under any ownership. The rules must show that
+ * every handler that accesses the entry is routed by the value of this function.
  */
 import type { KeySegment } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { printTerm, sameTerm, type Term } from "../../model/term.ts";
+import { termSignature, sameTerm, type Term } from "../../model/term.ts";
 import { compoundOf, readSegment } from "./compoundKeys.ts";
 import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
 import { primitiveOfTerm } from "./primitives.ts";
@@ -13,14 +13,14 @@ import { ignoresSignOfZero } from "./signOfZero.ts";
 import { decompose } from "./decomposeKey.ts";
 
 export interface Ownership {
-  /** Which part is taken of what is put together; parts of parts follow. */
+  /** The path to a segment, through nested compound keys. */
   readonly segments: readonly SegmentIndex[];
-  /** The function of what is left, with the key at `KEY`. */
+  /** The function applied to that segment, with `KEY` as its argument. */
   readonly image: Term;
 }
 
 export interface SegmentIndex {
-  /** How the key is put together: see `Compound`. */
+  /** The `id` of the `Compound`. */
   readonly id: string;
   readonly index: number;
 }
@@ -31,14 +31,15 @@ export function isIdentity({ segments, image }: Ownership): boolean {
   return segments.length === 0 && sameTerm(image, KEY);
 }
 
+/** Returns a string that identifies an ownership. It is internal notation, not for users. */
 export function ownershipId({ segments, image }: Ownership): string {
-  const taken = segments.map(({ id, index }) => `part ${String(index)} of ${id}`).join(", ");
-  return [...(taken === "" ? [] : [taken]), ...(sameTerm(image, KEY) ? [] : [printTerm(image)])].join(", then ");
+  const taken = segments.map(({ id, index }) => `segment ${String(index)} of ${id}`).join(", ");
+  return [...(taken === "" ? [] : [taken]), ...(sameTerm(image, KEY) ? [] : [termSignature(image)])].join(", then ");
 }
 
 const MAX_SEGMENT_DEPTH = 2;
 
-/** Every way in which the partition of the entry under `key` can be `route`. */
+/** Returns every ownership that maps `key` to `route`. */
 export function ownershipsFor(
   handler: Handler | undefined,
   key: Term,
@@ -57,7 +58,7 @@ export function ownershipsFor(
   return found.filter((one, i) => found.findIndex((other) => isSameOwnership(one, other)) === i);
 }
 
-/** Whether the function has one value for each entry: 0 and -0 are one key. */
+/** Tests whether `image` has one value per entry, given that 0 and -0 are the same key. */
 function isZeroSafe(handler: Handler | undefined, term: Term, image: Term): boolean {
   return primitiveOfTerm(handler, term) === "string" || ignoresSignOfZero(image, KEY);
 }
@@ -71,8 +72,12 @@ interface RecoveredSegment {
   readonly term: Term;
 }
 
-/** A key, and what can be told from it. */
-export function recoverableSegments(handler: Handler | undefined, key: Term, equations: readonly Equation[]): readonly RecoveredSegment[] {
+/** Returns the forms of a key and of every segment that can be recovered from it. */
+export function recoverableSegments(
+  handler: Handler | undefined,
+  key: Term,
+  equations: readonly Equation[],
+): readonly RecoveredSegment[] {
   let level: readonly RecoveredSegment[] = formsOf(key, equations).map((term) => ({ segments: [], term }));
   const all: RecoveredSegment[] = [...level];
   for (let depth = 0; depth < MAX_SEGMENT_DEPTH; depth += 1) {
@@ -92,7 +97,9 @@ export function recoverableSegments(handler: Handler | undefined, key: Term, equ
   return all;
 }
 
-/** What decides the partition of the entry under `key`, in all of its forms; none: it cannot be said. */
+/**
+ * Returns all forms of the routing key of the entry under `key`. The result is empty if the ownership does not apply.
+ */
 export function applyOwnership(
   ownership: Ownership,
   handler: Handler | undefined,
@@ -106,9 +113,10 @@ export function applyOwnership(
       one.segments.every(({ id, index }, i) => id === segments[i]?.id && index === segments[i].index) &&
       isZeroSafe(handler, one.term, image),
   );
-  // Whoever armed a timer knew the parts of the key; the timer has the whole, and runs where that is kept.
+  // The handler that armed the timer knew the segments. The timer has only the whole key, and fires on the partition
+  // that owns it.
   if (taken.length === 0 && key.kind === "timerKey") {
-    return [{ kind: "pure", name: `${ownershipId(ownership)} of`, args: [key], injective: false }];
+    return [{ kind: "pure", name: `${ownershipId(ownership)} of`, args: [key], injective: false, display: "timerKey" }];
   }
   const owners = taken.flatMap(({ term }) => formsOf(replaceTerm(image, KEY, term), equations));
   return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))]);
@@ -119,10 +127,11 @@ function distinct(terms: readonly Term[]): readonly Term[] {
 }
 
 /**
- * The function as tools can evaluate it, from the key at a position; undefined: they cannot, since nobody can undo an
- * injective function, or knows a function that is only promised to exist.
+ * Returns the ownership as a key segment over the entry key at `position`, so that repartitioning tools can evaluate
+ * it. Returns undefined if they cannot: they can neither invert an injective function nor evaluate a declared
+ * dependency.
  *
- * @param handler A handler that keeps entries under `key`.
+ * @param handler A handler that stores entries under `key`.
  */
 export function toOwner(
   { segments, image }: Ownership,

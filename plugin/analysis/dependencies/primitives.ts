@@ -1,11 +1,10 @@
-/** The primitive type of a value, as far as it is known where messages are routed. */
-import { findColumn,type Handler,mayBeMissing } from "../../model/protocol.ts";
+import { findColumn, type Handler, mayBeMissing } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Primitive as KnownPrimitive,Term } from "../../model/term.ts";
+import type { Primitive as KnownPrimitive, Term } from "../../model/term.ts";
 
 export type Primitive = KnownPrimitive | "unknown";
 
-/** What type the values of a term have in this handler. Ids of nodes are strings, and so are keys of timers. */
+/** Infers the primitive type of a term in a handler. Node ids and timer keys are strings. */
 export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primitive {
   switch (term.kind) {
     case "sender":
@@ -25,7 +24,7 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
   }
 }
 
-/** The same, apart from null and undefined. */
+/** Infers the type of a term, ignoring null and undefined. */
 function primitiveIfPresent(handler: Handler | undefined, term: Term): Primitive {
   switch (term.kind) {
     case "payload":
@@ -97,7 +96,7 @@ function isTuple(term: Term | undefined): boolean {
   return term?.kind === "pure" && term.name === "array";
 }
 
-/** The type of one of two values, whichever it is. */
+/** Returns the type of a value that may have either of two types. */
 function common(one: Primitive | undefined, other: Primitive | undefined): Primitive {
   return one !== undefined && one === other ? one : "unknown";
 }

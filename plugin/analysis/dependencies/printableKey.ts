@@ -1,11 +1,11 @@
-/** Which computations of a key senders can do: those that can be written down outside of the handler. */
+/** Senders can compute a key only if the emitter can print it outside the handler. */
 import { pureForm, type PureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 
-/** A function or constant that a module keeps to itself, so that senders cannot use it. */
+/** A function or constant that its module does not export, so senders cannot use it. */
 export type Unexported = Extract<PureForm, { readonly kind: "module" }>;
 
-/** Whether a term can be evaluated wherever the message is: from its columns, its sender and what modules export. */
+/** Tests whether a term uses only columns, the sender, literals, built-ins and exported declarations. */
 export function isPrintable(term: Term): boolean {
   switch (term.kind) {
     case "payload":
@@ -23,7 +23,7 @@ export function isPrintable(term: Term): boolean {
   }
 }
 
-/** What would have to be exported so that a term can be evaluated by senders. */
+/** Returns the declarations that must be exported before senders can evaluate a term. */
 export function unexportedIn(term: Term): readonly Unexported[] {
   if (term.kind !== "pure") return [];
   const form = pureForm(term.name, term.args.length);

@@ -1,11 +1,11 @@
 /**
- * The functions that senders may evaluate to find a partition. What a sender computes has to be what the receiver would
- * compute, and it must not fail: an exception at the sender would undo an activation of another node, which the protocol
- * as written does not do. So they are total, take strings, numbers, bigints and booleans, which arrive as they are sent, and
- * can be written down outside of the handler (see `analysis/keys/printableKey.ts`). Functions of modules are followed by lowering,
- * which notes where they may throw; those that are wrapped in `pure` or `injective` promise that they do not.
+ * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
+ * would compute, and it must not fail: an exception would roll back the sender's activation, which the original
+ * protocol never does. These functions are therefore total and printable (printableKey.ts), and take only strings,
+ * numbers, bigints and booleans, which serialization preserves. Lowering records where a module function may throw.
+ * Wrapping a function in `pure` or `injective` declares that it does not.
  */
-import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/effect.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -37,12 +37,12 @@ const TOTAL_METHODS: ReadonlySet<string> = new Set([
 
 const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set(["String", "Number", "Boolean", "Number.parseInt", "parseInt"]);
 
-/** What is compared by identity, or chosen. */
+/** Operators that never convert their operands, and so never throw. */
 const TOTAL_OPERATORS: ReadonlySet<string> = new Set(["===", "!==", "&&", "||"]);
 
 const TOTAL_ON_NUMBERS: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
-/** Whether senders can evaluate this function of columns, the sender and constants. */
+/** Tests whether senders can evaluate a function of columns, the sender and constants. */
 export function isRouteFunction(handler: Handler, term: Applied): boolean {
   return isPrintable(term) && isTotal(handler, term);
 }
@@ -56,9 +56,9 @@ function isTotal(handler: Handler, term: Term): boolean {
     case "template":
       return true;
     case "tuple":
-      return !types.includes("unknown"); // of lists that are spread into it, the term does not say where they are
+      return !types.includes("unknown"); // an element of unknown type may be a spread list, whose positions the term does not record
     case "module":
-      return true; // where it may throw is noted: see `thrownByFunctions`
+      return true; // `thrownByFunctions` checks these
     case "method":
       return types[0] === "string" && TOTAL_METHODS.has(form.name);
     case "property":
@@ -93,10 +93,14 @@ function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
   return term.args.every((arg) => ["string", "number", "boolean"].includes(primitiveOfTerm(handler, arg)));
 }
 
-/** Where a function outside of the class may throw, when this handler runs it; undefined: nowhere. */
+/**
+ * Returns a place outside the class where a module function that the handler calls may throw, if the term uses any
+ * module function.
+ */
 export function thrownByFunctions(role: Role, handler: Handler, term: Applied): Span | undefined {
   if (!usesModules(term)) return undefined;
-  return handler.body?.throws.find(({ span, why }) => why !== SPLITS_SURROGATE_PAIR && !contains(role.span, span))?.span;
+  return handler.body?.throws.find(({ span, why }) => why !== SPLITS_SURROGATE_PAIR && !contains(role.span, span))
+    ?.span;
 }
 
 function usesModules(term: Term): boolean {

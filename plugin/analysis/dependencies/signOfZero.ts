@@ -1,16 +1,15 @@
 /**
- * Whether a function gives the same key for 0 and -0. Collections do not tell the two apart, nor does routing: an entry
- * that was written under 0 is found under -0. A function may (`1 / x`, `Object.is`), and what is routed by it would then
- * be on two partitions, although it is one entry.
+ * Collections and routing treat 0 and -0 as the same key, but a function such as `1 / x` does not. Routing by such a
+ * function would put one entry on two partitions.
  */
 import { pureForm } from "../../model/pureForm.ts";
 import { isDeclared } from "./declaredDependencies.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 
-/** What becomes of a term when 0 is put for -0: nothing, at most its own sign if it is zero, or nobody knows. */
+/** The effect on a term of replacing -0 by 0: none, at most the sign of a zero result, or unknown. */
 type Change = "none" | "sign" | "unknown";
 
-/** Whether `term`, as a function of `variable`, is one key for 0 and -0. */
+/** Tests whether `term` yields the same key when `variable` is 0 and when it is -0. */
 export function ignoresSignOfZero(term: Term, variable: Term): boolean {
   return changeOf(term, variable) !== "unknown";
 }
@@ -38,7 +37,7 @@ function changeOf(term: Term, variable: Term): Change {
   const form = pureForm(term.name, term.args.length);
   switch (form?.kind) {
     case "template":
-      return "none"; // the text of both is "0"
+      return "none"; // both print as "0"
     case "tuple":
       return "sign";
     case "language":
@@ -62,7 +61,7 @@ function changeOfOperation(operator: string, args: readonly Term[], changes: rea
   if (TO_INTEGERS.has(operator)) return "none";
   switch (operator) {
     case "+":
-      // 0 and -0 plus anything but -0 are the same.
+      // Adding anything other than -0 erases the sign of zero.
       return args.some((arg) => arg.kind === "literal" && !Object.is(arg.value, -0)) ? "none" : "sign";
     case "-":
     case "*":

@@ -1,4 +1,3 @@
-/** Whether a forward can be routed by columns of the message that its handler received. */
 import type { Forward } from "../../model/component.ts";
 import type { Region } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
@@ -7,8 +6,9 @@ import { leavesOf } from "../dependencies/equations.ts";
 import type { RouteTerm } from "./keyTerms.ts";
 
 /**
- * A column reaches the forward when some value that travels is, or is around, that part of the payload, or when the
- * payload itself is visible where the statement was: then the column travels along.
+ * Tests whether a forward can be routed by a key over its handler's message. Each column of the key must be captured,
+ * alone or within an enclosing object, or else the payload must be in scope at the moved statement, so that the emitter
+ * can add the column.
  */
 export function keyReachesForward(handler: Handler, forward: Forward, key: RouteTerm): boolean {
   return leavesOf(key).every((leaf) => leaf.kind !== "payload" || columnReaches(handler, forward, leaf.path));
@@ -24,7 +24,7 @@ function columnReaches(handler: Handler, forward: Forward, path: readonly string
 }
 
 function isPayloadVisible({ payload, body, span }: Handler, { region }: Forward): boolean {
-  // The name of a parameter that is a pattern is no name.
+  // A destructured parameter has no name by which to reach the payload.
   if (payload === undefined || "{[".includes(payload.name.charAt(0))) return false;
   if (!contains(span, region)) return false;
   const hides = (candidate: Region): boolean =>

@@ -1,10 +1,11 @@
 /**
- * The keys by which a component could be spread, and for each key that will not do, the expression that forbids it.
+ * Finds the routing keys by which a component can be partitioned and, for every other key, the expression that rules it
+ * out.
  *
- * A *policy* picks one key for each message (a column of it, its sender, or a function of these) and one position for each
- * field with a function of the keys there, such that every access of every handler to the field has at that position a key
- * of which the function is the handler's key. Every legal tuple is made of keys that are legal alone, because the condition
- * is one condition for each part; so only single parts are searched.
+ * A *policy* assigns each handler a routing key (a column, the sender, or a function of these), and each field a key
+ * position and an ownership (dependencies/ownership.ts). It is legal if, in every access, the ownership maps the key at
+ * that position to the handler's routing key. The condition applies to each segment of a tuple separately, so the
+ * search considers only single segments.
  */
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
@@ -16,23 +17,22 @@ import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace
 import type { KeyScope } from "../dependencies/keyScope.ts";
 import { isIdentity, ownershipId, type Ownership } from "../dependencies/ownership.ts";
 
-/** One way to spread a group of handlers that share state. */
+/** One way to partition a group of handlers that share state. */
 export interface KeyPolicy {
   readonly keys: { readonly [handler: string]: KeyTerm };
-  /** Which key of each field's cells decides the partition: 0 for `field[key]`, 1 for `field[x][key]`. */
+  /** The position of the key that determines the partition: 0 for `field[key]`, 1 for `field[x][key]`. */
   readonly positions: { readonly [field: string]: number };
-  /** The function of that key which is the routing key. Left out: the key itself is. */
+  /** The function that maps that key to the routing key. Fields that are not listed use the identity. */
   readonly through: { readonly [field: string]: Ownership };
 }
 
-/** A key that messages of one handler have, and why they cannot be routed by it. */
 export interface RefusedKey {
   readonly handler: string;
   readonly key: KeyTerm;
   readonly blocker: KeyBlocker;
 }
 
-/** Handlers that share mutable state, directly or through others. */
+/** Handlers that share mutable state, directly or transitively. */
 export interface KeyGroup {
   readonly handlers: readonly string[];
   readonly fields: readonly string[];
@@ -41,27 +41,26 @@ export interface KeyGroup {
 }
 
 export interface KeyAnalysis {
-  /** Handlers with state, by the state that they share. */
   readonly groups: readonly KeyGroup[];
-  /** Message handlers that touch no mutable state: any key will do, and none. */
+  /** Message handlers that access no mutable state. They may have any routing key, or none. */
   readonly stateless: readonly string[];
-  /** Timers and start handlers whose state, if any, is theirs alone: they run on the first partition. */
+  /** Timer and start handlers that share no state with message handlers. They run on the first partition. */
   readonly pinned: readonly string[];
-  /** They run on every partition, for what is there; see `findRecoveryBlocker`. */
+  /** Recovery handlers, which each partition runs on its own entries. See `findRecoveryBlocker`. */
   readonly recovering: readonly string[];
-  /** Not empty: nothing can be said about these handlers, so they cannot be spread. */
+  /** If nonempty, the component cannot be partitioned. */
   readonly opaque: readonly (OpaqueConstruct & { readonly handler: string })[];
 }
 
-/** Either all legal policies, or the first thing that stands in the way of any. */
+/** All legal policies, or the first blocker if there are none. */
 export type KeySolution =
   | { readonly policies: readonly [KeyPolicy, ...KeyPolicy[]] }
   | { readonly policies: readonly []; readonly blocker: KeyBlocker };
 
 /**
- * The keys of the component of a role that consists of these handlers.
+ * Analyses the routing keys of the component that consists of `handlers`.
  *
- * @param scope What keys may be besides columns and senders.
+ * @param scope Allows functions as routing keys. Without it, only columns and the sender are considered.
  */
 export function inferKeys(role: Role, handlers: readonly string[], scope?: KeyScope): KeyAnalysis {
   const problem = keyProblem(role, handlers, scope);
@@ -83,7 +82,7 @@ export function inferKeys(role: Role, handlers: readonly string[], scope?: KeySc
   };
 }
 
-/** The keys of every role of a protocol as it stands, before any plan. */
+/** Analyses the routing keys of every internal role, before any plan is applied. */
 export function inferKeysOfRoles(protocol: Protocol): ReadonlyMap<string, KeyAnalysis> {
   const inside = protocol.roles.filter((role) => !role.external);
   return new Map(
@@ -98,31 +97,31 @@ export function inferKeysOfRoles(protocol: Protocol): ReadonlyMap<string, KeyAna
 }
 
 /**
- * The policies of a group of handlers that give these handlers these keys. Handlers that are not named get the key
- * that follows from the state they share with the others.
+ * Finds the policies of a group that use the requested keys. The keys of other handlers follow from the state that they
+ * share.
  */
 export function solveKeys(
   problem: KeyProblem,
   group: readonly string[],
-  route: ReadonlyMap<string, KeyTerm>,
+  requested: ReadonlyMap<string, KeyTerm>,
 ): KeySolution {
-  for (const [name, key] of route) {
+  for (const [name, key] of requested) {
     const handler = problem.handlers.get(name);
     const reason = handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
     if (reason !== undefined) {
       const accesses = problem.footprints.get(name)?.accesses ?? [];
       const elsewhere = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
-      // Adding the column would not help a handler that needs all entries at once.
+      // Adding the column would not help a handler that accesses a whole collection.
       const keyless = reason.kind === "missing" ? keylessBlocker(accesses, elsewhere) : undefined;
       if (keyless !== undefined) return { policies: [], blocker: keyless };
       const access = accesses[0];
       return { policies: [], blocker: { kind: "column", handler: name, key, reason, access } };
     }
   }
-  return extend(problem, group, new Map(route), new Map());
+  return extend(problem, group, new Map(requested), new Map());
 }
 
-/** One step of the search: whatever follows from the keys and places chosen so far is chosen too, or contradicts. */
+/** Extends a partial policy by one choice, recursively, until it is complete or contradicts an access. */
 function extend(
   problem: KeyProblem,
   group: readonly string[],
@@ -158,7 +157,10 @@ function extend(
   return { policies: [policyOf(keys, places)] };
 }
 
-/** The places that a field may have by the accesses of a handler; and by those of others, of which it may see only the whole. */
+/**
+ * Returns the places that a handler's accesses suggest for a field. Other handlers contribute too, because this one may
+ * see a compound key only as a whole.
+ */
 function candidatesFor(
   problem: KeyProblem,
   keys: ReadonlyMap<string, KeyTerm>,
@@ -185,7 +187,7 @@ function policyOf(keys: ReadonlyMap<string, KeyTerm>, places: ReadonlyMap<string
   };
 }
 
-/** Gives the handler of `access` the key that decides the partition of the entry which it accesses. */
+/** Routes the handler of `access` by the key that owns the accessed entry, and continues the search. */
 function assignKey(
   problem: KeyProblem,
   group: readonly string[],
@@ -199,10 +201,13 @@ function assignKey(
   const handler = problem.handlers.get(access.handler);
   if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere[0] } };
   const routes = handler === undefined ? [] : routesFor(problem, access, place);
-  const found = routes.find((route) => handler !== undefined && findRoutingProblem(handler, route, problem.role) === undefined);
+  const found = routes.find(
+    (route) => handler !== undefined && findRoutingProblem(handler, route, problem.role) === undefined,
+  );
   if (found !== undefined) return extend(problem, group, new Map([...keys, [access.handler, found]]), places);
   const [key] = routes;
-  const reason = key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
+  const reason =
+    key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
   if (key !== undefined && reason !== undefined) {
     return { policies: [], blocker: { kind: "column", handler: access.handler, key, reason, access } };
   }
@@ -241,7 +246,7 @@ function analyseGroup(problem: KeyProblem, handlers: readonly string[]): KeyGrou
   return { handlers, fields, policies: [...policies.values()], refused };
 }
 
-/** Handlers with state, grouped so that handlers that touch the same field are in the same group. */
+/** Groups the stateful handlers into connected components by the fields that they share. */
 function sharingGroups(problem: KeyProblem, handlers: readonly Handler[]): readonly (readonly string[])[] {
   let groups: readonly (readonly string[])[] = [];
   for (const { name: handler } of handlers) {
@@ -254,7 +259,7 @@ function sharingGroups(problem: KeyProblem, handlers: readonly Handler[]): reado
   return groups;
 }
 
-/** A policy as one line, the same for equal ones. */
+/** Prints a policy canonically, so that equal policies give equal strings. */
 export function printPolicy({ keys, positions, through }: KeyPolicy): string {
   const routes = Object.entries(keys).map(([handler, key]) => `${handler} by ${printKey(key)}`);
   const places = Object.entries(positions).map(([field, position]) => {
@@ -277,7 +282,7 @@ function isMessage(handler: Handler | undefined): boolean {
   return handler?.trigger.kind === "message";
 }
 
-/** Whether an activation has a key: messages do, and one-shot timers that were armed with one. */
+/** Tests whether a handler's activations can have a key: messages and one-shot timers can. */
 function hasKey(handler: Handler | undefined): boolean {
   return isMessage(handler) || handler?.trigger.kind === "after";
 }

@@ -1,4 +1,7 @@
-/** What stands in the way of a key: the access that it does not fit, and what that access is keyed by instead. */
+/**
+ * The reasons why a routing key is illegal. `route` is the routing key that was tried, and `key` is the key that
+ * `access` uses instead.
+ */
 import { sameTerm, type Term } from "../../model/term.ts";
 import { compoundOf, type Ambiguity } from "../dependencies/compoundKeys.ts";
 import { areEqual } from "../dependencies/equations.ts";
@@ -9,7 +12,7 @@ import { equationsOf, matches, placeAt, placesFor, type KeyPlace } from "./keyPl
 import { isColumn, isKeyTerm, simplify, type RoutingProblem, type KeyTerm } from "./keyTerms.ts";
 
 export type KeyBlocker =
-  /** The message cannot be routed by this column at all; `access` is a piece of state that its handler touches. */
+  /** The message cannot be routed by this key at all. `access` is any state access of its handler. */
   | {
       readonly kind: "column";
       readonly handler: string;
@@ -17,31 +20,31 @@ export type KeyBlocker =
       readonly reason: RoutingProblem;
       readonly access: StateAccess | undefined;
     }
-  /** A timer has no message, hence no key, and shares state with handlers that have one. */
+  /** A handler without a message, and hence without a key, shares state with keyed handlers. */
   | { readonly kind: "timer"; readonly access: StateAccess; readonly other: StateAccess | undefined }
-  /** The state has no keys at all. */
+  /** The field has no keys. */
   | { readonly kind: "keyless"; readonly access: StateAccess }
-  /** The access concerns all entries at once of something that is otherwise accessed by key. */
+  /** The access involves all entries of a field that is accessed by key elsewhere. */
   | { readonly kind: "whole"; readonly access: StateAccess; readonly keyed: StateAccess }
-  /** One handler touches entries of two keys; `other` has the key that was tried. */
+  /** One handler accesses entries under two keys. `other` uses the routing key. */
   | { readonly kind: "two-keys"; readonly access: StateAccess; readonly key: Term; readonly other: StateAccess }
-  /** The state is kept by something else than the key that was tried. */
+  /** The field is keyed by another column. */
   | {
       readonly kind: "other-key";
       readonly access: StateAccess;
       readonly key: Term;
       readonly route: KeyTerm;
-      /** An access of another handler that does have the wanted key there. */
+      /** An access of another handler to the same field. */
       readonly other: StateAccess | undefined;
     }
-  /** The key is not taken from the message as it stands, but computed, observed, enumerated, or constant. */
+  /** The key is computed, read from state, an element of a collection, constant, or opaque. */
   | {
       readonly kind: "derived" | "from-state" | "per-element" | "constant" | "unknown";
       readonly access: StateAccess;
       readonly key: Term;
       readonly route: KeyTerm | undefined;
     }
-  /** The key that was tried is a part of the key, and cannot be told from it. */
+  /** The routing key is a segment of the key, but cannot be recovered from it. */
   | {
       readonly kind: "composite";
       readonly access: StateAccess;
@@ -49,7 +52,7 @@ export type KeyBlocker =
       readonly route: KeyTerm;
       readonly reason: Ambiguity;
     }
-  /** Both are functions, and not the same, or not of the same. */
+  /** The key and the routing key are different functions, or have different arguments. */
   | {
       readonly kind: "other-function";
       readonly access: StateAccess;
@@ -57,9 +60,12 @@ export type KeyBlocker =
       readonly route: KeyTerm;
       readonly other: StateAccess | undefined;
     }
-  /** Here the key is the column itself, and elsewhere it is computed: 1 and "1" are one entry of an object, and two columns. */
+  /**
+   * This access uses the column directly, and another computes its key. For example, 1 and "1" name one property of an
+   * object, but are routed differently.
+   */
   | { readonly kind: "two-forms"; readonly access: StateAccess; readonly route: KeyTerm; readonly other: StateAccess }
-  /** It would do if something could be relied on that cannot. */
+  /** The routing key would be legal if an unreliable equation held. */
   | {
       readonly kind: "unreliable";
       readonly access: StateAccess;
@@ -67,22 +73,22 @@ export type KeyBlocker =
       readonly route: KeyTerm;
       readonly equation: UnreliableEquation;
     }
-  /** Tools that move entries could not find out which partition keeps one of them. */
+  /** Repartitioning tools could not compute the partition of a stored entry. */
   | { readonly kind: "owner-unknown"; readonly access: StateAccess; readonly route: KeyTerm };
 
-/** The accesses of one handler to one field that do not all have one key at one position. */
+/** The accesses of one handler to one field, when they do not all use the routing key at one position. */
 export interface Mismatch {
   readonly handler: string;
-  /** What the handler would be routed by; undefined when nothing that it has will do. */
+  /** The handler's routing key. Undefined if it has no candidate. */
   readonly key: KeyTerm | undefined;
   readonly accesses: readonly StateAccess[];
-  /** Accesses of the whole group to the field. */
+  /** The accesses of the whole group to the field. */
   readonly elsewhere: readonly StateAccess[];
-  /** The place that other handlers have settled, if any. */
+  /** The place that other handlers have already fixed, if any. */
   readonly place: KeyPlace | undefined;
 }
 
-/** Finds the access to blame, and says what is the matter with it. */
+/** Finds the offending access and classifies the mismatch. */
 export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlocker {
   const { key, accesses, elsewhere } = mismatch;
   const place = mismatch.place ?? likelyPlace(problem, accesses, key);
@@ -90,12 +96,12 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   const fits = (access: StateAccess): boolean => key !== undefined && matches(problem, access, place, key);
   const misfits = accesses.filter((access) => !fits(access));
   const [first] = misfits;
-  if (first === undefined) throw new Error("A mismatch has an access that does not match.");
+  if (first === undefined) throw new Error("A mismatch must contain an access that does not match.");
   if (first.cell.keys.length === 0)
     return keylessBlocker(misfits, [...accesses, ...elsewhere]) ?? { kind: "keyless", access: first };
   const bad = first;
   const found = bad.cell.keys[position] ?? bad.cell.keys[0];
-  if (found === undefined) throw new Error("An access without keys has been dealt with.");
+  if (found === undefined) throw new Error("Accesses without keys must have been handled above.");
   const term = simplify(found);
   const byFunction = problem.scope === undefined ? undefined : explainFunction(problem, mismatch, bad, term);
   if (byFunction !== undefined) return byFunction;
@@ -112,7 +118,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   return { kind: "other-key", access: bad, key: term, route: key, other };
 }
 
-/** The place at which most of the accesses have the key; the first position when none has. */
+/** Returns the place at which the most accesses use the key, or position 0 if none does. */
 function likelyPlace(problem: KeyProblem, accesses: readonly StateAccess[], key: KeyTerm | undefined): KeyPlace {
   if (key === undefined) return placeAt(0);
   const depth = Math.max(1, ...accesses.map(({ cell }) => cell.keys.length));
@@ -124,7 +130,7 @@ function likelyPlace(problem: KeyProblem, accesses: readonly StateAccess[], key:
   return places[counts.indexOf(Math.max(...counts))] ?? placeAt(0);
 }
 
-/** What is the matter with a key that is a function of columns, or is compared with one; undefined: nothing of that kind. */
+/** Classifies a mismatch that involves a function of columns. Returns undefined for other mismatches. */
 function explainFunction(
   problem: KeyProblem,
   { key: route, accesses, elsewhere }: Mismatch,
@@ -140,7 +146,7 @@ function explainFunction(
   });
   if (equation !== undefined) return { kind: "unreliable", access, key: term, route, equation };
   const handler = problem.handlers.get(access.handler);
-  const segment = compoundOf(handler, term)?.parts.find((one) => areEqual(one.term, route, equations));
+  const segment = compoundOf(handler, term)?.segments.find((one) => areEqual(one.term, route, equations));
   if (segment?.reason !== undefined) return { kind: "composite", access, key: term, route, reason: segment.reason };
   if (isColumn(term) || isColumn(route) || !isKeyTerm(term)) return undefined;
   const other = elsewhere.find((one) => one.handler !== access.handler);
@@ -155,7 +161,7 @@ function withEquation(problem: KeyProblem, handler: string, equation: Unreliable
   return { ...problem, scope: { ...scope, equations } };
 }
 
-/** An access of this handler, to any field, that has the one key somewhere, and the other nowhere. */
+/** Finds an access of the handler, to any field, that uses `key` and does not use `not`. */
 function accessesWith(problem: KeyProblem, handler: string, key: KeyTerm, not: Term): StateAccess | undefined {
   const accesses = problem.footprints.get(handler)?.accesses ?? [];
   const has = ({ cell }: StateAccess, route: Term): boolean =>
@@ -163,7 +169,7 @@ function accessesWith(problem: KeyProblem, handler: string, key: KeyTerm, not: T
   return accesses.find((access) => has(access, key) && !has(access, not));
 }
 
-/** The blocker that an access without any key is, whatever the key; undefined when all accesses have keys. */
+/** Returns the blocker for an access without keys, which rules out every routing key, if there is such an access. */
 export function keylessBlocker(
   accesses: readonly StateAccess[],
   elsewhere: readonly StateAccess[],
@@ -179,7 +185,7 @@ export function keylessBlocker(
 
 type KeyKind = "exact" | "derived" | "from-state" | "per-element" | "constant" | "unknown";
 
-/** How a key comes about. What is computed from something worse than a column is as bad as that. */
+/** Classifies the origin of a key. A computed key takes the least routable origin among its inputs. */
 function kindOfKey(term: Term): KeyKind {
   if (isColumn(term)) return "exact";
   switch (term.kind) {

@@ -1,4 +1,4 @@
-/** Where in the keys of a field's cells the routing key is: at which position, and as which function of the key there. */
+/** A place locates the routing key in a field's cells: a key position, and the function applied to the key there. */
 import { findStateField, type Handler } from "../../model/protocol.ts";
 import { sameTerm } from "../../model/term.ts";
 import { formsOf, type Equation } from "../dependencies/equations.ts";
@@ -23,7 +23,10 @@ export function isSamePlace(a: KeyPlace, b: KeyPlace): boolean {
   return a.position === b.position && isSameOwnership(a.ownership, b.ownership);
 }
 
-/** Every place at which the first of these accesses, all of one handler to one field, may have the key. At least one. */
+/**
+ * Returns the candidate places (at least one) that the first access suggests. All accesses are of one handler to one
+ * field.
+ */
 export function placesFor(problem: KeyProblem, accesses: readonly StateAccess[], key: KeyTerm): readonly KeyPlace[] {
   const depth = Math.max(1, ...accesses.map(({ cell }) => cell.keys.length));
   return Array.from({ length: depth }, (_, position) => position).flatMap((position): readonly KeyPlace[] => {
@@ -33,12 +36,12 @@ export function placesFor(problem: KeyProblem, accesses: readonly StateAccess[],
       return [{ position, ownership: IDENTITY }];
     const handler = problem.handlers.get(access.handler);
     const ownerships = ownershipsFor(handler, simplify(found), key, equationsOf(problem, access.handler));
-    // What is taken out of a text may be the key, though it is written as a function of the whole.
+    // Always try the identity: a function that extracts a segment may simplify to the routing key itself.
     return [...ownerships, IDENTITY].map((ownership) => ({ position, ownership }));
   });
 }
 
-/** Whether an access belongs to the partition of `key` when its field is spread like this. */
+/** Tests whether an access falls in the partition of `key` when its field is partitioned by `place`. */
 export function matches(problem: KeyProblem, access: StateAccess, place: KeyPlace, key: KeyTerm): boolean {
   const { cell } = access;
   const found = cell.keys[place.position];
@@ -50,7 +53,7 @@ export function matches(problem: KeyProblem, access: StateAccess, place: KeyPlac
   return formsOf(key, equations).some((form) => owners.some((owner) => sameTerm(owner, form)));
 }
 
-/** What the handler of an access would be routed by if its field were spread like this, columns first. */
+/** Returns the routing keys that `place` implies for the handler of an access, columns first. */
 export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPlace): readonly KeyTerm[] {
   const found = access.cell.keys[place.position];
   if (found === undefined) return [];
@@ -62,7 +65,7 @@ export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPl
   return [...routes.filter(isColumn), ...routes.filter((route) => !isColumn(route))];
 }
 
-/** Functions of columns that occur in the keys of a handler's accesses, and that its senders can evaluate. */
+/** Returns the functions of columns that occur in a handler's state keys and that its senders can evaluate. */
 export function functionKeys(problem: KeyProblem, handler: Handler): readonly KeyTerm[] {
   if (problem.scope === undefined || handler.trigger.kind !== "message") return [];
   const accesses = problem.footprints.get(handler.name)?.accesses ?? [];
@@ -81,7 +84,7 @@ export function equationsOf({ scope }: KeyProblem, handler: string): readonly Eq
   return scope?.equations.get(handler) ?? [];
 }
 
-/** The key itself, at a position. */
+/** Returns the place that uses the key at a position unchanged. */
 export function placeAt(position: number): KeyPlace {
   return { position, ownership: IDENTITY };
 }

@@ -1,14 +1,13 @@
-/** What the search for keys works on. */
 import type { Handler, Role } from "../../model/protocol.ts";
 import { inferFootprint, type Footprint } from "../footprints/inferFootprints.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
 
-/** The handlers of a component, and everything that they touch. */
+/** The input of the search for routing keys: a component's handlers and their footprints. */
 export interface KeyProblem {
   readonly role: Role;
   readonly handlers: ReadonlyMap<string, Handler>;
   readonly footprints: ReadonlyMap<string, Footprint>;
-  /** What keys may be; undefined: columns as they arrive, and the sender. */
+  /** If undefined, only columns and the sender may be routing keys. */
   readonly scope: KeyScope | undefined;
 }
 

@@ -1,16 +1,19 @@
-/** Which of several keys spreads best where state does not decide about it: how many values a column has can only be guessed. */
+/** Ranks routing keys when state does not constrain the choice. Cardinality can only be estimated. */
 import type { Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { narrowness, type RouteTerm } from "./keyTerms.ts";
 
-/** The keys, the one first that is likely to have the most values. */
+/** Sorts keys by decreasing estimated number of values. */
 export function rankByCardinality(handler: Handler, keys: readonly RouteTerm[]): readonly RouteTerm[] {
   return keys.toSorted(
     (a, b) => narrowness(handler, a) - narrowness(handler, b) || rank(handler, a) - rank(handler, b),
   );
 }
 
-/** What state is kept by has many values; what has to be equal to one thing (`if (m.view !== this.view) return`) has that one. */
+/**
+ * A column that keys state probably has many values. A column that must equal a fixed value, as in `if (m.view !==
+ * this.view) return`, effectively has one.
+ */
 function rank({ body }: Handler, key: RouteTerm): number {
   const guards = body?.effects.flatMap(({ guard }) => guard.map(({ term }) => term)) ?? [];
   if (guards.some((guard) => isHeldEqual(guard, key))) return 2;

@@ -1,57 +1,57 @@
-/** The values that messages can be routed by: a column, the sender, or what a function makes of these. */
+/** Routing keys as terms: a column, the sender, or a function of these. */
 import { type Field, findColumn, type Handler, mayBeMissing, type Role, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
-import { printKeySegment } from "../../model/printKeySegment.ts";
-import type { RequestedKeySegment } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
-import { printTerm, sameTerm, type Term } from "../../model/term.ts";
+import { printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isRouteFunction, thrownByFunctions } from "../dependencies/routeFunctions.ts";
 import { unexportedIn } from "../dependencies/printableKey.ts";
 
 /**
- * A term that is known where an activation is put on a partition: what the sender of a message can evaluate, without the
- * receiver's state, and the key of a one-shot timer, which fires on the partition that armed it.
+ * A term that is known when an activation is assigned to a partition. Either the sender can evaluate it without the
+ * receiver's state, or it is the key of a one-shot timer, which fires on the partition that armed it.
  */
 export type KeyTerm = Extract<Term, { readonly kind: "payload" | "sender" | "timerKey" | "pure" }>;
 
-/** What senders route by. */
+/** A key term that senders evaluate. */
 export type RouteTerm = Exclude<KeyTerm, { readonly kind: "timerKey" }>;
 
 export const SENDER: RouteTerm = { kind: "sender" };
 
-/** Alternatives that are all the same are no alternatives. */
+/** Collapses a choice whose alternatives are all equal. */
 export function simplify(term: Term): Term {
   if (term.kind !== "choice") return term;
   const [first, ...others] = term.of.map(simplify);
   return first !== undefined && others.every((other) => sameTerm(first, other)) ? first : term;
 }
 
-/** Whether a term is a column as it arrives, the sender, or the key of the timer. */
+/** Tests whether a term is an unmodified column, the sender or the timer key. */
 export function isColumn(term: Term): term is Exclude<KeyTerm, { readonly kind: "pure" }> {
   return term.kind === "payload" || term.kind === "sender" || term.kind === "timerKey";
 }
 
-/** Whether a term is a column, the sender or the key of the timer, or a function of these and of constants alone. */
+/** Tests whether a term depends on at least one column (see `isColumn`), and otherwise only on constants. */
 export function isKeyTerm(term: Term): term is KeyTerm {
   const leaves = leavesOf(term);
   return leaves.length > 0 && leaves.every(isColumn);
 }
 
-/** Whether senders may know it: the key of a timer they do not. */
+/** Tests whether senders can evaluate a term. They do not know timer keys. */
 export function isRouteTerm(term: KeyTerm): term is RouteTerm {
   return ![term, ...leavesOf(term)].some(({ kind }) => kind === "timerKey");
 }
 
-/** @throws Error when the term is about something else than columns, the sender and constants. */
+/** @throws Error if the term depends on anything but columns, the sender and constants. */
 export function toKeySegment(term: RouteTerm): KeySegment {
   const segment = keySegmentOf(term);
-  if (segment === undefined) throw new Error(`Nothing is routed by ${printTerm(term)}.`);
+  if (segment === undefined) throw new Error(`Messages cannot be routed by ${printTerm(term)}.`);
   return segment;
 }
 
-/** A term as part of a key; undefined when it is about more than columns, the sender and constants. */
+/**
+ * Converts a term to a key segment. Returns undefined if it depends on anything but columns, the sender and constants.
+ */
 export function keySegmentOf(term: Term): KeySegment | undefined {
   switch (term.kind) {
     case "sender":
@@ -73,30 +73,22 @@ export function keySegmentOf(term: Term): KeySegment | undefined {
   }
 }
 
-/** The key that a plan asks for. */
-export function toRouteTerm(segment: RequestedKeySegment): RouteTerm {
-  return segment;
+/** Prints a key as a plan names it: `id`, `order.sku`, `from.id`, `hash(value)`. */
+export function printKey(term: Term): string {
+  return printTermWith(term, "");
 }
 
-/** A key as a plan names it: `id`, `order.sku`, `from.id`, `hash(value)`. */
-export function printKey(term: KeyTerm): string {
-  const segment = keySegmentOf(term);
-  return segment === undefined ? printTerm(term) : printKeySegment(segment);
-}
-
-/** Why a message cannot be routed by a column, or by what a function makes of columns. */
+/** The reason why a message cannot be routed by a key, regardless of state. */
 export type RoutingProblem =
   | { readonly kind: "missing" }
   | { readonly kind: "not-a-key"; readonly type: string }
   | { readonly kind: "optional"; readonly type: string }
-  /** Modules keep these functions to themselves. */
   | { readonly kind: "unexported"; readonly functions: readonly string[] }
-  /** The function may throw, here. */
+  /** A function of the key may throw at `span`. */
   | { readonly kind: "throws"; readonly span: Span }
-  /** Senders cannot evaluate it. */
   | { readonly kind: "not-computable" };
 
-/** Why messages to this handler cannot be routed by this key; undefined when they can. */
+/** Returns undefined if messages to the handler can be routed by the key. */
 export function findRoutingProblem(handler: Handler, key: KeyTerm, role?: Role): RoutingProblem | undefined {
   switch (key.kind) {
     case "sender":
@@ -130,10 +122,10 @@ function checkFunction(
     const isNeeded = replaced.some((one) => sameTerm(one, leaf));
     return found?.kind === "optional" && !isNeeded ? undefined : found;
   });
-  // A column that is missing is worse than one that is no key.
+  // Report a missing column before any other problem.
   const reason = reasons.find((one) => one?.kind === "missing") ?? reasons.find((one) => one !== undefined);
   if (reason !== undefined) return reason;
-  if (leaves.some(({ kind }) => kind === "timerKey")) return undefined; // nobody sends it
+  if (leaves.some(({ kind }) => kind === "timerKey")) return undefined; // no sender evaluates it
   const hidden = unexportedIn(key);
   if (hidden.length > 0) return { kind: "unexported", functions: hidden.map(({ name }) => name) };
   if (!isRouteFunction(handler, key)) return { kind: "not-computable" };
@@ -141,7 +133,7 @@ function checkFunction(
   return span === undefined ? undefined : { kind: "throws", span };
 }
 
-/** The term without what it has a default for: that may be missing. */
+/** Replaces `column ?? fallback` by the fallback. The columns that remain are required. */
 function withDefaults(term: Term): Term {
   if (term.kind !== "pure") return term;
   const [left, right] = term.args;
@@ -149,22 +141,22 @@ function withDefaults(term: Term): Term {
   return { ...term, args: term.args.map(withDefaults) };
 }
 
-/** Everything that messages to this handler can be routed by, columns first, in the order of their declaration. */
+/** Returns the columns by which a handler's messages can be routed, in declaration order, followed by the sender. */
 export function routableKeys(handler: Handler): readonly RouteTerm[] {
   const columns = (handler.payload?.columns ?? []).map(({ path }) => asTerm(path));
   return [...columns, SENDER].filter((key) => findRoutingProblem(handler, key) === undefined);
 }
 
-/** How well a key spreads, as far as its type tells: 0 for many values, more for fewer. */
+/** Estimates from its type how few values a key has: from 0 for many values to 3 for very few. */
 export function narrowness(handler: Handler, key: KeyTerm): number {
-  if (key.kind === "sender") return 2; // as many values as there are senders
-  if (key.kind === "timerKey") return 0; // as many as what armed it has
+  if (key.kind === "sender") return 2; // one value per sender
+  if (key.kind === "timerKey") return 0; // as many values as the key that armed the timer
   if (key.kind === "pure") return narrownessOfFunction(handler, key);
   if (findColumn(handler, key.path)?.listed === true) return 3;
   return key.path.length > 1 ? 1 : 0;
 }
 
-/** Whether the field has keys at this depth at all, in containers that the analysis tells apart. */
+/** Tests whether a field has a map, array or set key at `position`. */
 export function hasKeysAt(field: Field | undefined, keys: readonly Term[], position: number): boolean {
   if (field?.is.kind !== "state") return false;
   let shape: Shape = field.is.shape;
@@ -196,7 +188,7 @@ function asTerm(path: readonly string[]): RouteTerm {
   return { kind: "payload", path };
 }
 
-/** At most as many values as its columns have together; there may be fewer, so a column is better. */
+/** A function may have fewer values than its arguments, so it never ranks as well as a top-level column. */
 function narrownessOfFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>): number {
   if (primitiveOfTerm(handler, key) === "boolean") return 3;
   const leaves = leavesOf(key).filter(isKeyTerm);

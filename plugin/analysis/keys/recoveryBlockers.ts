@@ -1,9 +1,9 @@
 /**
- * Whether what a node does when it comes back can be done in pieces, one for each key, by the partitions that have the keys.
+ * Decides whether each partition can run a recovery handler on its own entries.
  *
- * It can, when the handler consists of loops over whole collections in which no turn has to do with another one: every
- * effect is in exactly one such loop; what a turn touches is kept under the key of its own entry; nothing is carried from
- * turn to turn, by a local variable, by leaving the loop, or by an exception, which would undo all of them.
+ * The handler must consist of loops over whole collections whose iterations are independent. Every effect lies in
+ * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
+ * iterations: no local variable, no early exit, and no exception, which would roll back all of them.
  */
 import type { Effect, Region } from "../../model/effect.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
@@ -19,31 +19,26 @@ export interface RecoveryBlocker {
 }
 
 export type RecoveryProblem =
-  /** It may throw, and then undoes what it did for all keys, of which each partition knows its own only. */
+  /** An exception would roll back one partition instead of the whole node. */
   | { readonly kind: "throws"; readonly why: string }
-  /** It touches state that is not spread by this key. */
   | { readonly kind: "not-partitioned"; readonly access: StateAccess }
-  /** It touches an entry other than that of its own turn, or all of them at once. */
+  /** The access involves an entry other than that of the current iteration, or all entries at once. */
   | { readonly kind: "other-entry"; readonly access: StateAccess }
-  /** An effect that does not belong to any entry: each partition would have it. */
+  /** The effect belongs to no entry, so every partition would perform it. */
   | { readonly kind: "outside-loop"; readonly effect: Effect }
-  /** An effect for each pair of entries, which may be on two partitions. */
+  /** The effect happens for each pair of entries, which may be on different partitions. */
   | { readonly kind: "pairs"; readonly effect: Effect }
-  /** A change of what survives: a crash may come when some partitions have made it, and others have not. */
+  /** The effect is durable, and a crash could leave it applied on some partitions only. */
   | { readonly kind: "writes"; readonly effect: Effect }
-  /** Entries that are there from the start: every partition has them. */
+  /** The field has initial entries, which every partition would have. */
   | { readonly kind: "initial-entries"; readonly field: string }
-  /** An effect that depends on other turns of the loop. */
+  /** The effect depends on other iterations of the loop. */
   | { readonly kind: "cross-iteration"; readonly why: string };
 
-/** The positions of the routing key among the keys of each field: one for each column of the key. */
+/** The positions of the routing key among the keys of each field, one per segment of the routing key. */
 export type KeyPositions = { readonly [field: string]: readonly number[] };
 
-/**
- * Why a recovery handler cannot run on each partition for what is there; undefined: it can.
- *
- * @param positions Of the fields that the component has.
- */
+/** Returns undefined if each partition can run the recovery handler on its own entries. */
 export function findRecoveryBlocker(
   role: Role,
   handler: Handler,
@@ -69,36 +64,37 @@ export function findRecoveryBlocker(
     if (!fits) return found(access.span, { kind: "other-entry", access });
   }
   for (const effect of body.effects) {
-    const reason = checkEffect(effect) ?? (isDurableEffect(role, effect) ? { kind: "writes" as const, effect } : undefined);
+    const reason =
+      checkEffect(effect) ?? (isDurableEffect(role, effect) ? { kind: "writes" as const, effect } : undefined);
     if (reason !== undefined) return found(effect.span, reason);
   }
   const wholes = body.reads.filter(({ cell }) => isWhole(cell)).map(({ span }) => span);
   const carried = loopCarried(body.root, wholes);
   return carried === undefined
     ? undefined
-    : found(carried.span, { kind: "cross-iteration", why: `\`${carried.name}\` is declared outside of the loop` });
+    : found(carried.span, { kind: "cross-iteration", why: `\`${carried.name}\` is declared outside the loop` });
 }
 
-/** Whether the next crash leaves what this effect does. Timers are lost with it, and messages may be. */
+/** Tests whether an effect survives the next crash. Timers do not, and messages may be lost. */
 function isDurableEffect(role: Role, effect: Effect): boolean {
   return (
     effect.kind === "append" || (effect.kind === "write" && findStateField(role, effect.cell.field)?.durable === true)
   );
 }
 
-/** All entries of a field, as a loop observes them. */
+/** Tests whether a cell is the read that a loop makes of a whole field. */
 function isWhole({ keys, aspect }: Cell): boolean {
   return keys.length === 0 && (aspect === "order" || aspect === "entries");
 }
 
-/** Whether looping over a field gives the routing keys of its entries: the keys of a map, the elements of a set. */
+/** Tests whether a loop over a field yields routing keys: the keys of a map, or the elements of a set. */
 function isLoopable(role: Role, { field }: Cell, positions: KeyPositions): boolean {
   const declared = findStateField(role, field);
   const shape = declared?.is.kind === "state" ? declared.is.shape.kind : undefined;
   return (shape === "map" || shape === "set") && positions[field]?.every((at) => at === 0) === true;
 }
 
-/** The key of the entry that a turn of a loop over a whole field is about. */
+/** Tests whether a term is the key of the current entry in a loop over a whole field. */
 function isOwnKey(term: Term | undefined): term is OwnKey {
   return term?.kind === "element" && term.of.kind === "read" && isWhole(term.of.cell);
 }
@@ -120,21 +116,21 @@ function checkEffect(effect: Effect): RecoveryProblem | undefined {
   return wrong === undefined ? undefined : { kind: "cross-iteration", why: wrong };
 }
 
-/** What in a term is not about the turn's own entry. */
+/** Describes each dependency of a term on something other than the current entry. */
 function crossIterationReasons(term: Term, own: Cell): readonly string[] {
   if (term.kind === "mixed") return [term.why];
   if (term.kind === "unknown") return [term.why];
-  if (isOwnKey(term)) return term.of.cell === own ? [] : ["the entry of another loop"];
-  if (term.kind === "read" && isWhole(term.cell)) return [`all of \`${term.cell.field}\``];
+  if (isOwnKey(term)) return term.of.cell === own ? [] : ["the entry belongs to another loop"];
+  if (term.kind === "read" && isWhole(term.cell)) return [`it reads all of \`${term.cell.field}\``];
   return subterms(term).flatMap((segment) => crossIterationReasons(segment, own));
 }
 
 const SCALAR = /^(string|number|bigint|boolean|"[^"]*"|-?\d+n?|true|false)$/;
 
 /**
- * A local name that the turns of a loop over state have in common and could leave something in for the next one.
+ * Finds a local name through which one iteration of a loop over state could pass a value to the next.
  *
- * @param wholes Where collections are observed as a whole: the heads of these loops.
+ * @param wholes The reads of whole collections, which identify the headers of such loops.
  */
 function loopCarried(
   region: Region,

@@ -1,4 +1,4 @@
-/** Which part of a component's state could have a copy on every partition, and what runs everywhere then. */
+/** A division splits a component's state into replicated and partitioned fields, and its handlers accordingly. */
 import type { Handler, Role } from "../../model/protocol.ts";
 import { findHandler, findTimer } from "../../model/protocol.ts";
 import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
@@ -6,22 +6,20 @@ import { isKeyed } from "./replicatedHandler.ts";
 import { shapeOf, type PartitionedState } from "./partitionedState.ts";
 
 export interface Division {
-  /** Fields of which every partition has a copy. */
+  /** The fields that every partition replicates. */
   readonly replicas: ReadonlySet<string>;
-  /** The fields whose entries are spread. */
   readonly state: PartitionedState;
-  /** What every partition runs: what changes a copy, or concerns all entries. */
+  /** The handlers that every partition runs, because they write a replica or use a whole partitioned collection. */
   readonly replicated: readonly Handler[];
-  /** Everything else. */
   readonly others: readonly Handler[];
 }
 
-/** More containers than this are hardly rarely written, and few protocols have so many. */
+/** Bounds the search. Replication suits rarely written state, and few protocols have more such containers than this. */
 const MAX_REPLICATED_CONTAINERS = 3;
 
 /**
- * Ways to divide the state of a component, the one with the fewest copies first. State without keys cannot be spread, so all
- * of it that messages touch has copies in any case.
+ * Returns the candidate divisions, those with the fewest replicated fields first. State without keys cannot be
+ * partitioned, so every division replicates it if messages access it.
  */
 export function divisionsOf(role: Role, handlers: readonly string[]): readonly Division[] {
   const selected = handlers.flatMap((name) => findHandler(role, name) ?? []);
@@ -63,7 +61,7 @@ function divide(
     if (accesses.some(({ cell, write }) => write !== undefined && replicas.has(cell.field))) return true;
     if (trigger.kind === "after") return false;
     return accesses.some(({ cell }) => {
-      // What only timers touch stays with them, on the first partition.
+      // State that only timers access remains with them on the first partition.
       const isOwn = trigger.kind !== "message" && !byMessages.has(cell.field);
       return state.fields.has(cell.field) && !isKeyed(cell, state) && !isOwn;
     });
@@ -73,7 +71,7 @@ function divide(
   return { replicas, state, replicated, others: handlers.filter((handler) => !replicated.includes(handler)) };
 }
 
-/** All subsets of at most so many, small ones first. */
+/** Returns all subsets up to a maximum size, smallest first. */
 function subsets(items: readonly string[], most: number): readonly (readonly string[])[] {
   let sets: readonly (readonly string[])[] = [[]];
   const found: (readonly string[])[] = [[]];

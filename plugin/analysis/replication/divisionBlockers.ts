@@ -1,4 +1,4 @@
-/** Why state cannot be divided like this, whatever single handlers do. */
+/** The reasons to refuse a division as a whole. replicatedHandler.ts checks individual handlers. */
 import type { Partitioning } from "../../model/component.ts";
 import { findTimer, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -9,14 +9,13 @@ import type { Division } from "./divideState.ts";
 import { entryList } from "./entryLists.ts";
 
 export type DivisionBlocker =
-  /** Some of the state survives a crash, and some does not. */
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
-  /** All of a field is used on every partition, but its entries are not told apart by their first key alone. */
+  /** Every partition uses a whole field, but the field is not partitioned by its first key alone. */
   | { readonly kind: "deeper-key"; readonly access: StateAccess; readonly span: Span }
-  /** Two fields are used under one key in one handler, and are spread in different ways. */
+  /** One handler uses two fields under the same key, but they have different ownerships. */
   | { readonly kind: "two-ways"; readonly access: StateAccess; readonly other: string; readonly span: Span }
   | { readonly kind: "initial-entries"; readonly field: string; readonly span: Span }
-  /** A handler that runs when the node comes back changes a copy, or does something that belongs to no entry. */
+  /** A recovery handler writes a replica, or has an effect that belongs to no entry. */
   | { readonly kind: "recovery"; readonly handler: Handler; readonly effect: Effect; readonly span: Span }
   | {
       readonly kind: "forwards" | "one-shot" | "start" | "ordered-send";
@@ -24,7 +23,11 @@ export type DivisionBlocker =
       readonly span: Span;
     };
 
-/** @param outcome How the fields that are no copies are spread. */
+/**
+ * Returns at most one blocker.
+ *
+ * @param outcome The partitioning of the fields that are not replicated.
+ */
 export function findDivisionBlockers(division: Division, outcome: Partitioning): readonly DivisionBlocker[] {
   return [...mixedDurability(division), ...deeperKeys(division, outcome), ...recovering(division)].slice(0, 1);
 }
@@ -69,7 +72,7 @@ function recovering({ replicas, state, others }: Division): readonly DivisionBlo
     );
 }
 
-/** Entries that a class starts with would be on every partition. */
+/** Finds iterated fields with initial entries, which every partition would have. */
 export function findStartingEntries(
   protocol: Protocol,
   { state, replicated, others }: Division,

@@ -1,6 +1,6 @@
 /**
- * Lists of entries of what is spread, as terms: `[...this.log]`, `this.log.values()`, what `map` and `filter` make of them.
- * Such a list is the union of the lists that the partitions have, if each of its elements comes from one entry.
+ * Recognises terms that list partitioned entries: `[...this.log]`, `this.log.values()`, and the results of `map` and
+ * `filter` on them. If each element derives from a single entry, such a list is the union of the partitions' lists.
  */
 import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import {
@@ -12,22 +12,20 @@ import {
   type PartitionedState,
 } from "./partitionedState.ts";
 
-/** What is iterated over, once for each entry of a field. */
 export interface EntryList {
-  /** What elements are said to be of. */
+  /** The term that the `of` of each element refers to. */
   readonly over: Term;
   readonly element: Element;
 }
 
-/** What an element of the list is. */
 type Element =
   | { readonly kind: "key" | "entry" | "value"; readonly field: string }
   /** A function of an element of another list. */
   | { readonly kind: "computed"; readonly body: Term; readonly from: EntryList }
-  /** Of one entry, but nothing more is known. */
+  /** The element derives from a single entry in an unknown way. */
   | { readonly kind: "unknown" };
 
-/** A term as a list with some elements for each entry, and all elements from one entry; undefined: it is none. */
+/** Recognises a list in which every element derives from a single entry. Returns undefined for any other term. */
 export function entryList(term: Term, state: PartitionedState): EntryList | undefined {
   if (term.kind === "read") return listOfField(term, term.cell, state);
   if (term.kind !== "pure") return undefined;
@@ -77,7 +75,7 @@ function viewOf(term: Term, of: Term, kind: "key" | "value" | "entry", state: Pa
   return list?.element.kind === "entry" ? { over: term, element: { kind, field: list.element.field } } : undefined;
 }
 
-/** A list that others were spread into, or that was filled in loops. */
+/** Recognises a list that is built by spreading other entry lists, or by pushing in loops over them. */
 function union(term: Extract<Term, { readonly kind: "pure" }>, state: PartitionedState): EntryList | undefined {
   const lists = term.args.map((arg) => entryList(arg, state) ?? pushedInLoop(arg, state));
   const [first, ...others] = lists;
@@ -86,13 +84,13 @@ function union(term: Extract<Term, { readonly kind: "pure" }>, state: Partitione
   return { over: term, element: isOne ? first.element : { kind: "unknown" } };
 }
 
-/** Lowering goes through a loop twice, so what is pushed in it is there twice; only the loop's number differs. */
+/** Lowering executes a loop twice, so a pushed value occurs twice, differing only in its loop number. */
 function isSameElement(one: Element, other: Element): boolean {
   const [a, b] = [one, other].map((element) => (element.kind === "computed" ? element.body : element));
   return isAlike(a, b);
 }
 
-/** `when(value, all of log, …)`: what was pushed in a loop, once for each entry for which the conditions hold. */
+/** Recognises `when(value, all of log, …)`: a value that a loop pushes for each entry that meets the conditions. */
 function pushedInLoop(term: Term, state: PartitionedState): EntryList | undefined {
   if (term.kind !== "pure" || term.name !== "when") return undefined;
   const [value, ...conditions] = term.args;
@@ -106,17 +104,16 @@ function pushedInLoop(term: Term, state: PartitionedState): EntryList | undefine
     : undefined;
 }
 
-/** An element of this list, in a turn or a callback. */
 function isElementOf(term: Term, { over }: EntryList): boolean {
   return term.kind === "element" && isSame(term.of, over);
 }
 
-/** The same observation; for what was made of observations, the same made of the same fields. */
+/** Compares reads by identity, and terms derived from reads by structure. */
 function isSame(one: Term, other: Term): boolean {
   return other.kind === "read" ? one.kind === "read" && one.cell === other.cell : isAlike(one, other);
 }
 
-/** The same, whatever the numbers of loops are. */
+/** Compares terms by structure, ignoring loop numbers. */
 function isAlike(one: unknown, other: unknown): boolean {
   const [a, b] = [one, other].map((term) =>
     JSON.stringify(term, (name, value: unknown) => (name === "loop" && typeof value === "number" ? 0 : value)),
@@ -124,12 +121,12 @@ function isAlike(one: unknown, other: unknown): boolean {
   return a === b;
 }
 
-/** Whether a value in a turn depends, of all that is spread, on the turn's own entry alone. */
+/** Tests whether the current entry is the only partitioned state that a value depends on. */
 function isOfOneEntry(term: Term, list: EntryList, state: PartitionedState): boolean {
   return findForeignTerm(term, list, state) === undefined;
 }
 
-/** What in a term is about other entries than the turn's own, or how all of them are arranged. */
+/** Finds a subterm that may depend on entries other than the current one, or on the arrangement of the entries. */
 export function findForeignTerm(term: Term, list: EntryList, state: PartitionedState): Term | undefined {
   if (isElementOf(term, list)) return undefined;
   if (term.kind === "mixed" || term.kind === "unknown") return term;
@@ -149,12 +146,12 @@ function firstForeign(terms: readonly Term[], list: EntryList, state: Partitione
   return undefined;
 }
 
-/** Whether a value is the key of the turn's own entry. */
+/** Tests whether a value is the key of the current entry. */
 export function isOwnKey(term: Term, list: EntryList, state: PartitionedState): boolean {
   const path = pathFrom(term, list);
   if (path !== undefined) return isKeyAt(path, list, state);
   if (term.kind !== "read" || !state.fields.has(term.cell.field)) return false;
-  // Elements of a map that is iterated directly are its keys; values are read by them.
+  // When a map is iterated directly, its elements are its keys, and its values are reads under those keys.
   const [key, ...columns] = term.cell.keys;
   const isColumn = isKeyColumn(
     columns.map((column) => writtenKey(column) ?? ""),
@@ -164,7 +161,7 @@ export function isOwnKey(term: Term, list: EntryList, state: PartitionedState): 
   return isColumn && key !== undefined && isOwnKey(key, list, state);
 }
 
-/** The columns that lead from an element of a list to a value. */
+/** Returns the property path from the list's element to a value, if the value is such a property. */
 export function pathFrom(term: Term, list: EntryList): readonly string[] | undefined {
   if (isElementOf(term, list)) return [];
   if (term.kind !== "pure" || !/^\.\w+$/.test(term.name) || term.args.length !== 1) return undefined;
@@ -173,14 +170,14 @@ export function pathFrom(term: Term, list: EntryList): readonly string[] | undef
   return before === undefined ? undefined : [...before, term.name.slice(1)];
 }
 
-/** Whether elements of a list have the key of their entry at this path. */
+/** Tests whether each element holds the key of its entry at `path`. */
 export function isKeyAt(path: readonly string[], list: EntryList, state: PartitionedState): boolean {
   const { element } = list;
   switch (element.kind) {
     case "key":
       return path.length === 0;
     case "entry": {
-      // Iterating a map directly, lowering gives its keys for the elements, not pairs.
+      // When a map is iterated directly, lowering represents the elements as keys rather than pairs.
       if (list.over.kind === "read") return path.length === 0;
       const [first, ...columns] = path;
       return first === "0" ? columns.length === 0 : first === "1" && isKeyColumn(columns, element.field, state);
@@ -203,12 +200,12 @@ function isKeyColumn(path: readonly string[], field: string, { role }: Partition
   return path.length === 1 && path.every((column) => identifyingColumns(role, field).includes(column));
 }
 
-/** The part of a value that a callback makes. */
+/** Returns a property of the value that a callback produces. */
 function propertyOf(value: Term, name: string, from: EntryList, { role }: PartitionedState): Term | undefined {
   if (value.kind === "record") {
     const named = value.fields[name];
     if (named?.kind !== "pure" || named.name !== "overridden") return columnOf(value, name);
-    // `{ slot, ...entry }`: the entry's own `slot` would win.
+    // In `{ slot, ...entry }`, a `slot` property of the entry would win.
     const [first, ...by] = named.args;
     const survives = by.every((one) => {
       const field = fieldOfEntry(one, from);
@@ -216,12 +213,12 @@ function propertyOf(value: Term, name: string, from: EntryList, { role }: Partit
     });
     return survives ? first : undefined;
   }
-  // What comes later in a list may stand behind any number of elements that were spread into it.
+  // Only index 0 is certain: later elements may follow a spread of unknown length.
   const isList = value.kind === "pure" && (value.name === "array" || value.name === "entry");
   return isList && name === "0" ? value.args[0] : columnOf(value, name);
 }
 
-/** The field that a value is a whole entry of. */
+/** Returns the field of which a value is a whole entry, if any. */
 function fieldOfEntry(term: Term, list: EntryList): string | undefined {
   if (term.kind === "read") return term.cell.keys.length === 1 ? term.cell.field : undefined;
   const isValue = list.element.kind === "entry" && pathFrom(term, list)?.join() === "1";

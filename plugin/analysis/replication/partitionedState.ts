@@ -1,19 +1,17 @@
-/** The part of a component's state that is spread by key, as terms speak of it. */
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 
 export interface PartitionedState {
   readonly role: Role;
-  /** Fields whose entries are on different partitions; pending timers with a key are such a field, too. */
+  /** The fields whose entries are on different partitions, including timers with keys. */
   readonly fields: ReadonlySet<string>;
 }
 
-/** Whether a value depends on any entry that is spread, or on how many there are. */
+/** Tests whether a value depends on a partitioned entry, or on the number of entries. */
 export function dependsOnPartitioned(term: Term, { fields }: PartitionedState): boolean {
   return cellsRead(term).some(({ field }) => fields.has(field));
 }
 
-/** All entries of a field. */
 export function isWhole({ keys }: Cell): boolean {
   return keys.length === 0;
 }
@@ -24,8 +22,8 @@ export function shapeOf(role: Role, field: string): Shape | undefined {
 }
 
 /**
- * The columns of a field's entries that always equal the key of the entry: every handler that puts one there writes them
- * so, and none changes an entry in place.
+ * Returns the columns of a field's entries that always equal the entry's key: every insertion sets them to the key, and
+ * no handler changes them in place.
  */
 export function identifyingColumns(role: Role, field: string): readonly string[] {
   const shape = shapeOf(role, field);
@@ -38,7 +36,9 @@ export function identifyingColumns(role: Role, field: string): readonly string[]
   );
 }
 
-/** Whether no entry of a field has a column: its type may leave out what is there. */
+/**
+ * Tests whether no entry of a field has a column. The type cannot tell, because objects may have undeclared properties.
+ */
 export function lacksColumn(role: Role, field: string, column: string): boolean {
   return holdsForAllWrites(
     role,
@@ -48,25 +48,33 @@ export function lacksColumn(role: Role, field: string, column: string): boolean 
   );
 }
 
-/** Whether something holds for all values that handlers put under a key, and none changes that column in place. */
-function holdsForAllWrites(role: Role, field: string, column: string, holds: (key: Term, value: Term) => boolean): boolean {
+/**
+ * Tests whether a predicate holds for every value that a handler stores in a field, and no handler changes `column` in
+ * place.
+ */
+function holdsForAllWrites(
+  role: Role,
+  field: string,
+  column: string,
+  holds: (key: Term, value: Term) => boolean,
+): boolean {
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
   return effects.every((effect) => {
     if (effect.kind !== "write" || effect.cell.field !== field) return true;
     const [key, inside] = effect.cell.keys;
     if (inside !== undefined) return ![undefined, column].includes(writtenKey(inside));
-    // Nothing is put there by what takes entries away.
+    // A deletion has no value and stores nothing.
     return effect.value === undefined || (key === undefined ? isEmpty(effect.value) : holds(key, effect.value));
   });
 }
 
-/** `new Map()`, `{}` */
+/** Recognises an empty collection, such as `new Map()` or `{}`. */
 export function isEmpty(value: Term): boolean {
   const isMade = value.kind === "record" || (value.kind === "pure" && (value.name === "map" || value.name === "set"));
   return isMade && subterms(value).length === 0;
 }
 
-/** A column of a value that is written as a whole. */
+/** Returns a column of a stored value, if it is known. */
 export function columnOf(value: Term, column: string): Term | undefined {
   switch (value.kind) {
     case "payload":

@@ -1,6 +1,6 @@
 /**
- * Whether all partitions can run a handler, each for what it has: what the handler does to copies is the same everywhere,
- * what it does to entries it does to each by itself, and of what it sends it is known who sends it.
+ * Decides whether every partition can run a handler on its own entries. The handler must update all replicas
+ * identically and each entry independently, and each of its sends must be classifiable as a `ReplicatedSend`.
  */
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
@@ -20,21 +20,20 @@ export interface ReplicationBlocker {
 }
 
 export type ReplicationProblem =
-  /** It touches one entry, by a key; `write` is what makes it run everywhere. */
+  /** The handler accesses a single entry by key, although `write` requires it to run on all partitions. */
   | { readonly kind: "keyed"; readonly access: StateAccess; readonly write: StateAccess | undefined }
-  /** A copy is changed depending on what each partition has a part of. */
+  /** A write to a replica depends on partitioned state. */
   | { readonly kind: "replica-from-entries"; readonly effect: Effect }
-  /** A change of entries that is not one of each entry by itself. */
+  /** A write to an entry is not independent of the other entries. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
-  /** What is sent depends on all entries together. */
+  /** A column of the payload aggregates entries other than by union. */
   | { readonly kind: "not-a-union"; readonly effect: SendEffect; readonly column: readonly string[] | undefined }
-  /** Whether, or to whom, it is sent depends on entries. */
+  /** The guard or the destination of a send depends on partitioned state. */
   | { readonly kind: "sent-by-entries"; readonly effect: SendEffect }
   | { readonly kind: "throws"; readonly site: ThrowSite }
   | { readonly kind: "journal" | "timer"; readonly effect: Effect }
-  /** One message that some statement sends once, and another one for each entry, or with other columns put together. */
+  /** Two sends of the same message need different treatments. */
   | { readonly kind: "two-ways"; readonly effect: SendEffect; readonly other: SendEffect }
-  /** It may touch anything. */
   | { readonly kind: "opaque"; readonly why: string }
   | { readonly kind: "fifo" };
 
@@ -50,10 +49,14 @@ export interface ReplicationCheck {
   readonly blockers: readonly ReplicationBlocker[];
 }
 
-/** @param state What is spread; everything else that the handler touches has copies. */
+/** @param state The partitioned state. All other state that the handler accesses is replicated. */
 export function checkReplicated(handler: Handler, state: PartitionedState): ReplicationCheck {
   const { body } = handler;
-  const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({ handler: handler.name, span, reason });
+  const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({
+    handler: handler.name,
+    span,
+    reason,
+  });
   const blockers: ReplicationBlocker[] = [];
   if (handler.trigger.kind === "message" && handler.trigger.fifo)
     blockers.push(found(handler.nameSpan, { kind: "fifo" }));
@@ -96,7 +99,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
   return { sends: Object.fromEntries(sends), sealed, blockers };
 }
 
-/** `Role.message`, for each role that may be at the destination. */
+/** Returns `Role.message` for each possible role of the receiver. */
 function messagesOf({ roles, message }: SendEffect): readonly string[] {
   return roles.map((role) => `${role}.${message}`);
 }
@@ -111,7 +114,7 @@ function keyedAccess(
   return access === undefined ? undefined : { kind: "keyed", access, write };
 }
 
-/** An entry under a key that has nothing to do with what is spread: it is on one partition. */
+/** Tests whether a cell is a single partitioned entry whose key does not come from partitioned state. */
 export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean {
   const [key] = keys;
   return state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state);
@@ -167,7 +170,7 @@ function checkSend(
   return { as: { kind: "sealed", columns: seals.map(({ column }) => column) }, seals };
 }
 
-/** Whether an effect depends, in any way, on what is spread. */
+/** Tests whether an effect depends on partitioned state in any way. */
 function touches(effect: Effect, state: PartitionedState): boolean {
   const { reads } = inferEffectFootprint(effect);
   return (
@@ -176,20 +179,20 @@ function touches(effect: Effect, state: PartitionedState): boolean {
   );
 }
 
-/** The one loop over entries that an effect is in; undefined also when there are several. */
+/** Returns the loop over entries that encloses an effect, or undefined unless there is exactly one. */
 function loopAround(effect: Effect, state: PartitionedState): EntryList | undefined {
   const loops = effect.guard.flatMap(({ term, negated }) => (negated ? [] : (entryList(term, state) ?? [])));
   const [loop, ...others] = loops;
   return others.length > 0 ? undefined : loop;
 }
 
-/** What in an effect is not about the entry of its turn. */
+/** Finds a term of an effect that may depend on entries other than the current one. */
 function foreignIn(effect: Effect, loop: EntryList, state: PartitionedState): Term | undefined {
   const terms = termsOf(effect).filter((term) => term !== loop.over);
   return terms.flatMap((term) => findForeignTerm(term, loop, state) ?? [])[0];
 }
 
-/** A loop over a list that was made before: that it is not the list's presence that is asked for shows in what is used of it. */
+/** Distinguishes a loop over a derived list from a truthiness test of that list: only a loop uses its elements. */
 function isAboutElement(effect: Effect, loop: EntryList): boolean {
   return loop.over.kind === "read" || termsOf(effect).some((term) => term !== loop.over && mentions(term, loop.over));
 }
@@ -212,7 +215,10 @@ function sentTwoWays(
   );
 }
 
-/** An entry that came in a message is frozen: changing a part of it throws, on the partition that has such an entry. */
+/**
+ * Finds in-place changes to entries that may alias a received payload. Payloads are frozen, so such a change throws,
+ * but only on partitions that have such an entry.
+ */
 function frozenChanges({ effects }: HandlerBody, { role, fields }: PartitionedState): readonly ThrowSite[] {
   const writes = role.handlers.flatMap(({ body }) => body?.effects ?? []).filter((effect) => effect.kind === "write");
   return effects.flatMap((effect): readonly ThrowSite[] => {
@@ -223,13 +229,21 @@ function frozenChanges({ effects }: HandlerBody, { role, fields }: PartitionedSt
       const isAbove = cell.field === field && cell.keys.length > 0 && cell.keys.length < keys.length;
       return isAbove && value !== undefined && mayAliasPayload(value, onTheWay);
     });
-    return isFrozen ? [{ why: "what arrived in a message is frozen, and may be kept there", span: effect.span }] : [];
+    return isFrozen ? [{ why: "the entry may be a received payload, which is frozen", span: effect.span }] : [];
   });
 }
 
-const FRESH_COLLECTIONS: ReadonlySet<string> = new Set(["map", "set", "array", "Array.from", ".map", ".filter", ".flatMap"]);
+const FRESH_COLLECTIONS: ReadonlySet<string> = new Set([
+  "map",
+  "set",
+  "array",
+  "Array.from",
+  ".map",
+  ".filter",
+  ".flatMap",
+]);
 
-/** Whether an object that is reached by these keys from a value may be one that arrived in a message. */
+/** Tests whether the object at a key path within `value` may have arrived in a message. */
 function mayAliasPayload(value: Term, [key, ...deeper]: readonly Term[]): boolean {
   if (value.kind === "payload") return true;
   if (value.kind === "pure" && key === undefined && FRESH_COLLECTIONS.has(value.name)) return false;
@@ -237,5 +251,7 @@ function mayAliasPayload(value: Term, [key, ...deeper]: readonly Term[]): boolea
   if (key === undefined) return false;
   const name = writtenKey(key);
   const named = name === undefined ? undefined : value.fields[name];
-  return named === undefined ? subterms(value).some((subterm) => mayAliasPayload(subterm, deeper)) : mayAliasPayload(named, deeper);
+  return named === undefined
+    ? subterms(value).some((subterm) => mayAliasPayload(subterm, deeper))
+    : mayAliasPayload(named, deeper);
 }

@@ -1,12 +1,12 @@
 /**
- * Whether a handler could tell in which order a column was put together. Parts of a sealed list come one after another, in the
- * order of the partitions, not in that in which the entries were made.
+ * Decides whether a receiver can observe the order of a sealed column. The merged list is in partition order, not in
+ * insertion order.
  *
- * A handler cannot tell when every use of the column is a loop in which each turn is about its own element: what it changes
- * is kept under a column that tells elements apart, or is a join (a maximum, an element of a set); it reads nothing of what
- * other turns change. Sizes, memberships, `some`, `every` and maxima of the whole do not depend on the order either. What is put
- * into a map or a set in such a loop stands there in an order that depends on it: so the same is asked of every
- * handler of the role that looks at all of that field.
+ * The order is unobservable if every use of the column is a loop with independent iterations. Each iteration writes
+ * either under a key that is unique to its element or by a join (a maximum, or insertion into a set), and reads nothing
+ * that other iterations write. Sizes, membership tests, `some`, `every` and maxima over the whole column are
+ * order-independent too. A map or set that such a loop fills inherits the order, so the same condition applies to every
+ * handler of the role that reads that whole field.
  */
 import type { Effect } from "../../model/effect.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
@@ -20,16 +20,16 @@ import { causesOfThrow } from "./throwSites.ts";
 export interface OrderDependence {
   readonly handler: string;
   readonly span: Span;
-  /** A field that has taken over the order of the column; undefined: the column itself. */
+  /** The field that inherited the order. Undefined if the handler observes the column itself. */
   readonly field: string | undefined;
 }
 
-/** Where something has an order that it should not have: a column, or all of a field. */
+/** A collection whose order the rewrite changes: the column, or a field that inherited its order. */
 type Source =
   | ({ readonly kind: "column"; readonly path: readonly string[] } & Pick<Seal, "isList" | "isKey">)
   | { readonly kind: "field"; readonly field: string; readonly isMap: boolean };
 
-/** @param seal The column that was put together. */
+/** Finds a place where the receiving role can observe the order of a sealed column. */
 export function findOrderDependence(
   protocol: Protocol,
   role: Role,
@@ -49,7 +49,10 @@ export function findOrderDependence(
   return undefined;
 }
 
-/** Where a handler sees the order of a source; adds the fields that take it over. */
+/**
+ * Finds a place where a handler observes the order of `source`. Adds the fields that inherit the order to
+ * `orderedFields`.
+ */
 function findOrderUse(
   protocol: Protocol,
   role: Role,
@@ -57,7 +60,7 @@ function findOrderUse(
   source: Source,
   orderedFields: Set<string>,
 ): Span | undefined {
-  // It may look at the order of everything.
+  // An opaque handler may observe any order.
   const [opaque] = inferFootprint(role, handler).opaque;
   if (opaque !== undefined) return opaque.span;
   const { body } = handler;
@@ -75,7 +78,8 @@ function findOrderUse(
     (site) => causesOfThrow(body, site)?.every((term) => isOrderFree(term, source)) !== true,
   );
   if (thrown !== undefined) return thrown.span;
-  const seen = checkIterations(iterations, source) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
+  const seen =
+    checkIterations(iterations, source) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
   for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
@@ -84,7 +88,7 @@ function findOrderUse(
   return undefined;
 }
 
-/** Whether what is sent first arrives first. */
+/** Tests whether an effect sends to a `@Fifo` handler, which observes the order of sends. */
 function isOrdered(protocol: Protocol, effect: Effect): boolean {
   if (effect.kind !== "send") return false;
   const handlers = effect.roles.flatMap((name) => findRole(protocol, name)?.handlers ?? []);
@@ -102,8 +106,8 @@ interface LoopEffect {
 }
 
 /**
- * Where it shows which turn comes first. What one turn changes, no other may see: it is kept under the own element's key, or it
- * is a join, and nobody looks at it before all turns are over.
+ * Finds a place that reveals the order of iterations. No iteration may observe another's write: each write must be
+ * under the key of its own element, or be a join that is not read until the loop ends.
  */
 function checkIterations(iterations: readonly LoopEffect[], source: Source): Span | undefined {
   const isOwn = ({ loop }: LoopEffect, [key]: readonly Term[]): boolean =>
@@ -120,7 +124,7 @@ function checkIterations(iterations: readonly LoopEffect[], source: Source): Spa
     const { effect, loop } = iteration;
     const { reads, writes } = inferEffectFootprint(effect);
     const isIndependent = termsOf(effect).every((term) => term === loop || isOfOwnIteration(term, loop, source));
-    // Records of a journal stand one after another.
+    // A journal records the order of its appends.
     if (!isIndependent || effect.kind === "append") return effect.span;
     const join = joinOf(effect);
     if (writes !== undefined && joins.has(writes.field) && (join === undefined || join !== joins.get(writes.field)))
@@ -137,8 +141,8 @@ function checkIterations(iterations: readonly LoopEffect[], source: Source): Spa
 }
 
 /**
- * What a write does to a field that gives the same in whatever order it is done; undefined: it does not, or depends on what is
- * there in other ways.
+ * Returns the name of the commutative operation that a write applies to its field. Returns undefined if the write does
+ * not commute, or depends on the field in another way.
  */
 function joinOf(effect: Effect): string | undefined {
   if (effect.kind !== "write") return undefined;
@@ -151,20 +155,20 @@ function joinOf(effect: Effect): string | undefined {
     term === extreme ? extreme.args.filter((arg) => !isCurrentValue(arg)) : [term],
   );
   if (others.flatMap(cellsRead).some(({ field }) => field === cell.field)) return undefined;
-  // Nested deeper, the order would be that of a piece of the field, which is not followed.
+  // At a deeper level, a nested collection would inherit the order, and the analysis tracks only whole fields.
   return extreme?.name ?? (JOINS.has(operation) && cell.keys.length <= 1 ? operation : undefined);
 }
 
 const EXTREMES: ReadonlySet<string> = new Set(["Math.max", "Math.min"]);
 const JOINS: ReadonlySet<string> = new Set(["add", "max", "delete"]);
 
-/** The source itself, or what has its elements one by one. */
+/** Tests whether a term is the source, or is derived from it element by element. */
 function isList(term: Term, source: Source): boolean {
   if (term.kind === "payload") return source.kind === "column" && isPath(term.path, source.path);
   if (term.kind === "read") return isSourceRead(term.cell.field, term.cell.keys.length, source) && isAll(term);
   if (term.kind !== "pure") return false;
   const [first, ...others] = term.args;
-  // What goes by the position in a list, not by a key, is where the order is.
+  // The keys of a list are its indices, which reveal the order.
   const isOfPositions = [".keys", ".entries", "Object.keys", "Object.entries"].includes(term.name);
   if (isOfPositions && source.kind === "column" && source.isList) return false;
   if (isOfPositions || [".values", "Object.values", "array", "Array.from"].includes(term.name))
@@ -184,7 +188,7 @@ function isAll(term: Extract<Term, { readonly kind: "read" }>): boolean {
 
 const FOLDS: ReadonlySet<string> = new Set([".some", ".every", ".has", ".get", ".includes", ".size", ".length"]);
 
-/** A value that is the same in whatever order the source is. */
+/** Tests whether a value is independent of the order of the source. */
 function isOrderFree(term: Term, source: Source): boolean {
   if (!mentions(term, source)) return true;
   if (term.kind === "read") {
@@ -196,7 +200,7 @@ function isOrderFree(term: Term, source: Source): boolean {
     const [first, ...others] = term.args;
     const list = first !== undefined && isList(first, source) ? first : undefined;
     if (FOLDS.has(term.name) && list !== undefined) {
-      // `includes(value, 1)` leaves out whatever comes first.
+      // A second argument, as in `includes(value, 1)`, skips elements by position.
       return others.length <= 1 && others.every((one) => isOfOwnIteration(one, list, source));
     }
     if (EXTREMES.has(term.name)) {
@@ -208,17 +212,17 @@ function isOrderFree(term: Term, source: Source): boolean {
   return false;
 }
 
-/** `...list`, as arguments. */
+/** Recognises the argument `...list`. */
 function isSpreadOfSource(term: Term, source: Source): boolean {
   if (term.kind !== "pure" || term.name !== "...") return false;
   const [list] = term.args;
   return list !== undefined && isList(list, source);
 }
 
-/** Whether a value in a turn depends on the turn's own element, and otherwise not on the source's order. */
+/** Tests whether a value depends on the source's order only through the current element. */
 function isOfOwnIteration(term: Term, loop: Term, source: Source): boolean {
   if (term.kind === "element" && (term.of === loop || isSameRead(term.of, loop))) return true;
-  // What is mixed may be about earlier turns.
+  // A mixed term may depend on earlier iterations.
   if (term.kind === "mixed") return false;
   if (isOrderFree(term, source)) return true;
   return subterms(term).length > 0 && subterms(term).every((subterm) => isOfOwnIteration(subterm, loop, source));
@@ -228,15 +232,17 @@ function isSameRead(one: Term, other: Term): boolean {
   return one.kind === "read" && other.kind === "read" && one.cell === other.cell;
 }
 
-/** Whether a value is different for each element of the source. */
+/** Tests whether a value differs for each element of the source. */
 function isIdentifying(term: Term, loop: Term, source: Source): boolean {
   const path = columnsOf(term, loop);
   return path !== undefined && isUniqueAt(path, loop, source);
 }
 
-/** Whether elements of a list have something different each at this path. Those of a list of values have nothing. */
+/**
+ * Tests whether the elements of a list are pairwise distinct at `path`. This is never known for a list of map values.
+ */
 function isUniqueAt(path: readonly string[], loop: Term, source: Source): boolean {
-  // Iterating a map of the state directly, lowering gives its keys for the elements, not pairs.
+  // When a map in state is iterated directly, lowering represents the elements as keys rather than pairs.
   if (loop.kind !== "pure") return source.kind === "field" ? path.length === 0 : source.isKey(path);
   const [first] = loop.args;
   switch (loop.name) {
@@ -263,7 +269,7 @@ function columnsOf(term: Term, loop: Term): readonly string[] | undefined {
   return before === undefined ? undefined : [...before, term.name.slice(1)];
 }
 
-/** Whether a term has to do with the source, or with the whole that it is a part of. */
+/** Tests whether a term involves the source, or an object that contains it. */
 function mentions(term: Term, source: Source): boolean {
   if (term.kind === "unknown") return true;
   if (term.kind === "payload" && source.kind === "column") {

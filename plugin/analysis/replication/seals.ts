@@ -1,6 +1,6 @@
 /**
- * Seals: columns of a payload that consist of all entries of what is spread. Each partition sends the column with its own
- * entries, and the receiver's runtime puts them together: lists one after another, maps, sets and records united.
+ * A seal is a payload column that lists the entries of a partitioned field. Each partition sends its own entries, and
+ * the receiver's runtime merges them: it concatenates lists and takes the union of maps, sets and records.
  */
 import type { SealedColumn } from "../../model/component.ts";
 import { subterms, type Cell, type Term } from "../../model/term.ts";
@@ -9,19 +9,19 @@ import { dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from ".
 
 export interface Seal {
   readonly column: SealedColumn;
-  /** Others than lists have keys, or elements, of their own. */
+  /** False for maps, sets and records, whose elements are identified by key rather than by position. */
   readonly isList: boolean;
-  /** Whether elements have at this path what tells them apart: the key of the entry. */
+  /** Tests whether each element holds the key of its entry, and is therefore unique, at this path. */
   readonly isKey: (path: readonly string[]) => boolean;
 }
 
-/** A column that depends on what is spread, and is no union of what the partitions have. */
+/** A column that depends on partitioned state but is not a union over the partitions. */
 export interface UnsealableColumn {
   readonly path: readonly string[];
   readonly term: Term;
 }
 
-/** The columns of a payload that depend on what is spread. */
+/** Classifies the columns of a payload that depend on partitioned state. */
 export function findSeals(
   payload: Term,
   state: PartitionedState,
@@ -44,7 +44,7 @@ function sealsIn(term: Term, path: readonly string[], state: PartitionedState): 
   return Object.entries(term.fields).flatMap(([name, value]) => sealsIn(value, [...path, name], state));
 }
 
-/** Pairs of key and value. */
+/** The elements of a map are pairs of key and value. */
 const MAP: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 1 && path[0] === "0" };
 const SET: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 0 };
 
@@ -55,7 +55,7 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): S
     return container === undefined ? undefined : { column, ...container };
   }
   if (term.kind !== "pure") return undefined;
-  // The list that a map, set or record is built from: its order becomes the iteration order.
+  // A map, set or record iterates in the order of the list that it is built from.
   const source: Term = { ...term, name: "array" };
   const keyedColumn = (): SealedColumn => {
     const order = orderOf(source, state);
@@ -68,7 +68,7 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): S
       return list !== undefined && isKeyAt(["0"], list, state) ? { column: keyedColumn(), ...MAP } : undefined;
     }
     case "set": {
-      // A union of sets, whatever their elements are.
+      // Sets can be merged by union whatever their elements are.
       const list = entryList(source, state);
       return list === undefined ? undefined : { column: keyedColumn(), ...SET };
     }
@@ -92,8 +92,8 @@ function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"
 }
 
 /**
- * The comparison that a list is sorted by in the end, written out, when it is a total order of the entries: it compares their
- * keys, so no two are equal. `(a, b) => a.slot - b.slot` of numbers, and the same downwards.
+ * Returns the source text of the comparator that last sorted a list, if it totally orders the entries. The comparator
+ * must subtract their numeric keys, as in `(a, b) => a.slot - b.slot` or its reverse.
  */
 function orderOf(term: Term, state: PartitionedState): string | undefined {
   if (term.kind !== "pure") return undefined;
@@ -112,7 +112,7 @@ function orderOf(term: Term, state: PartitionedState): string | undefined {
   return a < b ? `${parameters} => a${access} - b${access}` : `${parameters} => b${access} - a${access}`;
 }
 
-/** Which parameter of a comparison a column is of: the first has the smaller number. */
+/** Identifies the comparator parameter that a term uses. The first parameter has the smaller number. */
 function loopOf(term: Term): number {
   return term.kind === "element" ? term.loop : Math.max(...subterms(term).map(loopOf));
 }

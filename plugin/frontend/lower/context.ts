@@ -337,9 +337,9 @@ export class LoweringContext {
     readonly effects: readonly Effect[];
     readonly reads: readonly Access[];
     readonly throws: readonly ThrowSite[];
-    readonly notUnderstood: readonly OpaqueConstruct[];
+    readonly opaque: readonly OpaqueConstruct[];
   } {
-    return { effects: this.effects, reads: this.reads, throws: this.throws, notUnderstood: this.notUnderstood };
+    return { effects: this.effects, reads: this.reads, throws: this.throws, opaque: this.notUnderstood };
   }
 
   private effectAt(node: Node, terms: readonly Term[]): Pick<Effect, "id" | "span" | "iterations" | "guard" | "reads"> {

@@ -1,5 +1,5 @@
 import { Node, type CallExpression } from "ts-morph";
-import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/effect.ts";
 import type { Term } from "../../model/term.ts";
 import { callPerElement } from "./callbacks.ts";
 import type { Frame } from "./frames.ts";

@@ -32,7 +32,7 @@ export interface HandlerSource {
 /**
  * Lowers a handler to effects, by executing it symbolically: private helpers and callbacks are executed in place,
  * both sides of every branch under its condition, loops as any one of their turns. What the execution does not follow
- * is in `notUnderstood`, and then the effects say nothing about what the handler does not do.
+ * is in `opaque`, and then the effects say nothing about what the handler does not do.
  */
 export function lowerHandler(source: HandlerSource, spanOf: (node: Node) => Span): HandlerBody {
   return lower(source, spanOf, true);
@@ -46,9 +46,9 @@ export interface HandlerWrites {
 
 /** What a handler writes, as far as it is known what its fields are. */
 export function lowerWrites(source: HandlerSource, spanOf: (node: Node) => Span): HandlerWrites {
-  const { effects, opaque: notUnderstood } = lower(source, spanOf, false);
+  const { effects, opaque } = lower(source, spanOf, false);
   return {
-    isUnderstood: notUnderstood.length === 0,
+    isUnderstood: opaque.length === 0,
     writes: effects.flatMap((effect) => (effect.kind === "write" ? [effect.cell] : [])),
   };
 }

@@ -1,6 +1,6 @@
 /** A key that is given as a function of the message and its sender, as terms. */
 import type { ArrowFunction, ClassDeclaration, FunctionExpression, Node, SourceFile } from "ts-morph";
-import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { askAnew } from "../syntax/ask.ts";

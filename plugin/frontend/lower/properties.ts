@@ -1,5 +1,5 @@
 import { Node, type ElementAccessExpression, type Expression } from "ts-morph";
-import { SPLITS_SURROGATE_PAIR } from "../../model/halves.ts";
+import { SPLITS_SURROGATE_PAIR } from "../../model/effect.ts";
 import { writtenKey, type Term } from "../../model/term.ts";
 import { instanceGetter } from "../syntax/lineage.ts";
 import type { Frame } from "./frames.ts";

@@ -1,4 +1,6 @@
-/** Which key each message of a component is routed by: as the plan asks, or the coarsest legal one that spreads. */
+/**
+ * Chooses the routing key of each message: the key that the plan requests, or else the legal key with the most values.
+ */
 import { solveKeys, type KeyAnalysis, type KeyGroup, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import type { KeyBlocker } from "../../analysis/keys/keyBlockers.ts";
@@ -7,7 +9,6 @@ import {
   isRouteTerm,
   narrowness,
   routableKeys,
-  toRouteTerm,
   type KeyTerm,
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
@@ -24,21 +25,22 @@ import {
   type Protocol,
   type Role,
 } from "../../model/protocol.ts";
-import type { RequestedKey } from "../../model/requestedPlan.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import { startsEmpty } from "../../analysis/footprints/startingEntries.ts";
 import type { PartitioningStep } from "../rule.ts";
 
 export interface ChosenKeys {
-  /** For each handler and forward that takes messages; empty: the first partition takes them all. */
+  /** The routing key of each handler and forward. An empty key selects the first partition. */
   readonly keys: { readonly [handlerOrForward: string]: readonly KeyTerm[] };
-  /** For each column of the key, the policy of each group of handlers. */
+  /** For each segment of the routing key, the policy of each group of handlers. */
   readonly policies: readonly (readonly KeyPolicy[])[];
   readonly blockers: readonly Blocker[];
 }
 
-/** Why a key cannot be had: for reasons of state, or because the piece of a handler that is routed does not see it. */
+/**
+ * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key.
+ */
 export type Blocker =
   KeyBlocker | RecoveryBlocker | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm };
 
@@ -55,18 +57,18 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
   const stateless = analysis.stateless.map((name) => ({ name, ...keyOfStateless(step, findHandler(step.role, name)) }));
   const forwards = step.forwards.map((forward) => ({ name: forward.name, ...keyOfForward(step, forward) }));
   const free = [...stateless, ...forwards];
-  const hidden = step.fragments.flatMap((forward) => unreachable(step, forward, groups[forward.name] ?? []));
+  const outOfScope = step.fragments.flatMap((forward) => findOutOfScope(step, forward, groups[forward.name] ?? []));
   const policies = Array.from({ length: width }, (_, i) => solved.flatMap(({ policies: columns }) => columns[i] ?? []));
-  const blockers = [...solved.flatMap((one) => one.blockers), ...hidden, ...free.flatMap((one) => one.blockers)];
+  const blockers = [...solved.flatMap((one) => one.blockers), ...outOfScope, ...free.flatMap((one) => one.blockers)];
   return {
     keys: { ...groups, ...Object.fromEntries(free.map(({ name, key }) => [name, key])) },
     policies,
-    // Without a key there is more to say than that what has no key anyway cannot be done by it.
+    // Recovery is checked against the chosen keys, so its blockers mean nothing until the keys are legal.
     blockers: blockers.length > 0 ? blockers : recoveryBlockers(step, analysis, policies),
   };
 }
 
-/** Policies of single columns, put together to one of tuples. */
+/** Combines the policies of the segments of a tuple into the key positions of each field. */
 export function positionsOf(coordinates: readonly (readonly KeyPolicy[])[]): KeyPositions {
   const fields = new Set(coordinates.flat().flatMap(({ positions }) => Object.keys(positions)));
   return Object.fromEntries(
@@ -88,15 +90,15 @@ function recoveryBlockers(
     if (handler === undefined) return [];
     return (
       findRecoveryBlocker(role, handler, positions) ??
-      startingEntries(protocol, role, handler) ??
-      otherPartition(role, handler, policies) ??
+      findInitialEntries(protocol, role, handler) ??
+      findOwnershipMismatch(role, handler, policies) ??
       []
     );
   });
 }
 
-/** Partitions go through the entries that they have, and all have those that the class starts with. */
-function startingEntries(protocol: Protocol, role: Role, handler: Handler): RecoveryBlocker | undefined {
+/** Each partition iterates over its own entries, but every partition has the initial ones. */
+function findInitialEntries(protocol: Protocol, role: Role, handler: Handler): RecoveryBlocker | undefined {
   const accesses = inferFootprint(role, handler).accesses.filter(
     ({ cell }) => findTimer(role, cell.field) === undefined,
   );
@@ -114,13 +116,13 @@ function startingEntries(protocol: Protocol, role: Role, handler: Handler): Reco
       };
 }
 
-/** What is kept under one key in two fields is on one partition only if one function of the key decides about both. */
-function otherPartition(
+/** Entries of two fields under the same key share a partition only if the fields have the same ownership. */
+function findOwnershipMismatch(
   role: Role,
   handler: Handler,
   policies: readonly (readonly KeyPolicy[])[],
 ): RecoveryBlocker | undefined {
-  // For each column of the key, one of the groups of handlers has the field.
+  // For each segment of the routing key, at most one group of handlers owns the field.
   const ownerOf = (field: string): string =>
     policies.map((groups) => groups.flatMap(({ through }) => through[field] ?? []).map(ownershipId)).join("; ");
   const { accesses } = inferFootprint(role, handler);
@@ -132,7 +134,7 @@ function otherPartition(
 }
 
 interface Solved {
-  /** One for each column of the key. */
+  /** One per segment of the routing key. */
   readonly policies: readonly KeyPolicy[];
   readonly blockers: readonly KeyBlocker[];
 }
@@ -152,18 +154,18 @@ function solveGroup(step: PartitioningStep, problem: KeyProblem, group: KeyGroup
   };
 }
 
-/** The coarsest policy that spreads well; all of them together where each alone has few values. */
+/** Chooses the policy with the most key values. If every policy has few, combines them all into a tuple. */
 function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   const ordered = group.handlers.some((name) => isOrdered(findHandler(step.role, name)));
   const legal = ordered ? group.policies.filter(({ keys }) => bySender(step, keys)) : group.policies;
   const best = legal.toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
-  // No key is legal: what is wrong with the first one of each handler says why.
+  // No key is legal, so report the blocker of every key that was tried.
   if (first === undefined) return { policies: [], blockers: group.refused.map(({ blocker }) => blocker) };
   return { policies: narrownessOf(step, first) < NARROW ? [first] : best, blockers: [] };
 }
 
-/** From here on a key has so few values that a second column is worth having. */
+/** The narrowness at which a key has so few values that a second segment is worthwhile. */
 const NARROW = 3;
 
 function narrownessOf(step: PartitioningStep, { keys }: KeyPolicy): number {
@@ -201,11 +203,11 @@ function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
     return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
   }
   const free = freeKey(step.original, handler, requested);
-  return { ...free, blockers: [...free.blockers, ...unreachable(step, forward, free.key)] };
+  return { ...free, blockers: [...free.blockers, ...findOutOfScope(step, forward, free.key)] };
 }
 
-/** The parts of a key that the statement which was forwarded does not see. */
-function unreachable({ original }: PartitioningStep, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
+/** Returns a blocker for each segment of a key that the moved statement cannot see. */
+function findOutOfScope({ original }: PartitioningStep, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
   const handler = findHandler(original, forward.handler);
   return key.flatMap((segment) =>
     handler === undefined || !isRouteTerm(segment) || keyReachesForward(handler, forward, segment)
@@ -214,7 +216,10 @@ function unreachable({ original }: PartitioningStep, forward: Forward, key: read
   );
 }
 
-/** The key that is asked for; none when the message lacks a column of it, since there is no state that would need it. */
+/**
+ * Checks the requested key of a stateless handler. A message that lacks a column gets no key, because no state needs
+ * it.
+ */
 function freeKey(role: Role, handler: Handler, requested: readonly RouteTerm[]): FreeKey {
   const reasons = requested.map((key) => ({ key, reason: findRoutingProblem(handler, key, role) }));
   if (reasons.some(({ reason }) => reason?.kind === "missing")) return { key: [], blockers: [] };
@@ -230,9 +235,8 @@ function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => 
   return best === undefined ? [] : [best];
 }
 
-/** What the plan asks the messages of a handler to be routed by; undefined when it leaves that open. */
+/** Returns the routing key that the plan requests for a handler, if any. */
 function requestedFor({ by }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
   if (by === undefined) return undefined;
-  const key: RequestedKey | undefined = by.kind === "everywhere" ? by.key : by.keys[name];
-  return key?.map(toRouteTerm);
+  return by.kind === "everywhere" ? by.key : by.keys[name];
 }

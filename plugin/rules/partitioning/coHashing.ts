@@ -1,55 +1,62 @@
 /**
- * Co-hashing: the state and the messages of a component are spread by one key. (Chu et al., section 4.1, appendix B.1.)
+ * Co-hashing partitions the state and the messages of a component by one key. (Chu et al., section 4.1, appendix B.1.)
  *
- * Precondition: every handler has a key, a column (or tuple of columns) of its message or its sender, and every field a
- * position, such that each access of each handler to the field has the handler's key at that position; columns are taken
- * exactly as they arrive (functions of them are the matter of `dependencies.ts`). So there is no access without a key: no size, no iteration, no clearing, no reassignment of the
- * whole, no counter. Handlers that touch no mutable state need no key. Timers and start handlers run on the first
- * partition, and their state, if any, is touched by nothing else in the component. Handlers that are `@Fifo` are routed
- * by their sender, all by it alone, and no handler sends to one. Nothing in the component is not understood.
- * Whether a one-shot timer is pending is a cell too, under the key that it was armed with: so a timer without a key is
- * state without a key, and the handler of one with a key has that for its key. A recovery handler consists of loops over
- * whole collections, each turn of which touches, arms and sends only what belongs to its own entry (see
- * `analysis/recoveryBlockers.ts`), it changes nothing that survives a crash, and it cannot throw. Journals are no state,
- * since nobody reads them.
+ * Precondition:
+ * - Every handler has a routing key: a column of its message, a tuple of columns, or its sender. Every field has a key
+ *   position, and each access to the field uses the handler's routing key at that position. Columns are used exactly as
+ *   they arrive; dependencies.ts allows functions of them. This excludes every access without a key: sizes, iteration,
+ *   clearing, reassigning a whole collection, and counters.
+ * - Handlers that access no mutable state need no key.
+ * - Periodic timers and start handlers run on the first partition, and no other handler of the component accesses their
+ *   state.
+ * - A pending one-shot timer is a cell under the key that armed it. A timer without a key is therefore state without a
+ *   key, and the handler of a timer with a key is routed by that key.
+ * - All `@Fifo` handlers are routed by their sender alone, and no handler sends to a `@Fifo` handler.
+ * - A recovery handler consists of loops over whole collections, in which each iteration accesses, arms and sends only
+ *   for its own entry (analysis/keys/recoveryBlockers.ts). It changes no durable state and cannot throw.
+ * - No code in the component is opaque. Journals are not state, because no handler reads them.
  *
- * τ(a) = the instant at which the only fragment of a ran.
- * - Conflict order: let two activations touch a common cell. Both accesses have, at the position of the cell's field, the
- *   key of their message; it is the same value, the container keeps apart what routing keeps apart, so both messages went
- *   to one partition. There they ran one after the other. The state of timers is on the first partition only. No cell has
- *   copies, since initial values are equal everywhere and a cell is only ever touched on one partition.
- * - Causal order: messages leave when the handler returns, and are consumed after that. A timer fires on the partition that
- *   armed it, which is the one that keeps what is under its key, and later than it was armed.
- * - External order: an output is received after the activation that sent it, and what an external node sends after that is
- *   consumed later still.
- * - Channel order: all messages of one logical sender to `@Fifo` handlers go to one partition, over one channel; and no
- *   partition sends to a `@Fifo` handler, which would have to see the messages of all partitions in one order.
- * Every edge goes from an earlier τ to a later one, so there is no cycle.
+ * τ(a) is the instant at which the only fragment of a ran.
+ * - Conflict order. Suppose that two activations access a common cell. Each access has the routing key of its message
+ *   at the field's key position, so the two routing keys are equal (containers and routing agree on the equality of
+ *   keys). Both messages therefore went to one partition and ran there in sequence. The state of periodic timers exists
+ *   only on the first partition. No cell has replicas: initial values are equal everywhere, and only one partition ever
+ *   accesses a given cell.
+ * - Causal order. Messages leave when the handler returns, and are consumed later. A timer fires after it was armed, on
+ *   the partition that armed it, which owns its key.
+ * - External order. An output is received after the activation that sent it, and any message that an external node
+ *   sends afterwards is consumed later still.
+ * - Channel order. All messages from one logical sender to `@Fifo` handlers go to one partition over one channel. No
+ *   partition sends to a `@Fifo` handler, which would require a single order across the sends of all partitions.
  *
- * Recovery: the handler of the original is one activation r, here one fragment r_p for each partition p. Its turns commute,
- * for they touch cells of different keys, and nothing passes between them; so r is the turns of all r_p in any order.
- * Each r_p is the first thing that p does in an incarnation. Hence every activation that conflicts with a turn, in that incarnation,
- * comes after it on the same partition; and what a turn depends on are durable cells, which hold what the earlier incarnation
- * had made stable. r can be put before all activations of its incarnation: an edge into it would have to come from one of
- * them, by a message that it consumes (none), or by a cell that it observes (all of them later). A sync that covers only
- * what one activation read or wrote is enough: cells of different keys are never read together. A crash may come when some
- * r_p have run and others have not. What they sent others omitted to send; what they changed in memory is gone, and so are
- * their timers; and what survives they do not change, or r would have happened by halves. A partition that loses no state
- * in a crash comes back alone: then its r_p stands for an r whose other turns sent nothing (an omission of a node that
- * failed) and armed timers that were armed already, or that do not fire.
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * A partition answers under the logical id of its node, so nobody can tell partitions apart, count them, or miss one.
+ * Recovery. The original recovery handler is one activation r, which here runs as one fragment r_p on each partition p.
+ * Its iterations commute, because they access cells under different keys and pass nothing to each other, so r equals
+ * the iterations of all r_p in any order. Each r_p is the first thing that p runs in an incarnation. Every activation
+ * of that incarnation that conflicts with an iteration therefore follows it on the same partition, and an iteration
+ * depends only on durable cells, which hold what the previous incarnation made durable. Hence r can be ordered before
+ * all other activations of its incarnation: an edge into r would need a message that r consumes (there is none) or a
+ * write that r observes (all of them are later). A sync need only cover the cells that one activation accessed, because
+ * cells under different keys are never read together.
+ *
+ * A crash may occur when only some r_p have run. The sends of the others are then omissions; the volatile changes and
+ * timers of those that ran are lost; and none changed durable state, which would have left r half applied. A partition
+ * that loses no state in a crash restarts alone. Its r_p then stands for an r whose other iterations sent nothing (an
+ * omission by a faulty node) and armed timers that were already armed or never fire.
+ *
+ * A partition sends under the logical id of its node, so other nodes cannot distinguish or count partitions.
  */
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule } from "../rule.ts";
 
 export const coHashing: PartitioningRule = {
   name: "co-hashing",
-  mechanism: "Senders compute the partition from the key of the message; the code of the component is unchanged.",
+  mechanism: "Senders compute the partition from the message's key. The component's code is unchanged.",
   concerns: () => true,
   decide: (step) => {
     const verdict = partitionByKeys(step, coHashing.name, undefined);
-    // The rule about functions of columns asks for less and knows more about what is missing: it says what that is.
+    // The dependencies rule has a weaker precondition and more precise diagnostics, so it reports the refusal.
     return verdict.kind === "refused" ? { kind: "refused", refusals: [] } : verdict;
   },
 };

@@ -1,29 +1,34 @@
 /**
- * Dependencies: as co-hashing, with keys that are equal through functions. (Chu et al., section 4.2, appendix B.2.)
+ * The dependencies rule extends co-hashing to keys that are equal through functions. (Chu et al., section 4.2, appendix
+ * B.2.)
  *
- * Precondition: every handler has a route, a term t of columns of its message, its sender and constants, which senders can
- * evaluate (`analysis/dependencies/routeFunctions.ts`); and every field a position and a function φ of the key there, such that
- * each access of each handler to the field, under the key k, has φ(k) = t. φ is the identity, takes a part of a key that is put
- * together, from which the part can be told (`compoundKeys.ts`), applies a function to either, or is the function that a
- * handler declares by `@Determines`, which nobody knows, and so serves fields that only that handler touches. Terms are equal when
- * they are the same function of the same columns, or can be made so by what holds for the columns of every message of that name:
- * inferred from everything that sends it (`inferDependencies.ts`), or declared, unless the truth of the promise could rest on
- * the component that is partitioned (`declaredDependencies.ts`). Everything else is as in co-hashing: no access without a key,
- * timers, `@Fifo`, recovery (where fields whose entries one turn touches have one φ), nothing that is not understood.
+ * Precondition:
+ * - Every handler has a routing key t, a term over the columns of its message, its sender and constants, which senders
+ *   can evaluate (analysis/dependencies/routeFunctions.ts).
+ * - Every field has a key position and a function φ, such that each access under the key k satisfies φ(k) = t. φ is the
+ *   identity, extracts a recoverable segment of a compound key (compoundKeys.ts), or applies a function to either. It
+ *   may also be the unknown function that a handler declares with `@Determines`, but only for fields that no other
+ *   handler accesses.
+ * - Two terms are equal if they apply the same function to the same columns, after rewriting by equations that hold for
+ *   every message to the handler. Equations are inferred from all senders (inferDependencies.ts) or declared. A
+ *   declared one is ignored if it could depend on the component that is being partitioned (declaredDependencies.ts).
+ * - The other conditions of co-hashing apply: those on accesses without a key, timers, `@Fifo`, opaque code and
+ *   recovery. In a recovery handler, all fields that one iteration accesses must have the same φ.
  *
- * τ(a) = the instant at which the only fragment of a ran.
- * - Conflict order: let two activations touch a common cell, of a field with position p and function φ. A cell has one key
- *   k at p: keys of maps and sets are equal as routes are (SameValueZero; φ does not tell 0 from -0, see `signOfZero.ts`), and where
- *   a container makes strings of its keys they have one type. So φ(k) is one value; both activations were routed by
- *   it, though perhaps by different terms; so both ran on one partition, one after the other.
- *   Routes that two equal terms give are equal: a function of the language or of a module is what it is in every process, its
- *   arguments are strings, numbers, bigints and booleans, which arrive as they are sent, and equations hold in every message
- *   when it is sent, whatever component sends it (a rewrite computes what the handler as written computes).
- *   A promise that is broken is not the rewrite's doing, since nothing that the partitions say by their state leads to such a message.
- * - Causal, external and channel order: as in co-hashing, whose argument does not use what the keys are.
- * Every edge goes from an earlier τ to a later one, so there is no cycle.
+ * τ(a) is the instant at which the only fragment of a ran.
+ * - Conflict order. Suppose that two activations access a common cell of a field with position p and function φ. The
+ *   cell has one key k at p: maps, sets and routing all compare by SameValueZero, φ does not distinguish 0 from -0
+ *   (signOfZero.ts), and keys that a container converts to strings all have one type. So φ(k) is a single value. Both
+ *   activations were routed by it, possibly through different terms, and ran in sequence on one partition. Equal terms
+ *   yield equal routing keys, because built-in and module functions are the same in every process, serialization
+ *   preserves their primitive arguments, and the equations hold for every message, whichever component sends it (a
+ *   rewrite computes what the original handler computes). The rewrite cannot cause an assumption to be violated,
+ *   because no send that depends on the partitions' state leads to such a message.
+ * - Causal, external and channel order. The argument for co-hashing applies, because it does not depend on the keys.
  *
- * The evaluation of t cannot fail, so a sender never fails where the receiver would have.
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
+ *
+ * Evaluating t cannot fail, so a sender never fails in place of the receiver.
  */
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
@@ -31,8 +36,7 @@ import type { PartitioningRule } from "../rule.ts";
 
 export const dependencies: PartitioningRule = {
   name: "dependencies",
-  mechanism:
-    "Senders compute the partition from the message, by the function that the state is keyed by; the code of the component is unchanged.",
+  mechanism: "Senders compute the partition with the function that keys the state. The component's code is unchanged.",
   concerns: () => true,
   decide: (step) => partitionByKeys(step, dependencies.name, keyScopeOf(step)),
 };

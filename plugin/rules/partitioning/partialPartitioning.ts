@@ -1,45 +1,60 @@
 /**
- * Partial partitioning: a part of the state has a copy on every partition, the rest is spread. (Chu et al., section 4.3,
+ * Partial partitioning replicates some state on every partition and partitions the rest. (Chu et al., section 4.3,
  * appendix B.3.)
  *
- * Precondition: the fields are divided in copies R and spread fields K. Handlers that write R, or concern all of K, are replicated: all
- * partitions run them. A replicated handler is understood and has no journal, no one-shot timer without a key, no forward. What it writes of R depends on R,
- * the message and configuration only. Of K it touches entries in loops over all of it, each turn its own entry and nothing that
- * other turns change; it may clear K; and it may list K in what it sends (see `rules/sealing.ts`). Every other send depends on nothing of K (one
- * partition sends it), or is sent in such a loop (each partition sends its own). It throws on all partitions or on none. All
- * other handlers are keyed, by the rules of co-hashing and dependencies, once R is taken for configuration: they do not write it.
- * Loops and lists go over fields that are spread by their first key, which start empty. Timers that write R or concern
- * K are replicated; others run on the first partition, with its copy of R. So do start handlers; one that would be replicated is refused: it comes
- * before all messages of its node, and a partition would handle some before it hears of the round. Recovery handlers read R, and touch K only as under
- * co-hashing. All state is durable, or none.
+ * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
+ * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
+ * - A replicated handler is not opaque, and has no journal append, no one-shot timer without a key, and no forward. It
+ *   throws on all partitions or on none.
+ * - Its writes to R depend only on R, the message and configuration.
+ * - It accesses K only in loops over whole fields, where each iteration accesses its own entry and nothing that other
+ *   iterations change. It may also clear a field of K, or list one in a message (sealing.ts).
+ * - Each of its other sends is either independent of K, so that one partition sends it, or inside such a loop, so that
+ *   each partition sends its own.
+ * - Fields that are iterated or listed are partitioned by their first key and start empty.
+ * - Keyed handlers satisfy co-hashing or dependencies when R is treated as configuration. They do not write R.
+ * - Periodic timers that write R or use K are replicated. Other periodic timers and start handlers run on the first
+ *   partition, with its replica of R. A start handler cannot be replicated: it must precede all messages, but a
+ *   partition could handle one before it learns of the round.
+ * - Recovery handlers may read R, and access K only as under co-hashing.
+ * - Either all state is durable or none is.
  *
- * Mechanism: a coordinator takes the messages of replicated handlers, numbers them, has all partitions vote, and then
- * commit in the order of the numbers. A partition that has voted keeps everything else that arrives until it has applied.
+ * Mechanism. A coordinator receives and numbers the messages of replicated handlers, collects a vote from every
+ * partition, and then commits them in order. The vote is a barrier: a partition that has voted holds all other input
+ * until it has applied the commit.
  *
- * τ(a) of a replicated activation = when the first partition applied it; of any other, when its only fragment ran.
- * Say that p is stopped for a from its vote for a until it applies a. All votes come before the first commit, so at τ(a) every partition
- * is stopped for a, and until it applies a it handles nothing but replicated activations of smaller numbers; these were applied somewhere
- * before τ(a), since commits go out in order.
- * - Conflict order. Two replicated activations: all partitions apply them in the order of their numbers, and so are their τ. Two
- *   keyed ones touch a common cell of K on one partition only, one after the other; of R they write nothing. A replicated a and a keyed b on
- *   partition p: their fragments on p run one after the other. If b ran before a on p, it ran before p voted, so before τ(a). If it ran after, then
- *   after τ(a). So every copy of R shows what was written by the activations of smaller τ, and all copies are equal whenever anybody
- *   looks: they are written by the same handlers, in the same order, from the same values. Turns of loops on different partitions
- *   touch different cells; the effects of a on K are those of one loop over all, in some order, and none sees the order.
- * - Causal order. What a sends leaves a partition after it has applied a, hence after τ(a); what is sealed is complete later still.
- *   A keyed activation that consumes it runs after that. On a partition that has not applied a yet it waits. A replicated one gets a larger
- *   number, or was numbered before and then does not consume it. Timers that a arms fire where they were armed, later.
- * - External order. An output of a is received after τ(a), and what an external node sends then is handled after that.
- * - Channel order. No replicated handler is `@Fifo`, and nothing here sends to one; keyed ones are as in co-hashing. Ordered forwards
- *   to keyed fragments are kept in their order while a partition is stopped.
- * Every edge goes from an earlier τ to a later one, so there is no cycle.
+ * For a replicated activation a, τ(a) is the instant at which the first partition applied it. For a keyed one, it is
+ * the instant at which its only fragment ran. Partition p is *frozen* for a from its vote for a until it applies a. All
+ * votes precede the first commit, so at τ(a) every partition is frozen for a. Until it applies a, it handles only
+ * replicated activations with smaller numbers. Some partition applied each of those before τ(a), because commits are
+ * sent in order.
+ * - Conflict order. All partitions apply replicated activations in numerical order, which is also the order of their τ.
+ *   Two keyed activations access a common cell of K on one partition only, in sequence, and neither writes R. For a
+ *   replicated a and a keyed b on partition p, their fragments on p run in sequence. If b ran first, it ran before p
+ *   voted, and so before τ(a); otherwise it ran after τ(a). Every replica of R therefore shows exactly the writes of
+ *   activations with smaller τ. The replicas are equal whenever they are read, because the same handlers write them in
+ *   the same order from the same values. Loop iterations on different partitions access different cells, so the effects
+ *   of a on K are those of a single loop in some order, which no iteration observes.
+ * - Causal order. A send of a leaves a partition after that partition applied a, and so after τ(a); a sealed message is
+ *   complete later still. A keyed activation that consumes it runs afterwards, and waits if its partition has not yet
+ *   applied a. A replicated activation that consumes it receives a larger number. Timers that a arms fire later, on the
+ *   partition that armed them.
+ * - External order. An output of a is received after τ(a), and any message that an external node sends afterwards is
+ *   handled later still.
+ * - Channel order. No replicated handler is `@Fifo`, and no handler sends to a `@Fifo` handler. Keyed handlers are as
+ *   in co-hashing. A frozen partition preserves the order of ordered forwards to keyed fragments.
  *
- * Quiescence: a partition is stopped only while a commit that will come is on its way; coordinator and partitions do not survive each other, so it comes.
- * Durability and crashes: the coordinator and the partitions are ends of channels with state: a crash of one is a crash of the node.
- * If no state is durable, nothing survives, as in P. If all is, the coordinator makes an input stable before the first commit leaves, so
- * no effect of a is seen by anybody before it is certain that a will be applied everywhere; a partition makes the number of a round stable
- * together with what it wrote, so that a repetition is skipped where it was done. A node that comes back first repeats what is missing, in
- * order: then all copies are equal, and a has been applied wholly or (if it never was stable) not at all. What it sent may be lost, which is an omission.
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
+ *
+ * Quiescence. A partition is frozen only while it awaits a commit. The coordinator and the partitions crash together,
+ * so that commit arrives.
+ *
+ * Crashes. The coordinator and the partitions are the ends of stateful channels, so a crash of any of them is a crash
+ * of the node. If no state is durable, nothing survives, as in P. If all state is durable, the coordinator makes an
+ * input durable before the first commit leaves, so no effect of a is visible until a is certain to be applied
+ * everywhere. A partition makes the round's number durable together with its writes, so replay is idempotent. A
+ * restarted node first replays the missing rounds in order. All replicas are then equal, and a has been applied either
+ * entirely or, if it never became durable, not at all. Its sends may be lost, which is an omission.
  */
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
@@ -78,8 +93,8 @@ export const partialPartitioning: PartitioningRule = {
 };
 
 /**
- * What comes of the division that is refused for the best reasons, as if it were not: what cannot be sent in parts, the first partition sends.
- * Only for tests of the verifier. Undefined: what has no copies could not be spread anyway.
+ * Returns the outcome of the first near miss, as if it had been accepted. The first partition performs any send that
+ * cannot be split. Only tests of the verifier use this. Returns undefined if there is no near miss.
  */
 export function forceReplication(step: PartitioningStep): Partitioning | undefined {
   for (const { isNearMiss, outcome } of attempts(step)) if (isNearMiss) return outcome;
@@ -87,15 +102,14 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 }
 
 interface Attempt {
-  /** Not empty: it is wrong. */
   readonly refusals: readonly Diagnostic[];
-  /** Whether it is worth saying: somebody has meant that all partitions do this together. */
+  /** True if the author probably intended partial partitioning, so that its refusals are the most useful ones. */
   readonly isNearMiss: boolean;
   readonly proof: Proof;
   readonly outcome: Partitioning;
 }
 
-/** Each way to divide the state, the smallest one first. */
+/** Tries each division, starting with the fewest replicated fields. */
 function* attempts(step: PartitioningStep): Generator<Attempt> {
   for (const division of divisionsOf(step.role, step.handlers)) {
     const attempt = tryDivision(step, division);
@@ -103,13 +117,13 @@ function* attempts(step: PartitioningStep): Generator<Attempt> {
   }
 }
 
-/** Undefined: what is left when the copies are left out cannot be spread by keys either. */
+/** Returns undefined if the remaining state cannot be partitioned by keys either. */
 function tryDivision(step: PartitioningStep, division: Division): Attempt | undefined {
   const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
   const isKeyed = (one: ReplicationCheck): boolean => one.blockers.some(({ reason }) => reason.kind === "keyed");
   const everywhere = checks.filter((one) => !isKeyed(one));
   const conflicting = checks.filter(isKeyed);
-  // A handler with a key is judged as if it did not write the copies: whether that alone is the matter.
+  // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
   const keyed = [...division.others, ...conflicting.map(({ handler }) => handler)];
   if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
   const rest = partitionByKeys(withoutReplicas(step, division, keyed), partialPartitioning.name, keyScopeOf(step));
@@ -139,15 +153,19 @@ function looksIntended(
   { replicas }: Division,
   everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
 ): boolean {
-  // A timer without a key cannot be had in any division: it is better to say that by itself.
+  // No division allows a timer without a key, and the other rules explain that better.
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   return everywhere.some(
     ({ handler, sealed }) => sealed.length > 0 || (replicas.size > 0 && handler.trigger.kind === "message"),
   );
 }
 
-/** What is in all partitions is the same for all activations between two that change it: like configuration. */
-function withoutReplicas(step: PartitioningStep, { replicas }: Division, handlers: readonly Handler[]): PartitioningStep {
+/** Replicas are constant between two replicated activations, so keyed handlers can treat them as configuration. */
+function withoutReplicas(
+  step: PartitioningStep,
+  { replicas }: Division,
+  handlers: readonly Handler[],
+): PartitioningStep {
   const selected = new Set(handlers.map(({ name }) => name));
   const fields = step.role.fields.map((field) =>
     replicas.has(field.name) ? { ...field, is: { kind: "configuration" } as const } : field,
@@ -159,7 +177,7 @@ function withoutReplicas(step: PartitioningStep, { replicas }: Division, handler
   };
 }
 
-/** Otherwise every message would run on all partitions, or the entries on none. */
+/** Tests whether any keyed message uses partitioned state. If none does, partitioning gains nothing. */
 function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boolean {
   return handlers.some(
     (handler) =>
@@ -168,7 +186,9 @@ function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boole
   );
 }
 
-/** Pieces of other handlers, and handlers of which a piece is elsewhere; and sends that have to stay in order. */
+/**
+ * Finds replicated handlers that are split across components, have an unsuitable trigger, or send to `@Fifo` handlers.
+ */
 function findPlacementBlockers(step: PartitioningStep, { replicated }: Division): readonly DivisionBlocker[] {
   return replicated.flatMap((handler): readonly DivisionBlocker[] => {
     const { name } = handler;

@@ -1,19 +1,10 @@
-/**
- * A component spread by keys: what the rules that route by keys have in common. What keys may be is theirs to say; how
- * the choice is judged, proved and written down is the same.
- */
+/** The decision procedure that all partitioning rules share. They differ only in the routing keys that they allow. */
 import type { KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { isPrintable } from "../../analysis/dependencies/printableKey.ts";
 import { toOwner } from "../../analysis/dependencies/ownership.ts";
 import { inferKeys, type KeyAnalysis, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
-import {
-  isRouteTerm,
-  keySegmentOf,
-  simplify,
-  toKeySegment,
-  type KeyTerm,
-} from "../../analysis/keys/keyTerms.ts";
+import { isRouteTerm, keySegmentOf, simplify, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { KeySegment, RoutingKey } from "../../model/component.ts";
@@ -26,12 +17,14 @@ import { refusePartitionedFifo } from "./refusals/partitionedFifo.ts";
 import { refuseKey, refuseOpaquePartitioning, refuseMissingKey } from "./refusals/keyRefusals.ts";
 import { verdict, type PartitioningStep, type Verdict } from "../rule.ts";
 
-/** @param scope What keys may be, besides columns and senders; undefined: nothing. */
-export function partitionByKeys(step: PartitioningStep, rule: string, scope: KeyScope | undefined): Verdict<Partitioning> {
+/** @param scope Allows functions as routing keys. Without it, only columns and the sender are considered. */
+export function partitionByKeys(
+  step: PartitioningStep,
+  rule: string,
+  scope: KeyScope | undefined,
+): Verdict<Partitioning> {
   const analysis = inferKeys(step.role, step.handlers, scope);
-  const opaque = analysis.opaque.filter(
-    (one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i,
-  );
+  const opaque = analysis.opaque.filter((one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i);
   if (opaque.length > 0) return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)) };
   if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [] };
   const problem = keyProblem(step.role, step.handlers, scope);
@@ -66,7 +59,7 @@ interface Owners {
   readonly blockers: readonly Blocker[];
 }
 
-/** Of the fields whose entries are not spread by their keys as they are: what tells the partition of an entry. */
+/** Computes the function from entry keys to routing keys, for each field where it is not the identity. */
 function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
   const indirect = Object.keys(positionsOf(policies)).filter((field) =>
     policies.flat().some(({ through }) => through[field] !== undefined),
@@ -110,14 +103,16 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
   return undefined;
 }
 
-/** One reason at one place is one refusal, however many accesses are made by the expression there. */
+/** Keeps one diagnostic per code and span, because one expression may make several accesses. */
 function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const placeOf = ({ code, span }: Diagnostic): string =>
     `${code} ${span.file} ${String(span.start)} ${String(span.end)}`;
   return diagnostics.filter((one, i) => diagnostics.findIndex((other) => placeOf(other) === placeOf(one)) === i);
 }
 
-/** What is not followed at one place is often not followed around it either, nor where the same thing is used again. */
+/**
+ * Tests whether two opaque constructs have one cause: one contains the other, or a handler repeats the same construct.
+ */
 function isSameConstruct(one: HandlerConstruct, other: HandlerConstruct): boolean {
   if (contains(one.span, other.span) || contains(other.span, one.span)) return true;
   return one.handler === other.handler && one.why === other.why;
@@ -125,7 +120,7 @@ function isSameConstruct(one: HandlerConstruct, other: HandlerConstruct): boolea
 
 type HandlerConstruct = KeyAnalysis["opaque"][number];
 
-/** What senders route by. A one-shot timer is not sent: it fires where it was armed. */
+/** Returns the keys that senders evaluate. One-shot timers need none, because they fire where they were armed. */
 function routesOf(keys: { readonly [name: string]: readonly KeyTerm[] }): { readonly [name: string]: RoutingKey } {
   const routes = Object.entries(keys).filter(([, key]) => key.every(isRouteTerm));
   return Object.fromEntries(routes.map(([name, key]) => [name, key.filter(isRouteTerm).map(toKeySegment)] as const));

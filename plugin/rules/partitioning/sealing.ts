@@ -1,24 +1,30 @@
 /**
- * Sealing: a message that lists all entries of what is spread is sent in parts. (Chu et al., appendix B.4.)
+ * Sealing sends a message that lists all partitioned entries as one fragment per partition. (Chu et al., appendix B.4.)
  *
- * Precondition: in a handler that all partitions run, whether the message is sent, to whom, and every other column depend on
- * nothing that is spread, so they are the same on all of them. A sealed column is a union over entries: each element comes from one
- * entry (`analysis/replication/seals.ts`), and each entry is on one partition. The receiver cannot tell in which order a list
- * was put together: it is sorted by the keys of the entries, which the merge does again; or each turn of the receiver's loops is
- * about its own element (`analysis/replication/sealConsumers.ts`). An external receiver sees the iteration order of lists,
- * maps, sets and records alike, so it gets only collections that were built from a list sorted in this way. Fields start empty, so that no entry is on two partitions.
+ * Precondition:
+ * - In a replicated handler, the send's guard, destination and other columns depend on no partitioned state, so they
+ *   are equal on all partitions.
+ * - A sealed column is a union over entries: each element derives from one entry (analysis/replication/seals.ts). The
+ *   fields start empty, so each entry is on one partition.
+ * - The receiver cannot observe the merge order. Either the list is sorted by the keys of its entries, and the merge
+ *   sorts it again, or the receiver's loops over it have independent iterations
+ *   (analysis/replication/sealConsumers.ts). An external receiver observes the iteration order of lists, maps, sets and
+ *   records alike, so it receives only collections that were built from such a sorted list.
  *
- * Mechanism: the partition of number p sends its part with the number of the round, of the message in it, and of partitions;
- * the receiver's runtime keeps parts until all are there, and hands over one message. Of a set that stays incomplete nothing is
- * handed over: an omission of the sender.
+ * Mechanism. Each partition sends its fragment with the round number, the index of the message in the round, and the
+ * number of partitions. The receiver's runtime buffers the fragments until all have arrived, and then delivers one
+ * message. It never delivers an incomplete set, which counts as an omission by the sender.
  *
- * Argument: let a be the activation that sends, τ(a) = when the first partition applied it. From τ(a) on no partition has
- * handled anything but earlier rounds before it applies a. So what it lists is what it had at τ(a), and the union is what one node would
- * have listed at τ(a), up to order. The receiver's activation c consumes the message when the last part is there, after every
- * fragment of a that sent a part: the causal edge from a to c goes forward in time. In what c does the order is not seen, or it is
- * the order that it would have been; fields that take the order over are looked at only in ways that do not show it.
- * So conflict order is that of partial partitioning. External order: the message leaves after τ(a), and an external receiver
- * gets exactly the original's payload, iteration order included. Channel order: a `@Fifo` handler takes no sealed message.
+ * Let a be the sending activation, and τ(a) the instant at which the first partition applied it.
+ * - Conflict order. From τ(a) until it applies a, a partition handles only earlier rounds. It therefore lists the
+ *   entries that it had at τ(a), and the union is what the original node would have listed, up to order. The receiver's
+ *   activation c either does not observe the order or observes the original order, and fields that inherit the order
+ *   are read only in order-independent ways. Conflict order is thus that of partial partitioning.
+ * - Causal order. c consumes the message once the last fragment has arrived, so the edge from a to c leads forward in
+ *   time.
+ * - External order. The message leaves after τ(a), and an external receiver gets exactly the original payload,
+ *   including its iteration order.
+ * - Channel order. No `@Fifo` handler receives a sealed message.
  */
 import { findOrderDependence, type OrderDependence } from "../../analysis/replication/sealConsumers.ts";
 import type { SealedSend } from "../../analysis/replication/replicatedHandler.ts";
@@ -29,7 +35,7 @@ export interface SealBlocker {
   readonly send: SealedSend;
   readonly seal: Seal;
   readonly receiver: string;
-  /** Undefined: the receiver is outside of the system, where anything may be seen. */
+  /** Undefined if the receiver is external, and so may observe any order. */
   readonly seen: OrderDependence | undefined;
 }
 

@@ -1,4 +1,3 @@
-/** Keys as text: what is written means what the parts say, whatever binds tighter. */
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { printKeySegment } from "../../../plugin/model/printKeySegment.ts";
 import { escapeTemplate, moduleName, pureForm, shortName } from "../../../plugin/model/pureForm.ts";
@@ -29,18 +28,18 @@ describe("printKeySegment", () => {
 });
 
 describe("the names of pure terms", () => {
-  it("tell what a module exports from what it keeps to itself", () => {
+  it("distinguish exported from unexported declarations", () => {
     expect(pureForm(moduleName("a/b.ts", "f", true), 1)).toMatchObject({ file: "a/b.ts", name: "f", exported: true });
     expect(pureForm(moduleName("a/b.ts", "f", false), 1)).toMatchObject({ file: "a/b.ts", name: "f", exported: false });
     expect(shortName(moduleName("a/b.ts", "f", false))).toBe("f");
   });
 
-  it("keep what looks like a hole out of the holes of a template", () => {
+  it("escape literal text that looks like a template hole", () => {
     const name = `\`${escapeTemplate("${}")}\${}\``;
     expect(pureForm(name, 1)).toEqual({ kind: "template", texts: ["\\$\\{}", ""] });
   });
 
-  it("say nothing of what is named otherwise", () => {
+  it("have no form if they are synthetic", () => {
     expect(["mystery", "element", "when", ".toLocaleString()"].map((name) => pureForm(name, 1))).toEqual(
       Array.from({ length: 4 }, () => undefined),
     );

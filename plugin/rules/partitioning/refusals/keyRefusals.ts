@@ -20,7 +20,7 @@ import {
   otherUse,
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { isQuotable, quoteKey, refuse, type Refusal } from "./refusal.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
   return refuse(step, explain(step, blocker));
@@ -50,7 +50,9 @@ export function refuseMissingKey(step: PartitioningStep): Diagnostic {
     summary: "no message has a column to route by",
     span: step.request ?? step.role.nameSpan,
     label: "only the first partition would be used",
-    scenario: [`every message to \`${step.component}\` would go to partition 0, and the other partitions would stay idle.`],
+    scenario: [
+      `every message to \`${step.component}\` would go to partition 0, and the other partitions would stay idle.`,
+    ],
     help: "add a key column to the messages, or remove `into` from the plan.",
   };
   return refuse(step, refusal, []);
@@ -101,7 +103,9 @@ function explainOutOfScope({ forward, key: route }: Extract<Blocker, { kind: "ou
     route,
     span: forward.region,
     label: `${key} is not in scope in this moved statement`,
-    scenario: [`\`${forward.handler}\` would forward this statement without ${key}, so it could not choose a partition.`],
+    scenario: [
+      `\`${forward.handler}\` would forward this statement without ${key}, so it could not choose a partition.`,
+    ],
     help: `pass ${key} to the helper that contains this statement, or partition by a column that the statement uses.`,
   };
 }
@@ -194,7 +198,7 @@ function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" 
     scenario: [
       `\`${access.handler}\` would run only on partition 0, so it would never expire, retry or initialise the entries on other partitions.`,
     ],
-    help: `keep \`${field}\` and the handlers that use it in an unpartitioned component.`,
+    help: `treat each entry independently, in a loop over \`${field}\` in an \`@Every\` handler, or keep \`${field}\` and its handlers in an unpartitioned component.`,
   };
 }
 
@@ -205,7 +209,8 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
   const name = access.handler;
   const handler = findHandler(role, name);
   const routedBy = route === undefined ? "a column of this message" : quoteKey(route);
-  const related = handler === undefined ? [] : [{ message: `\`${name}\` would be routed by ${routedBy}`, span: handler.nameSpan }];
+  const related =
+    handler === undefined ? [] : [{ message: `\`${name}\` would be routed by ${routedBy}`, span: handler.nameSpan }];
   const common = { route, span: access.span, related };
   switch (kind) {
     case "derived": {
@@ -273,7 +278,8 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
 /** Suggests routing by the computed key itself where senders can evaluate it. */
 function helpForDerivedKey(field: string, key: Term): string {
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
-  if (!isKeyTerm(key)) return `${asColumn}, or compute the key in an exported function and partition by that function.`;
+  if (!isKeyTerm(key) || !isQuotable(key))
+    return `${asColumn}, or compute the key in an exported function and partition by that function.`;
   const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
   if (unexported.length > 0) return `export ${names(unexported)} and partition by ${quoteKey(key)}, or ${asColumn}.`;
   return isPrintable(key) ? `partition by ${quoteKey(key)} if every access uses it, or ${asColumn}.` : `${asColumn}.`;

@@ -1,58 +1,69 @@
-/** Why a recovery handler cannot run in pieces, one on each partition, in words. */
-import type { RecoveryProblem, RecoveryBlocker } from "../../../analysis/keys/recoveryBlockers.ts";
-import { quote } from "../../../analysis/quote.ts";
-import { printEffect } from "../../../model/effect.ts";
-import type { KeyReason } from "./keyRefusals.ts";
-import type { Spreading } from "../../rule.ts";
-import { quoteAccess, verbOf } from "../../wording.ts";
+/** Refusals for a recovery handler that cannot run separately on each partition. */
+import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/keys/recoveryBlockers.ts";
+import { verbOf } from "../../wording.ts";
+import { labelThrow, type Refusal } from "./refusal.ts";
 
-export function recoveryReason(step: Spreading, { handler, span, reason }: RecoveryBlocker): KeyReason {
+export function explainRecovery({ handler, span, reason }: RecoveryBlocker): Refusal {
+  const { label, consequence, help } = describe(reason);
   return {
     code: "RVN318",
-    because: `\`${handler}\` runs on every partition when the node comes back, each for what it has, and ${because(step, reason)}`,
+    summary: `\`${handler}\` cannot recover each partition separately`,
     span,
-    scenario: [`The node comes back: \`${handler}\` runs on partition 0, and on partition 1.`, consequence(step, reason)],
-    help: `In \`${handler}\`, loop over the collections that are spread, and in each turn use only what belongs to its own entry; or leave out \`into\`.`,
+    label,
+    scenario: [`after a restart, every partition runs \`${handler}\` on its own entries. ${consequence}`],
+    help: `${help ?? `make \`${handler}\` loop over the partitioned collections and use only the current entry in each iteration`}, or remove \`into\` from the plan.`,
   };
 }
 
-function because({ protocol }: Spreading, reason: RecoveryProblem): string {
+function describe(reason: RecoveryProblem): {
+  readonly label: string;
+  readonly consequence: string;
+  readonly help?: string;
+} {
   switch (reason.kind) {
     case "throws":
-      return `this may throw (${reason.why}), which would undo what was done for the entries of one partition only.`;
+      return {
+        label: labelThrow(reason.why),
+        consequence:
+          "An exception would roll back one partition only, whereas the original node rolls back everything.",
+        help: "handle this case without throwing",
+      };
     case "not-partitioned":
-      return `${quoteAccess(protocol, reason.access)} ${verbOf(reason.access)} \`${reason.access.cell.field}\`, which is not spread by the key.`;
+      return {
+        label: `this ${verbOf(reason.access)} \`${reason.access.cell.field}\`, which is not partitioned by the routing key`,
+        consequence: `No partition has the \`${reason.access.cell.field}\` that the original node would have.`,
+      };
     case "other-entry":
-      return `${quoteAccess(protocol, reason.access)} ${verbOf(reason.access)} more of \`${reason.access.cell.field}\` than the entry that a turn of a loop is about.`;
+      return {
+        label: `this ${verbOf(reason.access)} more of \`${reason.access.cell.field}\` than the current entry of a loop`,
+        consequence: `The other entries of \`${reason.access.cell.field}\` may live on another partition.`,
+      };
     case "outside-loop":
-      return `${quote(protocol, reason.effect.span, printEffect(reason.effect))} belongs to no entry of what is spread, so every partition would do it.`;
+      return {
+        label: "this is outside any loop over partitioned entries",
+        consequence: "This effect would happen once per partition instead of once.",
+      };
     case "pairs":
-      return `${quote(protocol, reason.effect.span, printEffect(reason.effect))} happens for each pair of entries, and the two may be on different partitions.`;
+      return {
+        label: "this runs for each pair of entries",
+        consequence: "A pair whose entries live on different partitions would be skipped.",
+      };
     case "initial-entries":
-      return `\`${reason.field}\` does not start empty, so every partition has the entries that it starts with.`;
+      return {
+        label: `\`${reason.field}\` does not start empty`,
+        consequence: "Every partition has the initial entries, so each of them would be processed several times.",
+        help: `initialise \`${reason.field}\` as an empty collection`,
+      };
     case "cross-iteration":
-      return `this depends on other entries than that of its own turn (${reason.why}), which may be on another partition.`;
+      return {
+        label: `this depends on other iterations (${reason.why})`,
+        consequence: "A partition would not see the results of the iterations that ran on other partitions.",
+      };
     case "writes":
-      return `${quote(protocol, reason.effect.span, printEffect(reason.effect))} changes what survives a crash, and a crash may come when one partition has done so, and another has not.`;
-  }
-}
-
-function consequence({ protocol }: Spreading, reason: RecoveryProblem): string {
-  switch (reason.kind) {
-    case "throws":
-      return "On one of them it throws; the other has done its part, which one node would have undone.";
-    case "not-partitioned":
-    case "other-entry":
-      return `Each sees only a part of \`${reason.access.cell.field}\`, which was never all that the node had.`;
-    case "outside-loop":
-      return `${quote(protocol, reason.effect.span, printEffect(reason.effect))} happens twice; in one node it would have happened once.`;
-    case "pairs":
-      return "A pair with one half on each of them is dealt with by neither.";
-    case "initial-entries":
-      return "Both do it for an entry that was there from the start; one node would have done it once.";
-    case "cross-iteration":
-      return "What one of them has gathered, the other does not know.";
-    case "writes":
-      return "A crash comes between the two: what one of them keeps is changed, what the other keeps is as it was; in one node it is all or nothing.";
+      return {
+        label: "this changes durable state",
+        consequence: "A second crash could leave the change on some partitions only, whereas the original is atomic.",
+        help: "move the durable write to a message or timer handler",
+      };
   }
 }

@@ -21,7 +21,7 @@ export interface Refusal {
   readonly help: string;
 }
 
-/** Creates the diagnostic for a refusal. `request` is the part of the plan that the diagnostic points at. */
+/** Creates the diagnostic for a refusal. `request` points at the place in the plan that asks for the partitioning. */
 export function refuse(
   step: PartitioningStep,
   { code, summary, route, span, label, related = [], scenario, help }: Refusal,
@@ -29,12 +29,40 @@ export function refuse(
 ): Diagnostic {
   const subject = `cannot partition \`${step.component}\``;
   const byKey = route?.kind === "payload" || route?.kind === "sender" ? `${subject} by ${quoteKey(route)}` : subject;
-  const message = headline(`${byKey}: ${summary}`, `${subject}: ${summary}`, byKey, subject, "cannot partition this component");
-  return createDiagnostic(code, message, span, { label, related: [...related, ...request], scenario, help });
+  // Users know a forwarded fragment by the handler that they wrote, not by its generated name.
+  const rename = (text: string): string =>
+    step.fragments.reduce((result, { name, handler }) => result.replaceAll(`\`${name}\``, `\`${handler}\``), text);
+  const reason = rename(summary);
+  const message = headline(
+    `${byKey}: ${reason}`,
+    `${subject}: ${reason}`,
+    byKey,
+    subject,
+    "cannot partition this component",
+  );
+  return createDiagnostic(code, message, span, {
+    label: rename(label),
+    related: [...related.map((one) => ({ ...one, message: rename(one.message) })), ...request],
+    scenario: scenario.map(rename),
+    help: rename(help),
+  });
 }
 
 /** Quotes a key as a plan would name it. A template literal brings its own backquotes. */
 export function quoteKey(key: Term): string {
   const text = printKey(key);
   return /^`[^`]*`$/.test(text) ? text : `\`${text}\``;
+}
+
+const MAX_KEY_LENGTH = 50;
+
+/** Tests whether a key is short enough to read in a sentence, and has no backquotes that would garble the quotation. */
+export function isQuotable(key: Term): boolean {
+  const quoted = quoteKey(key);
+  return quoted.length <= MAX_KEY_LENGTH && !quoted.slice(1, -1).includes("`");
+}
+
+/** Labels a throw site. A `throw` statement needs no reason. */
+export function labelThrow(why: string): string {
+  return why.startsWith("this throws") ? "this throws" : `this may throw: ${why}`;
 }

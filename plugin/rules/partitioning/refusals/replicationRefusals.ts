@@ -11,7 +11,7 @@ import type { SealBlocker } from "../sealing.ts";
 import { refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { refuse, type Refusal } from "./refusal.ts";
+import { labelThrow, refuse, type Refusal } from "./refusal.ts";
 
 export function refuseReplication(step: PartitioningStep, division: Division, blocker: ReplicationBlocker): Diagnostic {
   const { reason, span, handler } = blocker;
@@ -97,7 +97,7 @@ function explainReplication(
       return {
         code: "RVN337",
         summary: `\`${handler}\` may throw on only some partitions`,
-        label: `this may throw: ${reason.site.why}`,
+        label: labelThrow(reason.site.why),
         scenario: [
           everywhere,
           "a partition that throws rolls back while the others commit. The original node applies all of the handler or none of it.",
@@ -107,7 +107,9 @@ function explainReplication(
     case "journal":
     case "timer": {
       const [action, result] =
-        reason.kind === "journal" ? ["appends to a journal", "record would be appended"] : ["uses a shared timer", "timer would be set or cleared"];
+        reason.kind === "journal"
+          ? ["appends to a journal", "record would be appended"]
+          : ["uses a shared timer", "timer would be set or cleared"];
       return {
         code: "RVN338",
         summary: `\`${handler}\` ${action} on every partition`,
@@ -204,7 +206,12 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
       };
     case "recovery": {
       const { handler, effect, span } = blocker;
-      const refusal = explainRecovery({ kind: "recovery", handler: handler.name, span, reason: { kind: "outside-loop", effect } });
+      const refusal = explainRecovery({
+        kind: "recovery",
+        handler: handler.name,
+        span,
+        reason: { kind: "outside-loop", effect },
+      });
       return { ...refusal, label: "this does not belong to a single partitioned entry" };
     }
     case "forwards": {
@@ -226,7 +233,9 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         code: "RVN338",
         summary: `the timer handler \`${name}\` writes replicated state`,
         label: "a one-shot timer fires on one partition only",
-        scenario: [`\`${name}\` would update the replica on its own partition, and the other replicas would become stale.`],
+        scenario: [
+          `\`${name}\` would update the replica on its own partition, and the other replicas would become stale.`,
+        ],
         help: `make the change in an \`@Every\` handler, or keep \`${name}\` in an unpartitioned component.`,
       };
     }
@@ -259,7 +268,10 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
       seen === undefined
         ? `\`${receiver}\` is external, so it can observe the order of ${column}`
         : `\`${receiver}.${seen.handler}\` depends on the order of ${source}`,
-    related: seen === undefined ? [] : [{ message: `each partition sends its own entries of ${column} here`, span: send.effect.span }],
+    related:
+      seen === undefined
+        ? []
+        : [{ message: `each partition sends its own entries of ${column} here`, span: send.effect.span }],
     scenario: [
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],

@@ -29,7 +29,7 @@ function template(texts: readonly string[]): Term {
   return pure(`\`${texts.join("${}")}\``, args);
 }
 
-function flawsOf(texts: readonly string[], types: readonly Type[]): readonly (string | undefined)[] | undefined {
+function problemsOf(texts: readonly string[], types: readonly Type[]): readonly (string | undefined)[] | undefined {
   return compoundOf(handlerOf(types), template(texts))?.segments.map(({ reason }) => reason);
 }
 
@@ -90,22 +90,22 @@ describe("compoundOf", () => {
       ["number", "boolean"],
       ["no-separator", "no-separator"],
     ],
-  ])("judges %j of %j", (texts, types, reasons) => {
-    expect(flawsOf(texts, types)).toEqual(reasons);
+  ])("classifies the segments of %j with types %j", (texts, types, reasons) => {
+    expect(problemsOf(texts, types)).toEqual(reasons);
   });
 
-  it("takes texts that are added up for a template", () => {
+  it("treats string concatenation as a template", () => {
     const sum = pure("+", [pure("+", [column("c0"), { kind: "literal", value: "/" }]), column("c1")]);
     const types: readonly Type[] = ["string", "number"];
     expect(compoundOf(handlerOf(types), sum)?.id).toBe(compoundOf(handlerOf(types), template(["", "/", ""]))?.id);
   });
 
-  it("does not take a sum of numbers before a text for their texts", () => {
+  it("does not treat a numeric sum before a string as concatenation", () => {
     const sum = pure("+", [pure("+", [column("c0"), column("c1")]), column("c2")]);
     expect(compoundOf(handlerOf(["number", "number", "string"]), sum)?.segments).toHaveLength(2);
   });
 
-  it("tells texts in JSON, but no numbers, of which some are null there", () => {
+  it("recovers strings from JSON, but not numbers, which may become null", () => {
     const json = pure("JSON.stringify", [pure("array", [column("c0"), column("c1")])]);
     const segments = compoundOf(handlerOf(["string", "number"]), json)?.segments.map(({ reason }) => reason);
     expect(segments).toEqual([undefined, "number-in-json"]);
@@ -124,7 +124,7 @@ describe("compoundOf", () => {
       ["string", "bigint"],
       ["type", "type"],
     ],
-  ])("judges the parts of JSON by all of their types: %j", (types, reasons) => {
+  ])("classifies JSON segments by the types of all segments: %j", (types, reasons) => {
     const json = pure("JSON.stringify", [pure("array", [column("c0"), column("c1")])]);
     expect(compoundOf(handlerOf(types), json)?.segments.map(({ reason }) => reason)).toEqual(reasons);
   });
@@ -134,14 +134,14 @@ describe("compoundOf", () => {
   const both = pure("array", [column("c0"), column("c1")]);
 
   it.each([
-    ["a list that is joined", pure(".join", [both, text("/")]), template(["", "/", ""])],
-    ["the text of a value", pure("String", [column("c0")]), template(["", ""])],
+    ["a joined list", pure(".join", [both, text("/")]), template(["", "/", ""])],
+    ["a `String()` call", pure("String", [column("c0")]), template(["", ""])],
     [
-      "what is written out in a hole",
+      "a literal in a hole",
       pure("`a${}b${}c${}d${}`", [column("c0"), column("c1"), text(1), column("c1")]),
       pure("`a${}b${}c1d${}`", [column("c0"), column("c1"), column("c1")]),
     ],
-  ])("takes %s for a template", (_, term, same) => {
+  ])("treats %s as a template", (_, term, same) => {
     expect(id(term)).toBeDefined();
     expect(id(term)).toBe(id(same));
   });
@@ -155,11 +155,11 @@ describe("compoundOf", () => {
     pure(".join", [pure("array", []), text("/")]),
     pure(".join", [pure("array", [column("c0"), column("c9")]), text("/")]),
     pure("+", [column("c1"), column("c1")]),
-  ])("takes %j for one piece", (term) => {
+  ])("does not treat %j as compound", (term) => {
     expect(id(term)).toBeUndefined();
   });
 
-  it("can read no part of what a promised function or JSON has put together", () => {
+  it("has no reader for segments of JSON or of an injective function", () => {
     for (const term of [pure("f", [column("c0")], true), pure("JSON.stringify", [pure("array", [column("c0")])])]) {
       const compound = compoundOf(handlerOf(["string"]), term);
       expect(compound?.segments).toHaveLength(1);
@@ -167,7 +167,7 @@ describe("compoundOf", () => {
     }
   });
 
-  it("keeps keys of parts of different types apart", () => {
+  it("distinguishes keys whose segments have different types", () => {
     const ids = [["number"], ["string"]].map(
       (types) => compoundOf(handlerOf(types as readonly Type[]), template(["k", ""]))?.id,
     );
@@ -212,8 +212,8 @@ const sketches = fc
     }),
   );
 
-describe("parts that can be told", () => {
-  it("are equal wherever the keys are, and can be read from the key", () => {
+describe("recoverable segments", () => {
+  it("are equal whenever the keys are, and can be read from the key", () => {
     fc.assert(
       fc.property(sketches, ({ types, texts, one, other }) => {
         const compound = compoundOf(handlerOf(types), template(texts));
@@ -221,7 +221,7 @@ describe("parts that can be told", () => {
           texts.slice(1).reduce<string>((text, next, i) => `${text}${String(row[i])}${next}`, texts[0] ?? "");
         compound?.segments.forEach(({ reason }, i) => {
           if (reason !== undefined) return;
-          // Equal as keys are: 0 and -0 are one key.
+          // Compare as keys are compared: 0 and -0 are equal.
           if (write(one) === write(other)) expect(one[i] === other[i]).toBe(true);
           const segment = readSegment(compound, i, { kind: "payload", path: ["0"] });
           expect(segment).toBeDefined();
@@ -233,7 +233,7 @@ describe("parts that can be told", () => {
   });
 });
 
-/** What a tool would compute. */
+/** Evaluates a term as a repartitioning tool would. */
 function evaluate(term: Term, key: string): unknown {
   if (term.kind === "payload") return key;
   if (term.kind === "literal") return term.value;

@@ -29,25 +29,25 @@ function upTo(id: Term, find: string): Term {
 }
 
 describe("decompose", () => {
-  it("reads a free text up to the last separator", () => {
+  it("extracts a string segment up to the last separator", () => {
     expect(decompose(put, upTo(SHARD_FIRST, ".lastIndexOf"))).toEqual(SHARD);
   });
 
-  it("does not read a free text up to the first separator, which may be in it", () => {
+  it("does not extract a string segment up to the first separator, which it may contain", () => {
     const term = upTo(SHARD_FIRST, ".indexOf");
     expect(decompose(put, term)).toBe(term);
     const split = pure(".0", pure(".split", SHARD_FIRST, text(":")));
     expect(decompose(put, split)).toBe(split);
   });
 
-  it("reads the text of a number up to the first separator, and the number from that", () => {
+  it("extracts and parses a number up to the first separator", () => {
     for (const read of [upTo(NUMBER_FIRST, ".indexOf"), pure(".0", pure(".split", NUMBER_FIRST, text(":")))]) {
       expect(decompose(put, read)).toEqual(pure("String", NUMBER));
       expect(decompose(put, pure("Number", read))).toEqual(NUMBER);
     }
   });
 
-  it("looks into functions of modules, and knows what is the same whatever was read from state", () => {
+  it("inlines module functions, and simplifies keys that contain a state read", () => {
     const read: Term = { kind: "read", cell: { field: "next", keys: [SHARD], aspect: "value" }, gives: "number" };
     const counted = pure("+", { ...pure("??", read, text(0)), certain: true } as Term, text(1));
     const id = pure("`${}:${}`", SHARD, counted);
@@ -56,7 +56,7 @@ describe("decompose", () => {
     expect(decompose(put, shardOf)).toEqual(SHARD);
   });
 
-  it("leaves functions of modules alone that take nothing apart, or that are not followed to the end", () => {
+  it("does not inline module functions that extract nothing or are not fully analysed", () => {
     const id = pure("`${}:${}`", SHARD, NUMBER);
     const [key, shard] = [column(), upTo(column(), ".lastIndexOf")];
     for (const means of [pure(".trim", key), pure("??", shard, key)]) {
@@ -69,47 +69,43 @@ describe("decompose", () => {
   const two = pure("`${}/${}:${}`", NUMBER, NUMBER, SHARD);
 
   it.each([
-    ["the first of what is split", pure("[]", split(NUMBER_FIRST), text(0)), pure("String", NUMBER)],
-    [
-      "a number of two, from the left",
-      pure(".slice", two, text(0), pure(".indexOf", two, text("/"))),
-      pure("String", NUMBER),
-    ],
-    ["the text of a number", pure("+", pure("String", NUMBER)), NUMBER],
-  ])("reads %s", (_, term, segment) => {
+    ["the first element of a split", pure("[]", split(NUMBER_FIRST), text(0)), pure("String", NUMBER)],
+    ["the left of two numbers", pure(".slice", two, text(0), pure(".indexOf", two, text("/"))), pure("String", NUMBER)],
+    ["a printed number", pure("+", pure("String", NUMBER)), NUMBER],
+  ])("extracts %s", (_, term, segment) => {
     expect(decompose(put, term)).toEqual(segment);
   });
 
   it.each([
-    ["what is split at something else", pure(".0", split(NUMBER_FIRST, "/"))],
-    ["what is split in part", pure(".0", split(NUMBER_FIRST, ":", text(0)))],
-    ["what is split off behind another text", pure(".0", split(pure("`k${}:${}`", NUMBER, SHARD)))],
-    ["the rest of what is split", pure(".1", split(NUMBER_FIRST))],
-    ["the second of what is split once", pure(".1", split(two))],
-    ["all but the first of what is split", pure(".slice", split(NUMBER_FIRST), text(0))],
-    ["what is split after a change", pure(".0", split(pure(".slice", NUMBER_FIRST, text(1))))],
-    ["what is no longer split", pure(".0", pure(".concat", NUMBER_FIRST, text(":")))],
-    ["what is chosen by a text", { ...pure("?:", pure("===", SHARD, text("")), SHARD, NUMBER), certain: true } as Term],
-    ["whether a number has a text", pure("Boolean", pure("String", NUMBER))],
-    ["the number that a text is", pure("Number", pure("String", SHARD))],
-    ["the number of another text of a number", pure("Number", pure(".trim", NUMBER))],
+    ["a split at another separator", pure(".0", split(NUMBER_FIRST, "/"))],
+    ["a split with a limit", pure(".0", split(NUMBER_FIRST, ":", text(0)))],
+    ["a split of a key with a prefix", pure(".0", split(pure("`k${}:${}`", NUMBER, SHARD)))],
+    ["a later element of a split", pure(".1", split(NUMBER_FIRST))],
+    ["the second element of a split", pure(".1", split(two))],
+    ["the tail of a split", pure(".slice", split(NUMBER_FIRST), text(0))],
+    ["a split of a modified key", pure(".0", split(pure(".slice", NUMBER_FIRST, text(1))))],
+    ["an element of another list", pure(".0", pure(".concat", NUMBER_FIRST, text(":")))],
     [
-      "what can be told only by reading all of it again",
-      pure(".slice", pure("JSON.stringify", pure("array", SHARD, NUMBER)), text(2)),
+      "an element selected by a string",
+      { ...pure("?:", pure("===", SHARD, text("")), SHARD, NUMBER), certain: true } as Term,
     ],
-    ["a sum of texts", pure("+", pure("String", NUMBER), text("0"))],
-  ])("does not take %s for a part", (_, term) => {
+    ["a boolean conversion", pure("Boolean", pure("String", NUMBER))],
+    ["a number parsed from a string segment", pure("Number", pure("String", SHARD))],
+    ["a number parsed from another format", pure("Number", pure(".trim", NUMBER))],
+    ["a segment that needs a parser", pure(".slice", pure("JSON.stringify", pure("array", SHARD, NUMBER)), text(2))],
+    ["a concatenation", pure("+", pure("String", NUMBER), text("0"))],
+  ])("does not treat %s as a segment", (_, term) => {
     expect(decompose(put, term)).toBe(term);
   });
 
-  it("takes a value for its default only where that is certain", () => {
+  it("drops a `??` fallback only if the value is certainly present", () => {
     const read = upTo(SHARD_FIRST, ".lastIndexOf");
     const term = pure("??", read, text(""));
     expect(decompose(put, { ...term, certain: true } as Term)).toEqual(SHARD);
     expect(decompose(put, term)).toEqual(pure("??", SHARD, text("")));
   });
 
-  it("reads what the language reads", () => {
+  it("agrees with JavaScript's evaluation", () => {
     fc.assert(
       fc.property(fc.string(), fc.double(), (shard, n) => {
         const [first, last] = [`${shard}:${String(n)}`, `${String(n)}:${shard}`];

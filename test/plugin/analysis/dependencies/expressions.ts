@@ -1,4 +1,6 @@
-/** Expressions over the columns of a message, as the analysis sees them, and as the language evaluates them. */
+/**
+ * Lowers and evaluates expressions over a message's columns, so that tests can compare the analysis with JavaScript.
+ */
 import { runInThisContext } from "node:vm";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
@@ -9,7 +11,7 @@ const MESSAGE = `{
   word: "a" | "b"; either: string | number; list: readonly string[]; opt?: string; inner?: { s: string };
 }`;
 
-/** Messages of that type. */
+/** Example messages of that type. */
 export const MESSAGES: readonly unknown[] = ["", "ab", "1/2"].flatMap((s) =>
   [0, -0, 3, -1.5, Infinity, NaN].map((n, i) => ({
     s,
@@ -27,11 +29,11 @@ export const MESSAGES: readonly unknown[] = ["", "ab", "1/2"].flatMap((s) =>
 
 export interface Expressions {
   readonly handler: Handler;
-  /** @throws Error when the expression is none of those that were read. */
+  /** @throws Error if the expression was not among those that were lowered. */
   readonly termOf: (expression: string) => Term;
 }
 
-/** What the handler of such a message `m` makes of expressions. */
+/** Lowers expressions in a handler of the message `m`. */
 export function readExpressions(expressions: readonly string[]): Expressions {
   const { protocol } = readSource(`
 @Role({ external: true })
@@ -59,7 +61,7 @@ export class Node {
   };
 }
 
-/** What the language makes of an expression. */
+/** Evaluates an expression as JavaScript. */
 export function evaluate(expression: string, m: unknown): unknown {
   return (runInThisContext(`(m) => (${expression})`) as (message: unknown) => unknown)(m);
 }

@@ -1,21 +1,21 @@
 import { inferDependencies, isFunction } from "../../../../plugin/analysis/dependencies/inferDependencies.ts";
 import type { Equation } from "../../../../plugin/analysis/dependencies/equations.ts";
-import { printTerm, type Term } from "../../../../plugin/model/term.ts";
+import { termSignature, type Term } from "../../../../plugin/model/term.ts";
 import { column } from "../../../support/model.ts";
 import { readSource } from "../../../support/protocolInMemory.ts";
 
-const print = ({ of, is }: Equation): string => `${printTerm(of)} = ${printTerm(is)}`;
+const print = ({ of, is }: Equation): string => `${termSignature(of)} = ${termSignature(is)}`;
 
-/** What is known of `Node.keep`, and what is not, when doors and gates (which open doors) are these. */
-function known(keep: string, door: string, gate = ""): readonly string[] {
+/** Returns the established and refuted equations of `Node.keep`. Gates send to frontends, which send to the node. */
+function known(keep: string, frontend: string, gate = ""): readonly string[] {
   const { protocol } = readSource(`
 export const hash = (text: string): number => text.length * 7;
 export const pair = (a: string, b: string): number => a.length * b.length;
 export const sized = (text: string, unit?: string): number => text.length * (unit ?? "").length;
 @Role({ external: true }) export abstract class Client { abstract ok(m: { id: string }): void; }
-@Role() export class Node { @On() keep(m: ${keep}, _from: Ref<Door>): void {} }
-@Role() export class Door { private readonly node = peer(() => Node); private readonly me = self(); ${door} }
-@Role() export class Gate { private readonly door = peer(() => Door); ${gate} }`);
+@Role() export class Node { @On() keep(m: ${keep}, _from: Ref<Frontend>): void {} }
+@Role() export class Frontend { private readonly node = peer(() => Node); private readonly me = self(); ${frontend} }
+@Role() export class Gate { private readonly frontend = peer(() => Frontend); ${gate} }`);
   const { established: established = [], refuted = [] } = inferDependencies(protocol).get("Node.keep") ?? {};
   return [...established.map(print), ...refuted.map((one) => `not ${print(one)}`)];
 }
@@ -39,67 +39,72 @@ describe("inferDependencies", () => {
       ["m.mark = hash(m.text)"],
     ],
     [
-      "what one of two statements does not keep to",
+      "no equation that one of two sends violates",
       MARKED,
       "this.node.keep({ text: m.text, mark: hash(m.text) }); this.node.keep({ text: m.text, mark: hash(m.other) });",
       ["not m.mark = hash(m.text)"],
     ],
     [
-      "what both keep to, beside that",
+      "the equations that both sends satisfy",
       "{ text: string; mark: number; size: number }",
       `this.node.keep({ text: m.text, mark: hash(m.text), size: m.text.length });
        this.node.keep({ text: m.text, mark: hash(m.other), size: m.text.length });`,
       ["m.size = .length(m.text)", "not m.mark = hash(m.text)"],
     ],
-    ["nothing of constants", MARKED, "this.node.keep({ text: m.text, mark: 5 });", []],
-    ["nothing of what is not sent along", MARKED, "this.node.keep({ text: m.text, mark: pair(m.text, m.other) });", []],
+    ["nothing from constants", MARKED, "this.node.keep({ text: m.text, mark: 5 });", []],
+    [
+      "nothing from values that are not sent",
+      MARKED,
+      "this.node.keep({ text: m.text, mark: pair(m.text, m.other) });",
+      [],
+    ],
     ["the sender", "{ owner: string }", "this.node.keep({ owner: this.me.id });", ["m.owner = from.id"]],
     [
-      "nothing of what may be missing, or is no key",
+      "nothing from optional or non-primitive columns",
       "{ text: string; mark?: number; all: readonly number[] }",
       "this.node.keep({ text: m.text, mark: hash(m.text), all: [hash(m.text)] });",
       [],
     ],
-  ])("knows %s", (_, keep, send, equations) => {
+  ])("infers %s", (_, keep, send, equations) => {
     expect(known(keep, enter(send))).toEqual(equations);
   });
 
   const passOn = `@On() enter(m: ${MARKED}, _from: Ref<Gate>): void { this.node.keep(m); }`;
   const open = (sends: string): string => `@On() open(m: { text: string }, _from: Ref<Client>): void { ${sends} }`;
-  const marked = "this.door.enter({ text: m.text, mark: hash(m.text) });";
+  const marked = "this.frontend.enter({ text: m.text, mark: hash(m.text) });";
 
-  it("relies on what is known of the message that is answered, and no longer when that is refuted", () => {
+  it("uses the equations of the received message until they are refuted", () => {
     expect(known(MARKED, passOn, open(marked))).toEqual(["m.mark = hash(m.text)"]);
-    expect(known(MARKED, passOn, open(`${marked} this.door.enter({ text: m.text, mark: 1 });`))).toEqual([
+    expect(known(MARKED, passOn, open(`${marked} this.frontend.enter({ text: m.text, mark: 1 });`))).toEqual([
       "not m.mark = hash(m.text)",
     ]);
   });
 
-  it("looks for the arguments in all of their forms", () => {
+  it("matches arguments in any of their forms", () => {
     const same = "{ a: string; b: string }";
-    const door = `@On() enter(m: ${same}, _from: Ref<Gate>): void { this.node.keep({ text: m.b, mark: hash(m.a) }); }`;
-    const gate = open("this.door.enter({ a: m.text, b: m.text });");
-    expect(known(MARKED, door, gate)).toContain("m.mark = hash(m.text)");
+    const frontend = `@On() enter(m: ${same}, _from: Ref<Gate>): void { this.node.keep({ text: m.b, mark: hash(m.a) }); }`;
+    const gate = open("this.frontend.enter({ a: m.text, b: m.text });");
+    expect(known(MARKED, frontend, gate)).toContain("m.mark = hash(m.text)");
   });
 
-  it("looks into what is spread into a message, unless something is spread over it", () => {
+  it("follows an object spread into a payload, unless another spread may override it", () => {
     const both = `{ first: ${MARKED}; second: ${MARKED} }`;
-    const door = (sent: string): string =>
+    const frontend = (sent: string): string =>
       `@On() enter(m: ${both}, _from: Ref<Gate>): void { this.node.keep(${sent}); }`;
     const gate = open(
-      "this.door.enter({ first: { text: m.text, mark: hash(m.text) }, second: { text: m.text, mark: 2 } });",
+      "this.frontend.enter({ first: { text: m.text, mark: hash(m.text) }, second: { text: m.text, mark: 2 } });",
     );
-    expect(known(MARKED, door("{ ...m.first }"), gate)).toContain("m.mark = hash(m.text)");
-    expect(known(MARKED, door("{ ...m.first, ...m.second }"), gate)).toEqual([]);
+    expect(known(MARKED, frontend("{ ...m.first }"), gate)).toContain("m.mark = hash(m.text)");
+    expect(known(MARKED, frontend("{ ...m.first, ...m.second }"), gate)).toEqual([]);
   });
 
-  it("does not take a call for one with an argument less, when it is not known what is sent for that", () => {
+  it("does not drop an argument whose sent value is unknown", () => {
     const unit = "{ unit: string }";
-    const door = `@On() enter(m: { text: string; first: ${unit}; second: ${unit} }, _from: Ref<Client>): void {
+    const frontend = `@On() enter(m: { text: string; first: ${unit}; second: ${unit} }, _from: Ref<Client>): void {
       this.node.keep({ text: m.text, unit: m.first.unit, mark: sized(m.text, m.first.unit) });
       this.node.keep({ ...m.first, ...m.second, text: m.text, mark: sized(m.text) });
     }`;
-    expect(known("{ text: string; unit: string; mark: number }", door)).toEqual([
+    expect(known("{ text: string; unit: string; mark: number }", frontend)).toEqual([
       "not m.mark = sized(m.text, m.unit)",
       "not m.mark = sized(m.text)",
     ]);
@@ -117,7 +122,7 @@ describe("isFunction", () => {
     certain(pure("?:", A, B, A)),
     certain(pure("??", A, B)),
     pure("array", A, pure("`${}/`", A), pure("-", A), pure("String", A)),
-  ])("is true of %j", (term) => {
+  ])("accepts %j", (term) => {
     expect(isFunction(term)).toBe(true);
   });
 
@@ -128,7 +133,7 @@ describe("isFunction", () => {
     pure("String", pure("??", A, B)),
     pure("array", A, pure(".split", A, B)),
     pure("array", pure("protocol.ts#all", A)),
-  ])("is false of %j, which may be one value here and another one there", (term) => {
+  ])("rejects %j, whose value depends on the handler", (term) => {
     expect(isFunction(term)).toBe(false);
   });
 });

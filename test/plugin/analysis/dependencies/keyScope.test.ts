@@ -5,17 +5,17 @@ import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory
 
 const { protocol } = readSource(`
 import { Determines } from "riven";
-@Role() export class Door {
+@Role() export class Frontend {
   private readonly node = peer(() => Node);
   @On() enter(m: { text: string }): void { this.node.keep({ text: m.text, size: m.text.length }); }
 }
 @Role() export class Node {
-  @On() keep(m: { text: string; size: number }, _from: Ref<Door>): void {}
+  @On() keep(m: { text: string; size: number }, _from: Ref<Frontend>): void {}
   @On() @Determines("from.id", "text") @Determines("text", "size") trust(m: { text: string; size: number }): void {}
 }`);
 const role = roleOf(protocol, "Node");
 
-it("knows of a forward what is known of the message that it comes from", () => {
+it("gives a forward the equations of its handler's message", () => {
   const fragments = [{ name: "keep#1", handler: "keep" }];
   const { equations, unreliable } = keyScopeOf({
     protocol,
@@ -29,7 +29,7 @@ it("knows of a forward what is known of the message that it comes from", () => {
   expect([...unreliable.values()].flat()).toEqual([]);
 });
 
-it("takes a declared dependency for a function of which nothing is known", () => {
+it("represents a declared dependency as an unknown function", () => {
   expect(declaredDependencies(handlerOf(role, "trust"))).toMatchObject([
     { of: column("text"), is: { args: [sender], injective: false } },
     { of: column("size"), is: { args: [column("text")], injective: false } },

@@ -18,20 +18,20 @@ const put = handler("put", {
 });
 const [A, B, N] = [column("a"), column("b"), column("n")];
 const HASH = "protocol.ts#hash";
-const KEPT = pure("`${}/${}`", A, N);
+const COMPOUND = pure("`${}/${}`", A, N);
 
 const idOf = (term: Term): string => compoundOf(put, term)?.id ?? "";
-const first = { segments: [{ id: idOf(KEPT), index: 0 }], image: KEY };
+const first = { segments: [{ id: idOf(COMPOUND), index: 0 }], image: KEY };
 
 describe("ownershipsFor", () => {
-  it("finds the key itself, a function of it, a part of it, and a function of that", () => {
+  it("finds the key, a segment of it, and functions of both", () => {
     expect(ownershipsFor(put, A, A, [])).toEqual([IDENTITY]);
     expect(ownershipsFor(put, A, pure(HASH, A), [])).toEqual([{ segments: [], image: pure(HASH, KEY) }]);
-    expect(ownershipsFor(put, KEPT, A, [])).toEqual([first]);
-    expect(ownershipsFor(put, KEPT, pure(HASH, A), [])).toEqual([{ ...first, image: pure(HASH, KEY) }]);
+    expect(ownershipsFor(put, COMPOUND, A, [])).toEqual([first]);
+    expect(ownershipsFor(put, COMPOUND, pure(HASH, A), [])).toEqual([{ ...first, image: pure(HASH, KEY) }]);
   });
 
-  it("finds each once, however many forms the route has", () => {
+  it("finds each ownership once, however many forms the route has", () => {
     const equations = [
       { of: B, is: A },
       { of: A, is: B },
@@ -39,13 +39,13 @@ describe("ownershipsFor", () => {
     expect(ownershipsFor(put, A, B, equations)).toEqual([IDENTITY]);
   });
 
-  it("finds none for what is about something else too, or about nothing", () => {
+  it("finds none if the route depends on another column, or on no column", () => {
     expect(ownershipsFor(put, A, pure(HASH, A, B), [])).toEqual([]);
     expect(ownershipsFor(put, A, pure("protocol.ts#LIMIT"), [])).toEqual([]);
   });
 });
 
-it("tells ownerships apart by what they take and by the function, not by its name alone", () => {
+it("distinguishes ownerships by segment and by module-qualified function", () => {
   const hashed = { segments: [], image: pure(HASH, KEY) };
   expect(isSameOwnership(hashed, { ...hashed })).toBe(true);
   expect(isSameOwnership(hashed, { ...hashed, image: pure("other.ts#hash", KEY) })).toBe(false);
@@ -53,27 +53,27 @@ it("tells ownerships apart by what they take and by the function, not by its nam
   expect([IDENTITY, hashed, first, { ...first, image: pure(HASH, KEY) }].map(ownershipId)).toEqual([
     "",
     "hash(m)",
-    "part 0 of `${}/${}` of string, number",
-    "part 0 of `${}/${}` of string, number, then hash(m)",
+    "segment 0 of `${}/${}` of string, number",
+    "segment 0 of `${}/${}` of string, number, then hash(m)",
   ]);
 });
 
 describe("applyOwnership", () => {
-  it("gives each form of the owner once", () => {
-    expect(applyOwnership(first, put, KEPT, [{ of: A, is: B }])).toEqual([A, B]);
+  it("returns each form of the routing key once", () => {
+    expect(applyOwnership(first, put, COMPOUND, [{ of: A, is: B }])).toEqual([A, B]);
   });
 
-  it("does not know a part of what is one piece, but for the key of a timer, which somebody has put together", () => {
+  it("finds no segment in a simple key, except in a timer key", () => {
     expect(applyOwnership(first, put, A, [])).toEqual([]);
     expect(applyOwnership(first, put, { kind: "timerKey" }, [])).toEqual([
-      pure("part 0 of `${}/${}` of string, number of", { kind: "timerKey" }),
+      expect.objectContaining({ kind: "pure", args: [{ kind: "timerKey" }], display: "timerKey" }),
     ]);
   });
 });
 
-it("reads the part of the form of a key that an ownership is about", () => {
+it("extracts the segment from the form of the key that the ownership refers to", () => {
   const numbers = pure("`${}/${}`", N, N);
   const ownership = { segments: [{ id: idOf(numbers), index: 0 }], image: KEY };
-  expect(toOwner(ownership, 0, put, KEPT, [{ of: A, is: N }], keySegmentOf)).toMatchObject({ name: "Number" });
-  expect(toOwner(ownership, 0, put, KEPT, [], keySegmentOf)).toBeUndefined();
+  expect(toOwner(ownership, 0, put, COMPOUND, [{ of: A, is: N }], keySegmentOf)).toMatchObject({ name: "Number" });
+  expect(toOwner(ownership, 0, put, COMPOUND, [], keySegmentOf)).toBeUndefined();
 });

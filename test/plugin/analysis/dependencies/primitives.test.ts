@@ -66,29 +66,29 @@ const UNKNOWN: readonly string[] = [
 const { handler, termOf } = readExpressions([...KNOWN.map(([text]) => text), ...UNKNOWN]);
 
 describe("primitiveOfTerm", () => {
-  it.each(KNOWN)("knows that %s is a %s, as it is whatever the message", (text, type) => {
+  it.each(KNOWN)("infers that %s is a %s for every message", (text, type) => {
     expect(primitiveOfTerm(handler, termOf(text))).toBe(type);
     expect([...new Set(MESSAGES.map((m) => typeof evaluate(text, m)))]).toEqual([type]);
   });
 
-  it.each(UNKNOWN)("claims nothing of %s", (text) => {
+  it.each(UNKNOWN)("infers no type for %s", (text) => {
     expect(primitiveOfTerm(handler, termOf(text))).toBe("unknown");
   });
 
-  it("does not take for given what has a default, where it is not certain that the default takes its place", () => {
+  it("does not assume that a value is present if its fallback is uncertain", () => {
     const chosen: Term = { kind: "pure", name: "??", args: [termOf("m.opt"), termOf("m.s")], injective: false };
     expect(primitiveOfTerm(handler, chosen)).toBe("unknown");
     expect(primitiveOfTerm(handler, { ...chosen, certain: true })).toBe("string");
   });
 
-  it("knows what a piece of the state is, if it is there", () => {
+  it("infers the type of a state read that is present", () => {
     const read: Term = { kind: "read", cell: { field: "next", keys: [], aspect: "value" }, gives: "number" };
     const counted: Term = { kind: "pure", name: "??", args: [read, termOf("m.n")], injective: false, certain: true };
     expect(primitiveOfTerm(handler, read)).toBe("unknown");
     expect(primitiveOfTerm(handler, counted)).toBe("number");
   });
 
-  it("knows nothing of the columns of a message that nobody knows", () => {
+  it("infers no column types without a handler", () => {
     expect(primitiveOfTerm(undefined, termOf("m.s"))).toBe("unknown");
   });
 });

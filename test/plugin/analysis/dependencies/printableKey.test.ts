@@ -26,7 +26,7 @@ it.each([
   expect(isPrintable(term)).toBe(false);
 });
 
-it("names what modules keep to themselves, however deep", () => {
+it("lists unexported declarations at any depth", () => {
   expect(unexportedIn(pure("String", hidden))).toMatchObject([{ name: "hash" }]);
   expect(unexportedIn(pure("protocol.ts#hash", column("id")))).toEqual([]);
 });

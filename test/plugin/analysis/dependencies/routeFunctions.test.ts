@@ -34,7 +34,7 @@ const COMPUTABLE: readonly string[] = [
   "m.yes ? String(m.n) : m.s.slice(1)",
 ];
 
-/** With a message for which the language cannot compute it. */
+/** Each expression comes with a message for which it throws. */
 const FAILS: readonly (readonly [string, object])[] = [
   ["m.s.repeat(m.n)", { s: "a", n: -1 }],
   ["m.s.normalize(m.t)", { s: "a", t: "b" }],
@@ -56,7 +56,7 @@ const FAILS: readonly (readonly [string, object])[] = [
   ["`${m.s.repeat(m.n)}/${m.t}`", { s: "a", n: -1 }],
 ];
 
-/** What would have to be known is not in the term, or nobody has asked for it. */
+/** The term lacks the information to prove these total, or they are simply not supported. */
 const NOT_KNOWN: readonly string[] = [
   "m.n ** m.k",
   "-m.either",
@@ -78,21 +78,21 @@ function isComputable(term: Term): boolean {
 }
 
 describe("isRouteFunction", () => {
-  it.each(COMPUTABLE)("has senders compute %s, which never fails", (text) => {
+  it.each(COMPUTABLE)("accepts %s, which never throws", (text) => {
     expect(isComputable(termOf(text))).toBe(true);
     for (const m of MESSAGES) expect(() => evaluate(text, m)).not.toThrow();
   });
 
-  it.each(FAILS)("does not have senders compute %s, which may fail", (text, message) => {
+  it.each(FAILS)("rejects %s, which may throw", (text, message) => {
     expect(isComputable(termOf(text))).toBe(false);
     expect(() => evaluate(text, message)).toThrow();
   });
 
-  it.each(NOT_KNOWN)("does not have senders compute %s", (text) => {
+  it.each(NOT_KNOWN)("rejects %s", (text) => {
     expect(isComputable(termOf(text))).toBe(false);
   });
 
-  it.each(["m.opt ?? m.n", "m.yes ? m.s : m.n"])("wants to know for certain what %s chooses", (text) => {
+  it.each(["m.opt ?? m.n", "m.yes ? m.s : m.n"])("requires the selection of %s to be certain", (text) => {
     const { certain: _, ...term } = termOf(text) as Extract<Term, { readonly kind: "pure" }>;
     expect(isComputable(term)).toBe(false);
   });
@@ -123,7 +123,7 @@ export function strict(text: string): number {
     ["strict", 'throw new Error("blank");'],
     ["inside", 'throw new Error("blank");'],
     ["own", undefined],
-  ])("knows where the function in the column %s may throw", (name, expected) => {
+  ])("finds where the function in column %s may throw", (name, expected) => {
     const term = fields[name];
     if (term?.kind !== "pure") throw new Error("That is no function.");
     const span = thrownByFunctions(role, handler, term);

@@ -51,24 +51,24 @@ const TWO_KEYS: readonly string[] = [
 
 const { termOf } = readExpressions([...ONE_KEY, ...TWO_KEYS]);
 
-/** The keys for 0 and -0, beside the same others. */
+/** Evaluates the key for 0 and for -0, with the other columns fixed. */
 function hashesOf(text: string): readonly (readonly [number, number])[] {
   const hash = (m: unknown, n: number): number => hashKey(evaluate(text, { ...(m as object), n }) as KeyValue);
   return MESSAGES.map((m) => [hash(m, 0), hash(m, -0)]);
 }
 
 describe("ignoresSignOfZero", () => {
-  it.each(ONE_KEY)("says that %s is one key for 0 and -0", (text) => {
+  it.each(ONE_KEY)("accepts %s, which gives the same key for 0 and -0", (text) => {
     expect(ignoresSignOfZero(termOf(text), column("n"))).toBe(true);
     for (const [positive, negative] of hashesOf(text)) expect(positive).toBe(negative);
   });
 
-  it.each(TWO_KEYS)("does not say so of %s, which may be two", (text) => {
+  it.each(TWO_KEYS)("rejects %s, which may give different keys", (text) => {
     expect(ignoresSignOfZero(termOf(text), column("n"))).toBe(false);
     expect(hashesOf(text).some(([positive, negative]) => positive !== negative)).toBe(true);
   });
 
-  it("knows that what is only declared has one value for both", () => {
+  it("accepts a declared dependency", () => {
     const declared: Term = {
       kind: "pure",
       name: "the declared a of Node.ask for",

@@ -16,7 +16,9 @@ const at = (start: number, end: number): Span => ({
   endColumn: end,
 });
 
-/** A handler of the first hundred characters; its message is called `name`, and a block in it declares these names. */
+/**
+ * Builds a handler that spans offsets 0 to 100, with a payload called `name` and a block that declares the given names.
+ */
 function put(name: string, declares: readonly string[] = []): Handler {
   const sketch = handler("put", { columns: ["id"] });
   const { payload, body } = sketch;
@@ -43,7 +45,7 @@ const [id, both] = [
 ];
 
 describe("keyReachesForward", () => {
-  it("takes columns from the message where that is visible", () => {
+  it("accepts any column if the payload is in scope", () => {
     expect(keyReachesForward(put("m"), forward(INSIDE), both)).toBe(true);
     expect(keyReachesForward(put("m", ["other"]), forward(INSIDE), both)).toBe(true);
     expect(keyReachesForward(HIDDEN, forward(INSIDE), both)).toBe(false);
@@ -53,7 +55,7 @@ describe("keyReachesForward", () => {
     }
   });
 
-  it("takes them from what travels", () => {
+  it("accepts columns of captured values", () => {
     const order = use("order", { term: column("order") });
     expect(keyReachesForward(HIDDEN, forward(INSIDE, order), id)).toBe(true);
     expect(keyReachesForward(HIDDEN, forward(INSIDE, order), both)).toBe(false);
@@ -62,7 +64,7 @@ describe("keyReachesForward", () => {
     expect(keyReachesForward(HIDDEN, forward(INSIDE, use("m", {})), both)).toBe(false);
   });
 
-  it("needs nothing for the sender, who travels by itself", () => {
+  it("accepts the sender, which every forward carries", () => {
     expect(keyReachesForward(HIDDEN, forward(INSIDE), sender as RouteTerm)).toBe(true);
   });
 });

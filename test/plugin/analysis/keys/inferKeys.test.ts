@@ -41,7 +41,7 @@ function blockersOf(found: Role): readonly (readonly [string, string])[] {
 const votes = mapField("votes", 2);
 
 describe("inferKeysOfRoles", () => {
-  it("looks at the roles inside of the system", () => {
+  it("analyses only internal roles", () => {
     const { protocol } = readSource(`
 @Role({ external: true }) export abstract class Client { abstract ok(m: { id: string }): void; }
 @Role() export class Node {
@@ -66,7 +66,7 @@ describe("inferKeys", () => {
     expect(policiesOf(role([votes], [voted]))).toEqual(["voted by id, votes at 0"]);
   });
 
-  it("says for every other column what it conflicts with", () => {
+  it("reports the conflicting access for every other column", () => {
     const voted = handler("voted", {
       columns: ["id", "client"],
       reads: [read("votes", column("id"))],
@@ -78,7 +78,7 @@ describe("inferKeys", () => {
     ]);
   });
 
-  it("takes what is legal in each column for legal together", () => {
+  it("accepts a tuple whose segments are each legal", () => {
     const put = handler("put", { columns: ["a", "b"], writes: [write("votes", column("a"), column("b"))] });
     const node = role([votes], [put]);
     const by = { kind: "everywhere", key: [requestedColumn("b"), requestedColumn("a")], span: node.span } as const;
@@ -97,7 +97,7 @@ describe("inferKeys", () => {
     expect(verdict).toMatchObject({ kind: "proved", outcome: { positions: { votes: [1, 0] } } });
   });
 
-  it("finds every position that will do", () => {
+  it("finds every legal position", () => {
     const put = handler("put", { columns: ["a", "b"], writes: [write("votes", column("a"), column("b"))] });
     expect(policiesOf(role([votes], [put]))).toEqual(["put by a, votes at 0", "put by b, votes at 1"]);
   });
@@ -108,14 +108,14 @@ describe("inferKeys", () => {
     expect(policiesOf(role([mapField("store", 1)], [put, get]))).toEqual(["get by name, put by key, store at 0"]);
   });
 
-  it("keeps groups apart that share nothing", () => {
+  it("separates groups that share no state", () => {
     const a = handler("a", { columns: ["x"], writes: [write("one", column("x"))] });
     const b = handler("b", { columns: ["y"], writes: [write("two", column("y"))] });
     const found = inferKeys(role([mapField("one", 1), mapField("two", 1)], [a, b]), ["a", "b"]);
     expect(found.groups.map(({ handlers }) => handlers)).toEqual([["a"], ["b"]]);
   });
 
-  it("leaves timers with state of their own on the first partition, and refuses those that share it", () => {
+  it("pins timers with private state to the first partition, and refuses timers that share state", () => {
     const put = handler("put", { columns: ["key"], writes: [write("store", column("key"))] });
     const tick = handler("tick", { trigger: { kind: "every", milliseconds: 10 }, writes: [write("ticks")] });
     const sweep = handler("sweep", { trigger: { kind: "every", milliseconds: 10 }, reads: [read("store")] });
@@ -147,14 +147,14 @@ describe("inferKeys", () => {
     ["per-element", { columns: ["id"], reads: [read("store", { kind: "element", loop: 1, of: column("ids") })] }],
     ["constant", { columns: ["id"], reads: [read("store", { kind: "literal", value: "total" })] }],
     ["constant", { columns: ["id"], reads: [read("store", { kind: "self" })] }],
-  ])("refuses what is %s", (kind, sketch) => {
+  ])("refuses a key that is %s", (kind, sketch) => {
     const found = role([mapField("store", 1), mapField("count", 0)], [handler("h", sketch)]);
     const blockers = blockersOf(found).map(([, blocker]) => blocker);
     expect(policiesOf(found)).toEqual([]);
     expect(blockers).toContain(kind);
   });
 
-  it("takes a choice between equal terms for the term", () => {
+  it("collapses a choice between equal terms", () => {
     const h = handler("h", {
       columns: ["id"],
       writes: [write("store", { kind: "choice", of: [column("id"), column("id")] })],
@@ -162,7 +162,7 @@ describe("inferKeys", () => {
     expect(policiesOf(role([mapField("store", 1)], [h]))).toEqual(["h by id, store at 0"]);
   });
 
-  it("refuses columns that are optional or no keys", () => {
+  it("refuses optional and non-primitive columns", () => {
     const optional = { path: ["id"], type: "string", keyable: true, optional: true };
     const object = { path: ["id"], type: "Order", keyable: false, optional: false };
     for (const id of [optional, object]) {
@@ -171,23 +171,26 @@ describe("inferKeys", () => {
     }
   });
 
-  it("allows keys of two types in whatever keeps them apart", () => {
+  it("allows keys of two types in containers that distinguish them", () => {
     const id = { path: ["id"], type: "string | number", keyable: true, optional: false };
     const h = handler("h", { columns: [id], writes: [write("store", column("id"))] });
     const map = mapField("store", 1);
-    // What makes strings of its keys has strings as keys in the model: `String(id)`.
+    // For containers that convert keys to strings, the model has the key `String(id)`.
     for (const type of ["Map<string | number, number>", "Tally<string | number>", "Entries"]) {
       expect(policiesOf(role([{ ...map, type }], [h]))).toEqual(["h by id, store at 0"]);
     }
   });
 
-  it("names what is not understood", () => {
-    const h = handler("h", { columns: ["id"], notUnderstood: "eval" });
+  it("reports opaque constructs", () => {
+    const h = handler("h", { columns: ["id"], opaque: "eval" });
     expect(inferKeys(role([], [h]), ["h"]).opaque).toMatchObject([{ handler: "h", why: "eval" }]);
   });
 });
 
-/** Random small roles: up to three handlers, two fields of two levels, keys from two columns, the sender and worse. */
+/**
+ * Generates small roles: up to three handlers and two fields of two levels, keyed by two columns, the sender, or
+ * unroutable terms.
+ */
 const KEYS: readonly Term[] = [column("a"), column("b"), sender, { kind: "literal", value: "k" }];
 const arbitraryKeys = fc.array(fc.constantFrom(...KEYS), { maxLength: 2 });
 const arbitraryField = fc.constantFrom("f", "g");
@@ -223,7 +226,7 @@ function touched(found: Role): readonly Touched[] {
   ]);
 }
 
-/** Every assignment of a key to each handler and a position to each field that satisfies the definition, by trying them all. */
+/** Enumerates by brute force the assignments of keys and positions that satisfy the definition of a policy. */
 function byBruteForce(accesses: readonly Touched[]): readonly string[] {
   const handlers = [...new Set(accesses.map(({ handler: name }) => name))];
   const fields = [...new Set(accesses.map(({ field }) => field))];
@@ -269,7 +272,7 @@ describe("the search for policies", () => {
     );
   });
 
-  it("gives policies under which activations that touch a common cell have one key", () => {
+  it("routes activations that access a common cell by the same key", () => {
     const values = ["1", "2"];
     const messages = values.flatMap((a) => values.flatMap((b) => values.map((s) => ({ a, b, s }))));
     const valueOf = (term: Term, message: (typeof messages)[number]): string => {
@@ -289,7 +292,7 @@ describe("the search for policies", () => {
             place: [access.field, ...access.keys.map((key) => valueOf(key, message))],
           })),
         );
-        // A piece contains the pieces below it, so two accesses meet when the place of one begins with that of the other.
+        // A cell contains the cells below it, so two accesses overlap when one key path is a prefix of the other.
         const meet = (x: readonly string[], y: readonly string[]): boolean =>
           x.slice(0, y.length).every((part, i) => part === y[i]);
         for (const policy of groups.flatMap(({ policies }) => policies)) {
@@ -306,7 +309,7 @@ describe("the search for policies", () => {
     );
   });
 
-  it("explains every key that it refuses by an access of the group", () => {
+  it("explains every refused key by an access of the group", () => {
     fc.assert(
       fc.property(arbitraryRole, (found) => {
         const { groups } = inferKeys(

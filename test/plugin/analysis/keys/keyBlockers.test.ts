@@ -1,4 +1,3 @@
-/** What is said to be in the way of a key: which access is blamed, and for what. */
 import type { KeyScope, UnreliableEquation } from "../../../../plugin/analysis/dependencies/keyScope.ts";
 import { solveKeys } from "../../../../plugin/analysis/keys/inferKeys.ts";
 import type { KeyBlocker } from "../../../../plugin/analysis/keys/keyBlockers.ts";
@@ -12,12 +11,12 @@ const [A, B, C, ID] = [column("a"), column("b"), column("c"), column("id")];
 const HASH = pure("protocol.ts#hash", A);
 const OPTIONAL = { path: ["id"], type: "string", gives: "string", keyable: true, optional: true } as const;
 
-/** Functions may be keys, and this would be known of `put` if it could be relied on. */
+/** Builds a scope in which the given equation of `put` is unreliable. */
 function functions(...unreliable: readonly UnreliableEquation[]): KeyScope {
   return { equations: new Map(), unreliable: new Map([["put", unreliable]]) };
 }
 
-/** What is in the way when messages to `put` are routed by this key. */
+/** Returns the blocker for routing `put` by a key. */
 function blockerTo(key: Term, put: HandlerSketch, more: Partial<Others> = {}): KeyBlocker | undefined {
   const handlers = [handler("put", put), ...(more.get === undefined ? [] : [handler("get", more.get)])];
   const fields = [mapField("store", 2), mapField("count", 0)];
@@ -32,18 +31,18 @@ interface Others {
   readonly scope: KeyScope;
 }
 
-describe("a column that messages do not have", () => {
-  it("is not the matter where the state has no keys", () => {
+describe("a missing column", () => {
+  it("is not blamed if the state has no keys", () => {
     const put = { columns: ["id"], writes: [write("count"), write("store", ID)] };
     expect(blockerTo(A, put)).toMatchObject({ kind: "keyless" });
     expect(blockerTo(A, { ...put, writes: [write("store", ID)] })).toMatchObject({ kind: "column" });
   });
 
-  it("is the matter where they only sometimes lack it", () => {
+  it("is blamed if it is optional", () => {
     expect(blockerTo(ID, { columns: [OPTIONAL], writes: [write("count")] })).toMatchObject({ kind: "column" });
   });
 
-  it("is the matter in whatever handler", () => {
+  it("is blamed in any handler", () => {
     const get = { columns: [OPTIONAL], reads: [read("store", ID)] };
     expect(blockerTo(ID, { columns: ["id"], writes: [write("store", ID)] }, { get })).toMatchObject({
       kind: "column",
@@ -55,17 +54,17 @@ describe("a column that messages do not have", () => {
 
 it.each<[string, KeyBlocker["kind"], Term]>([
   ["computed from a column", "derived", { kind: "record", spreads: [], fields: { a: ID } }],
-  ["put together from texts, where only columns are keys", "derived", pure("`${}/${}`", A, ID)],
-  ["computed from nothing that differs", "constant", pure("+", { kind: "self" }, { kind: "literal", value: "a" })],
-])("a key may be %s", (_what, kind, key) => {
+  ["a template, when only columns may be keys", "derived", pure("`${}/${}`", A, ID)],
+  ["computed from constants", "constant", pure("+", { kind: "self" }, { kind: "literal", value: "a" })],
+])("classifies a key as %s", (_what, kind, key) => {
   expect(blockerTo(ID, { columns: ["a", "id"], reads: [read("store", key)] })).toMatchObject({ kind });
 });
 
-it("takes a key of what has none for none", () => {
+it("treats a keyed access to a keyless field as keyless", () => {
   expect(blockerTo(ID, { columns: ["id"], reads: [read("count", ID)] })).toMatchObject({ kind: "keyless" });
 });
 
-it("points to others that use one entry, not to those that see all", () => {
+it("points to another access to one entry, not to an access to all entries", () => {
   const put = { columns: ["a", "b"], writes: [write("store", A)] };
   const whole = { columns: ["id"], reads: [read("store")] };
   const one = { columns: ["id"], reads: [read("store", ID)] };
@@ -73,12 +72,12 @@ it("points to others that use one entry, not to those that see all", () => {
   expect(blockerTo(B, put, { get: one })).toMatchObject({ kind: "other-key", other: { handler: "get" } });
 });
 
-it("blames what is kept under another key than the rest", () => {
+it("blames the access whose key differs from the others", () => {
   const put = { columns: ["a", "b", "c"], reads: [read("store", A, C), read("store", A, B)] };
   expect(blockerTo(B, put, { scope: functions() })).toMatchObject({ kind: "two-keys", key: C });
 });
 
-it("speaks of what cannot be relied on only where that would be enough", () => {
+it("reports an unreliable equation only if it would make the key legal", () => {
   const scope = functions({ of: B, is: HASH, why: { kind: "circular", from: "a", to: "b", path: [] } });
   const reads = (...others: readonly ReturnType<typeof read>[]): HandlerSketch => ({
     columns: ["a", "b", "c"],

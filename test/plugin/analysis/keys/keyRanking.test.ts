@@ -2,7 +2,7 @@ import { rankByCardinality } from "../../../../plugin/analysis/keys/keyRanking.t
 import { printKey, routableKeys } from "../../../../plugin/analysis/keys/keyTerms.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
-/** The keys of a message `{ a, b }`, the best first, when its handler does this. */
+/** Ranks the keys of the message `{ a, b }` for a handler body, best first. */
 function ranked(body: string): string {
   const { protocol } = readSource(`
 @Role() export class Node {
@@ -18,11 +18,11 @@ function ranked(body: string): string {
 
 describe("rankByCardinality", () => {
   it.each([
-    ["what state is written by", 'this.views.set("all", m.a); this.log.set(m.b, m.a);'],
-    ["what state is read by", 'const old = this.log.get(m.b); this.views.set("all", old ?? "");'],
-    ["what state is written by, whatever else has to be so", 'if (this.view !== "") return; this.log.set(m.b, m.a);'],
-    ["what need not be one thing", 'if (m.a !== this.view) return; this.views.set("all", m.b);'],
-    ["what need not be one entry", 'if (this.views.get("now") === m.a) this.views.set("all", m.b);'],
+    ["a column that keys a write", 'this.views.set("all", m.a); this.log.set(m.b, m.a);'],
+    ["a column that keys a read", 'const old = this.log.get(m.b); this.views.set("all", old ?? "");'],
+    ["a column that keys a write, despite an unrelated guard", 'if (this.view !== "") return; this.log.set(m.b, m.a);'],
+    ["a column that need not equal a field", 'if (m.a !== this.view) return; this.views.set("all", m.b);'],
+    ["a column that need not equal an entry", 'if (this.views.get("now") === m.a) this.views.set("all", m.b);'],
   ])("prefers %s", (_, body) => {
     expect(ranked(body)).toBe("b a from.id");
   });
@@ -30,12 +30,12 @@ describe("rankByCardinality", () => {
   it.each([
     ["is compared with another column", 'if (m.a === m.b) this.views.set("all", m.b);'],
     [
-      "is compared with what another column decides",
+      "is compared with a value that another column selects",
       'if (m.a === this.views.get(m.a + m.b)) this.views.set("all", m.b);',
     ],
-    ["has to be more than something", 'if (m.a > this.view) this.views.set("all", m.b);'],
-    ["has nothing to do with state", ""],
-  ])("does not mind what %s", (_, body) => {
+    ["is compared by inequality", 'if (m.a > this.view) this.views.set("all", m.b);'],
+    ["is unrelated to state", ""],
+  ])("ignores what %s", (_, body) => {
     expect(ranked(body)).toBe("a b from.id");
   });
 });

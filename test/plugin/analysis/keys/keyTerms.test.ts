@@ -35,7 +35,7 @@ const put = handler("put", {
 });
 const late = handler("late", { trigger: { kind: "after", timer: "late", key: undefined } });
 
-it("takes alternatives for one term only if all are the same", () => {
+it("collapses a choice only if all alternatives are equal", () => {
   const [a, b] = [column("a"), column("b")];
   expect(simplify({ kind: "choice", of: [a, a, a] })).toEqual(a);
   expect(simplify({ kind: "choice", of: [a, a, b] })).toEqual({ kind: "choice", of: [a, a, b] });
@@ -75,7 +75,7 @@ describe("findRoutingProblem", () => {
     expect(key === undefined ? undefined : findRoutingProblem(put, key)?.kind).toBe(reason);
   });
 
-  it("lets timers have the key that they were armed with, and nothing else", () => {
+  it("lets a timer handler be routed only by its timer key", () => {
     expect(findRoutingProblem(late, TIMER)).toBeUndefined();
     expect(findRoutingProblem(late, pure("protocol.ts#(hash)", TIMER))).toBeUndefined();
     expect(findRoutingProblem(late, sender as KeyTerm)).toEqual({ kind: "missing" });
@@ -84,7 +84,7 @@ describe("findRoutingProblem", () => {
   });
 });
 
-it("guesses how many values a key has", () => {
+it("estimates how many values a key has", () => {
   const keys = [ID, column("order", "sku"), sender, column("kind"), TIMER] as readonly KeyTerm[];
   expect(keys.map((key) => narrowness(put, key))).toEqual([0, 1, 2, 3, 0]);
   const functions = [pure("String", column("id")), pure("`${}/${}`", column("kind"), sender), pure("!", column("id"))];
@@ -99,7 +99,7 @@ describe("hasKeysAt", () => {
   const at = (shape: Shape, position: number, first: Term = column("a")): boolean =>
     hasKeysAt({ ...mapField("f", 0), is: { kind: "state", shape } }, [first, column("b")], position);
 
-  it("is true of every key that leads through maps, lists and named parts to an entry", () => {
+  it("accepts key paths through maps, arrays and record properties", () => {
     expect([at(map(scalar), 0), at(map(map(scalar)), 1), at(map(set), 1), at(set, 0)]).toEqual([
       true,
       true,
@@ -110,7 +110,7 @@ describe("hasKeysAt", () => {
     expect(at(record, 1, text("all"))).toBe(true);
   });
 
-  it("is false of names of parts, and below what has no keys", () => {
+  it("rejects property names, and positions below a scalar", () => {
     expect([at(map(scalar), 1), at(set, 1), at(scalar, 0), at({ kind: "opaque" }, 0)]).toEqual([
       false,
       false,

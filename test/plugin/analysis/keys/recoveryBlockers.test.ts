@@ -1,74 +1,81 @@
-/** What a node does when it comes back, in pieces: each partition for the entries that it has. */
 import { findRecoveryBlocker, type KeyPositions } from "../../../../plugin/analysis/keys/recoveryBlockers.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
-/** The first column of the key is the first key of each of these fields. */
-const SPREAD: KeyPositions = Object.fromEntries(
-  ["rows", "seen", "tags", "kept", "counts", "list", "grid", "timers.later"].map((field) => [field, [0]]),
+/** Partitions each of these fields by its first key. */
+const PARTITIONED: KeyPositions = Object.fromEntries(
+  ["rows", "seen", "tags", "stored", "counts", "list", "grid", "timers.later"].map((field) => [field, [0]]),
 );
-const TELL = "this.members.at(id).tell({ id, n: 0 });";
+const SEND = "this.members.at(id).tell({ id, n: 0 });";
 
 const IN_PIECES: readonly string[] = [
-  `for (const id of this.tags) ${TELL}`,
+  `for (const id of this.tags) ${SEND}`,
   "for (const [id, row] of this.rows) if (row.n > 1) this.members.at(id).tell({ id, n: row.n });",
   "for (const id of this.rows.keys()) this.timers.later.set(10, id);",
   "for (const id of this.tags) this.rows.delete(id);",
-  `this.tags.forEach((id) => ${TELL.slice(0, -1)});`,
-  `for (const id of this.tags) ${TELL} for (const id of this.rows.keys()) ${TELL}`,
-  // What the turns have in common, and cannot change.
+  `this.tags.forEach((id) => ${SEND.slice(0, -1)});`,
+  `for (const id of this.tags) ${SEND} for (const id of this.rows.keys()) ${SEND}`,
+  // Values that iterations share but cannot change.
   `const one = this.members.at("a"); for (const id of this.tags) one.tell({ id, n: 0 });`,
   `const [few, less, word, big, sure, text] = [12 as const, -3 as const, "ab" as const, 70n as const, true as const, String(1)];
    for (const id of this.tags) this.members.at(id).tell({ id: id + word + text, n: sure && big > 1n ? few : less });`,
-  `let n = 0; n += 1; for (const id of this.tags) ${TELL}`,
-  // Entries of entries are where the entry is.
+  `let n = 0; n += 1; for (const id of this.tags) ${SEND}`,
+  // Nested entries live with their outer entry.
   "for (const [id, cells] of this.grid) for (const at of cells.keys()) this.members.at(id).tell({ id: at, n: 0 });",
   "this.seen.merge(this.tags);",
-  // What is carried elsewhere: in a loop that does nothing, in one that is not over the state, beside one.
-  `let n = 0; for (const id of this.tags) n += id.length; for (const id of this.tags) ${TELL}`,
-  `let n = 0; for (const a of ["x"]) { n += a.length; for (const id of this.tags) ${TELL} }`,
-  `const few = ["a"]; void [[...this.tags, ...few].join(), this.tags.forEach((id) => { ${TELL} })];`,
+  // Variables carried outside a loop over state: in a loop without effects, in another loop, or beside the loop.
+  `let n = 0; for (const id of this.tags) n += id.length; for (const id of this.tags) ${SEND}`,
+  `let n = 0; for (const a of ["x"]) { n += a.length; for (const id of this.tags) ${SEND} }`,
+  `const few = ["a"]; void [[...this.tags, ...few].join(), this.tags.forEach((id) => { ${SEND} })];`,
 ];
 
 const AS_ONE: readonly (readonly [body: string, reason: string, at: string, positions?: KeyPositions])[] = [
   ['this.members.at("a").tell({ id: "a", n: 0 });', "outside-loop", "this.members"],
-  [`for (const id of this.tags) { ${TELL} if (id === "x") throw new Error("x"); }`, "throws", "throw"],
+  [`for (const id of this.tags) { ${SEND} if (id === "x") throw new Error("x"); }`, "throws", "throw"],
   ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.count });", "not-partitioned", "this.count"],
   ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.tags.size });", "other-entry", "this.tags.size"],
   ['for (const id of this.tags) this.rows.delete(id + "x");', "other-entry", "this.rows"],
   ["for (const id of Object.keys(this.counts)) this.rows.delete(id);", "other-entry", "this.rows"],
   ["for (const n of this.list) this.members.at(String(n)).tell({ id: String(n), n });", "other-entry", "this.list"],
-  [`for (const id of this.grid.keys()) ${TELL}`, "other-entry", "this.grid", { grid: [1] }],
-  [`for (const id of this.grid.keys()) ${TELL}`, "other-entry", "this.grid", { grid: [0, 1] }],
+  [`for (const id of this.grid.keys()) ${SEND}`, "other-entry", "this.grid", { grid: [1] }],
+  [`for (const id of this.grid.keys()) ${SEND}`, "other-entry", "this.grid", { grid: [0, 1] }],
   ["for (const id of this.tags) this.grid.delete(id);", "other-entry", "this.grid", { tags: [0], grid: [0, 1] }],
-  ["for (const id of this.tags) this.kept.delete(id);", "writes", "this.kept"],
+  ["for (const id of this.tags) this.stored.delete(id);", "writes", "this.stored"],
   ["for (const id of this.tags) this.journal.append({ id });", "writes", "this.journal"],
   ["for (const id of this.tags) for (const n of this.rows.keys()) this.rows.delete(n);", "pairs", "this.rows"],
-  // What is there of other entries.
-  ["for (const id of this.tags) this.members.at(id).tell({ id: [...this.tags].join(), n: 0 });", "cross-iteration", "this"],
+  // Dependencies on other entries.
+  [
+    "for (const id of this.tags) this.members.at(id).tell({ id: [...this.tags].join(), n: 0 });",
+    "cross-iteration",
+    "this",
+  ],
   [
     "for (const id of this.tags) this.members.at(id).tell({ id: [id].map(String).join(), n: 0 });",
     "cross-iteration",
     "this",
   ],
-  // What one turn leaves behind for the next.
+  // Values that one iteration passes to the next.
   [
-    `let n = 0; for (const id of this.tags) { n += 1; const cells = this.grid.get(id); if (cells) if (cells.has(String(n))) ${TELL} }`,
+    `let n = 0; for (const id of this.tags) { n += 1; const cells = this.grid.get(id); if (cells) if (cells.has(String(n))) ${SEND} }`,
     "cross-iteration",
     "this.members",
   ],
   [
-    `let last = ""; for (const id of this.tags) { ${TELL} last = id; } for (const id of this.rows.keys()) ${TELL}`,
+    `let last = ""; for (const id of this.tags) { ${SEND} last = id; } for (const id of this.rows.keys()) ${SEND}`,
     "cross-iteration",
     "for",
   ],
   ["let n = 0; for (const id of this.tags) { n += 1; this.members.at(id).tell({ id, n }); }", "cross-iteration", ""],
-  [`for (const id of this.tags) { if (id === "x") break; ${TELL} }`, "cross-iteration", ""],
-  [`let last = ""; for (const id of this.tags) { ${TELL} last = id; }`, "cross-iteration", "for"],
-  [`let last = ""; this.tags.forEach((id) => { ${TELL} last = id; });`, "cross-iteration", ""],
-  [`let n = 0; ["x"].forEach((a) => { n += a.length; for (const id of this.tags) ${TELL} });`, "cross-iteration", ""],
-  [`let last = ""; for (const a of ["x"]) for (const id of this.tags) { ${TELL} last = id + a; }`, "cross-iteration", ""],
-  [`const all: string[] = []; for (const id of this.tags) { ${TELL} all.push(id); }`, "cross-iteration", ""],
-  [`const say = (id: string): string => id; for (const id of this.tags) { ${TELL} say(id); }`, "cross-iteration", ""],
+  [`for (const id of this.tags) { if (id === "x") break; ${SEND} }`, "cross-iteration", ""],
+  [`let last = ""; for (const id of this.tags) { ${SEND} last = id; }`, "cross-iteration", "for"],
+  [`let last = ""; this.tags.forEach((id) => { ${SEND} last = id; });`, "cross-iteration", ""],
+  [`let n = 0; ["x"].forEach((a) => { n += a.length; for (const id of this.tags) ${SEND} });`, "cross-iteration", ""],
+  [
+    `let last = ""; for (const a of ["x"]) for (const id of this.tags) { ${SEND} last = id + a; }`,
+    "cross-iteration",
+    "",
+  ],
+  [`const all: string[] = []; for (const id of this.tags) { ${SEND} all.push(id); }`, "cross-iteration", ""],
+  [`const say = (id: string): string => id; for (const id of this.tags) { ${SEND} say(id); }`, "cross-iteration", ""],
 ];
 
 const bodies = [...IN_PIECES, ...AS_ONE.map(([body]) => body)];
@@ -77,7 +84,7 @@ const { protocol } = readSource(`import { GrowSet } from "riven";
 @Role() export class Node {
   private readonly rows = new Map<string, { n: number }>();
   private readonly tags = new Set<string>();
-  @Durable() private readonly kept = new Map<string, number>();
+  @Durable() private readonly stored = new Map<string, number>();
   private readonly counts: Record<string, number> = {};
   private readonly grid = new Map<string, Map<string, number>>();
   private readonly list: number[] = [];
@@ -87,26 +94,26 @@ const { protocol } = readSource(`import { GrowSet } from "riven";
   private readonly timers = timers<"later">();
   private readonly members = peers(() => Member);
   @On() put(m: { id: string; n: number }): void {
-    this.count += 1; this.rows.set(m.id, { n: m.n }); this.tags.add(m.id); this.kept.set(m.id, m.n); this.counts[m.id] = m.n;
+    this.count += 1; this.rows.set(m.id, { n: m.n }); this.tags.add(m.id); this.stored.set(m.id, m.n); this.counts[m.id] = m.n;
     this.grid.set(m.id, new Map()); this.list.push(m.n); this.timers.later.set(10, m.id);
   }
   ${bodies.map((body, i) => `@OnRecover() again${String(i)}(): void { ${body} }`).join("\n  ")}
 }`);
 const role = roleOf(protocol, "Node");
 
-/** The flaw, and the text of its place. */
-function blockerOf(body: string, positions = SPREAD): readonly [string, string] | undefined {
+/** Returns the kind of the problem and the source text of its span. */
+function blockerOf(body: string, positions = PARTITIONED): readonly [string, string] | undefined {
   const handler = handlerOf(role, `again${String(bodies.indexOf(body))}`);
   const found = findRecoveryBlocker(role, handler, positions);
   return found && [found.reason.kind, textAt(protocol, found.span)];
 }
 
 describe("findRecoveryBlocker", () => {
-  it.each(IN_PIECES)("finds none in %s", (body) => {
+  it.each(IN_PIECES)("accepts %s", (body) => {
     expect(blockerOf(body)).toBeUndefined();
   });
 
-  it.each(AS_ONE.map(([body, ...rest]) => [body, rest] as const))("finds something in %s", (body, rest) => {
+  it.each(AS_ONE.map(([body, ...rest]) => [body, rest] as const))("refuses %s", (body, rest) => {
     const [reason, at, positions] = rest;
     expect(blockerOf(body, positions)).toEqual([reason, expect.stringMatching(new RegExp(`^${at}`))]);
   });

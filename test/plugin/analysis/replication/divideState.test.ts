@@ -35,29 +35,29 @@ export class Store {
 
 it.each([
   [
-    "copies what has no keys, first without the rest",
+    "replicates keyless state, and tries that alone first",
     ["put", "raise"],
     ["epoch at: raise", "epoch at rows: put raise"],
   ],
-  ["leaves out what no partition would share", ["put"], ["epoch at rows: put"]],
+  ["skips divisions without a replicated handler", ["put"], ["epoch at rows: put"]],
   [
-    "leaves to timers what only they touch",
+    "does not replicate a timer with private state",
     ["raise", "beat"],
     ["epoch at: raise", "epoch at beats: raise beat", "epoch at own: raise beat", "epoch at beats own: raise beat"],
   ],
   [
-    "has all partitions do what concerns all entries",
+    "replicates a handler that uses all entries",
     ["raise", "put", "sweep"],
     ["epoch at: raise sweep", "epoch at rows: raise put sweep"],
   ],
-  ["also if it concerns one of them, too", ["put", "trim"], ["epoch at: trim", "epoch at rows: put trim"]],
+  ["replicates it even if it also uses one entry", ["put", "trim"], ["epoch at: trim", "epoch at rows: put trim"]],
   [
-    "leaves one-shot timers and recovery where they are",
+    "does not replicate one-shot timers or recovery",
     ["raise", "put", "due", "end", "back"],
     ["epoch at: raise", "epoch at rows: raise put due end"],
   ],
   [
-    "copies three containers at most",
+    "replicates at most three containers",
     ["four"],
     ["a", "b", "c", "d", "a b", "a c", "a d", "b c", "b d", "c d", "a b c", "a b d", "a c d", "b c d"].map(
       (replicas) => `${replicas}: four`,

@@ -3,7 +3,7 @@ import { findStartingEntries, findDivisionBlockers } from "../../../../plugin/an
 import type { Partitioning } from "../../../../plugin/model/component.ts";
 import { handlerOf, readSource, roleOf, type SourceModel } from "../../../support/protocolInMemory.ts";
 
-/** `epoch` is copied, the rest is spread. */
+/** `epoch` is replicated, and the other fields are partitioned. */
 const store = (recovery: string): SourceModel =>
   readSource(`
 @Role({ external: true }) export abstract class Client { abstract told(m: { value: number }): void; }
@@ -39,7 +39,7 @@ function divisionOf({ protocol }: SourceModel, replicated: readonly string[], ot
 const FIRST = { rows: [0], tags: [0], full: [0] };
 const ARM = "for (const key of this.rows.keys()) this.timers.due.set(5, key);";
 
-describe("entries that are used together are told apart by their first keys", () => {
+describe("fields that are used together must be partitioned by their first key", () => {
   const part = [{ kind: "column", path: ["0", "part"] }] as const;
   const shard = [{ kind: "column", path: ["0", "shard"] }] as const;
 
@@ -64,18 +64,22 @@ describe("entries that are used together are told apart by their first keys", ()
   });
 });
 
-describe("a partition that comes back does what concerns its own entries", () => {
+describe("a recovery handler may act only on the partition's own entries", () => {
   it.each([
     ["arms a timer for each", ARM, []],
     ["arms a timer for some", ARM.replace("this.timers", "if (this.epoch > 0) this.timers"), []],
-    ["tells somebody", 'this.clients.at("a").told({ value: 1 });', ["recovery"]],
-    ["tells somebody if a copy says so", 'if (this.epoch > 0) this.clients.at("a").told({ value: 1 });', ["recovery"]],
+    ["sends a message", 'this.clients.at("a").told({ value: 1 });', ["recovery"]],
     [
-      "tells somebody if there are none",
+      "sends a message depending on a replica",
+      'if (this.epoch > 0) this.clients.at("a").told({ value: 1 });',
+      ["recovery"],
+    ],
+    [
+      "sends a message if there are no entries",
       'for (const _ of this.rows) return; this.clients.at("a").told({ value: 1 });',
       ["recovery"],
     ],
-    ["changes a copy for each", "for (const key of this.rows.keys()) this.epoch = key.length;", ["recovery"]],
+    ["changes a replica for each entry", "for (const key of this.rows.keys()) this.epoch = key.length;", ["recovery"]],
   ])("%s", (_what, recovery, expected) => {
     const outcome = { partitions: 2, keys: {}, positions: { ...FIRST, "timers.due": [0] } };
     const found = findDivisionBlockers(divisionOf(store(recovery), [], ["back", "put"]), outcome);
@@ -84,10 +88,10 @@ describe("a partition that comes back does what concerns its own entries", () =>
 });
 
 it.each([
-  ["where all partitions use all of them", ["wipeFull"], [], ["full"]],
-  ["where a partition that comes back does", ["raise"], ["back"], ["full"]],
-  ["not where each message uses one", ["raise", "wipeBoth"], ["put"], []],
-])("entries that a class starts with are in the way: %s", (_what, replicated, others, expected) => {
+  ["refused if a replicated handler uses all entries", ["wipeFull"], [], ["full"]],
+  ["refused if a recovery handler uses all entries", ["raise"], ["back"], ["full"]],
+  ["accepted if each message uses one entry", ["raise", "wipeBoth"], ["put"], []],
+])("checks for initial entries: %s", (_what, replicated, others, expected) => {
   const read = store("this.full.clear();");
   const found = findStartingEntries(read.protocol, divisionOf(read, replicated, others));
   expect(found.map((one) => "field" in one && one.field)).toEqual(expected);

@@ -44,7 +44,7 @@ it.each([
   ["emptied", ["slot"]],
   ["tags", []],
   ["counts", []],
-])("entries of `%s` have their keys in %s", (field, expected) => {
+])("finds that entries of `%s` hold their key in %s", (field, expected) => {
   expect(identifyingColumns(STORE, field)).toEqual(expected);
 });
 
@@ -53,7 +53,7 @@ it.each([
   ["named", "slot", false],
   ["spread", "id", false],
   ["whole", "id", false],
-])("whether no entry of `%s` has `%s`: %s", (field, name, expected) => {
+])("tests whether all entries of `%s` lack `%s`: %s", (field, name, expected) => {
   expect(lacksColumn(STORE, field, name)).toBe(expected);
 });
 
@@ -67,6 +67,6 @@ it.each<[string, Term, boolean]>([
   ["new Set(m.all)", pure("set", column("all")), false],
   ["now()", pure("now"), false],
   ["m.all", column("all"), false],
-])("whether %s is empty", (_what, term, expected) => {
+])("tests whether %s is empty", (_what, term, expected) => {
   expect(isEmpty(term)).toBe(expected);
 });

@@ -1,7 +1,7 @@
 import { checkReplicated } from "../../../../plugin/analysis/replication/replicatedHandler.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
-/** A store that is spread by `rows`, and by timers with the same keys, with a copy of `epoch` everywhere. */
+/** Builds a store that partitions `rows` and timers with the same keys, and replicates `epoch`. */
 const store = (body: string): string => `
 @Role({ external: true })
 export abstract class Client {
@@ -31,76 +31,73 @@ export class Store {
 }
 `;
 
-function judge(body: string): ReturnType<typeof checkReplicated> {
+function check(body: string): ReturnType<typeof checkReplicated> {
   const role = roleOf(readSource(store(body)).protocol, "Store");
   return checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows", "timers.due"]) });
 }
 
-function flawsOf(body: string): readonly string[] {
-  return [...new Set(judge(body).blockers.map(({ reason }) => reason.kind))];
+function problemsOf(body: string): readonly string[] {
+  return [...new Set(check(body).blockers.map(({ reason }) => reason.kind))];
 }
 
-describe("what every partition can do, each for its own entries", () => {
+describe("handlers that every partition can run on its own entries", () => {
   it.each([
-    ["changes a copy", "this.epoch += 1;"],
-    ["changes a copy if the message says so", "if (m.n > this.epoch) this.epoch = m.n;"],
-    [
-      "takes entries away, one by one",
-      "for (const [key, row] of this.rows) if (row.value < m.n) this.rows.delete(key);",
-    ],
+    ["changes a replica", "this.epoch += 1;"],
+    ["changes a replica depending on the message", "if (m.n > this.epoch) this.epoch = m.n;"],
+    ["deletes entries one by one", "for (const [key, row] of this.rows) if (row.value < m.n) this.rows.delete(key);"],
     ["changes each entry in place", "for (const row of this.rows.values()) row.value = this.epoch;"],
-    ["takes all of them away", "this.rows.clear();"],
-    ["begins anew", "this.rows = new Map();"],
+    ["clears all entries", "this.rows.clear();"],
+    ["assigns an empty collection", "this.rows = new Map();"],
     ["arms a timer for each", "for (const key of this.rows.keys()) this.timers.due.set(this.epoch, key);"],
-    ["says one thing twice", "from.told({ value: this.epoch }); from.told({ value: m.n });"],
-    ["throws for a reason that all of them know", 'if (m.n < 0) throw new Error("no");'],
+    ["sends the same message twice", "from.told({ value: this.epoch }); from.told({ value: m.n });"],
+    ["throws for a reason that all partitions share", 'if (m.n < 0) throw new Error("no");'],
   ])("%s", (_what, body) => {
-    expect(flawsOf(body)).toEqual([]);
+    expect(problemsOf(body)).toEqual([]);
   });
 });
 
-describe("who sends", () => {
-  it("is the first partition where nothing depends on entries", () => {
-    expect(judge("from.told({ value: this.epoch });").sends).toEqual({});
+describe("the sender of a message", () => {
+  it("is the first partition if the send depends on no entry", () => {
+    expect(check("from.told({ value: this.epoch });").sends).toEqual({});
   });
 
   it("is each partition in a loop over entries", () => {
-    expect(judge("for (const row of this.rows.values()) from.row(row);").sends).toEqual({
+    expect(check("for (const row of this.rows.values()) from.row(row);").sends).toEqual({
       "Client.row": { kind: "each" },
     });
   });
 
   it.each([
-    ["without a word about it", "for (const _ of this.rows) from.row({ key: '', value: 1 });"],
+    ["without using the entry", "for (const _ of this.rows) from.row({ key: '', value: 1 });"],
     ["in a list", "const all = [...this.rows.values()]; for (const row of all) from.row(row);"],
   ])("is each partition in a loop over entries, %s", (_what, body) => {
-    expect(judge(body)).toMatchObject({ sends: { "Client.row": { kind: "each" } }, blockers: [] });
+    expect(check(body)).toMatchObject({ sends: { "Client.row": { kind: "each" } }, blockers: [] });
   });
 
-  it("is all of them together where entries are listed", () => {
-    expect(judge("from.listed({ rows: [...this.rows.values()] });").sends).toEqual({
+  it("is all partitions together if the message lists entries", () => {
+    expect(check("from.listed({ rows: [...this.rows.values()] });").sends).toEqual({
       "Client.listed": { kind: "sealed", columns: [{ path: ["rows"] }] },
     });
   });
 });
 
-describe("what they cannot do", () => {
+describe("handlers that cannot be replicated", () => {
   it.each([
     ["keyed", "touch one entry", "this.epoch += 1; this.rows.delete(String(m.n));"],
     [
       "replica-from-entries",
-      "compute a copy from entries",
+      "compute a replica from entries",
       "this.epoch = Math.max(0, ...[...this.rows.values()].map((row) => row.value));",
     ],
     [
       "replica-from-entries",
-      "change a copy for each entry",
+      "change a replica for each entry",
       "for (const row of this.rows.values()) if (row.value > 0) this.epoch += 1;",
     ],
     ["replica-from-entries", "change a copy if there are none", "for (const _ of this.rows) return; this.epoch += 1;"],
     [
       "replica-from-entries",
-      "change a copy if a helper finds one",
+      "change a replica if a helper finds an entry",
       "const isAny = (): boolean => { for (const _ of this.rows) return true; return false; }; if (isAny()) this.epoch += 1;",
     ],
     [
@@ -110,7 +107,7 @@ describe("what they cannot do", () => {
     ],
     [
       "other-entry",
-      "change the entry of another turn",
+      "change the entry of another iteration",
       'for (const key of this.rows.keys()) this.rows.delete(key + "!");',
     ],
     [
@@ -120,7 +117,7 @@ describe("what they cannot do", () => {
     ],
     [
       "other-entry",
-      "change entries in a list until one comes",
+      "change listed entries until an early exit",
       'for (const key of [...this.rows.keys()]) { if (key === "end") break; this.rows.delete(key); }',
     ],
     [
@@ -130,7 +127,7 @@ describe("what they cannot do", () => {
     ],
     [
       "other-entry",
-      "change entries for each pair of a list of some",
+      "change entries for each pair of a filtered list",
       'const some = [...this.rows.keys()].filter((key) => key > "a"); for (const one of some) for (const two of some) if (one < two) this.rows.delete(two);',
     ],
     ["other-entry", "begin anew with what a message lists", "this.rows = new Map(m.rows);"],
@@ -163,7 +160,7 @@ describe("what they cannot do", () => {
     ],
     [
       "sent-by-entries",
-      "send them to whom their number names",
+      "send them to a destination chosen by their count",
       "this.clients.at(String(this.rows.size)).listed({ rows: [...this.rows.values()] });",
     ],
     ["sent-by-entries", "send if there are many", "if (this.rows.size > 2) from.told({ value: 1 });"],
@@ -190,10 +187,10 @@ describe("what they cannot do", () => {
     ],
     ["opaque", "jump", "outer: for (const row of this.rows.values()) { for (;;) continue outer; }"],
   ])("%s: %s", (reason, _what, body) => {
-    expect(flawsOf(body)).toContain(reason);
+    expect(problemsOf(body)).toContain(reason);
   });
 
-  it("keep the order of who sends", () => {
+  it("include `@Fifo` handlers", () => {
     const role = roleOf(
       readSource(store("this.epoch += 1;").replace("@On() all", "@Fifo() @On() all")).protocol,
       "Store",
@@ -203,7 +200,7 @@ describe("what they cannot do", () => {
   });
 });
 
-/** What is kept as an entry, and how all partitions change it. */
+/** Each case has the stored entry and the replicated statement that changes it. */
 const keeper = (entry: string, change: string): string => `
 interface Row { value: number; inner: { n: number }; tags: Set<string>; more: Map<string, { n: number }> }
 
@@ -223,7 +220,7 @@ export class Keeper {
 }
 `;
 
-describe("what arrived in a message is frozen, so partitions cannot change it in place", () => {
+describe("in-place changes to entries that may be frozen payloads", () => {
   const fresh = "{ value: 0, inner: { n: 0 }, tags: new Set(m.tags), more: new Map(m.more) }";
 
   it.each([
@@ -237,7 +234,7 @@ describe("what arrived in a message is frozen, so partitions cannot change it in
     ["{ ...m, value: 0 }", "row.inner.n += 1;", true],
     ["{ ...m, inner: { n: 0 } }", "row.inner.n += 1;", false],
     ["{ ...m, inner: m.inner }", "row.inner.n += 1;", true],
-  ])("kept as %s, with %s", (entry, change, isFrozen) => {
+  ])("stored as %s, with %s", (entry, change, isFrozen) => {
     const role = roleOf(readSource(keeper(entry, change)).protocol, "Keeper");
     const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
     expect(blockers.map(({ reason }) => reason.kind)).toEqual(isFrozen ? ["throws"] : []);

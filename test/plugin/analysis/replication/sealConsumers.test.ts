@@ -4,7 +4,7 @@ import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocol
 interface Column {
   readonly type: string;
   readonly isList: boolean;
-  /** Where an element has its key. */
+  /** The path at which an element holds its key. */
   readonly key: string;
 }
 
@@ -14,7 +14,7 @@ const SLOTS: Column = { type: "readonly { slot: number; value: number }[]", isLi
 const SET: Column = { type: "ReadonlySet<string>", isList: false, key: "" };
 const RECORD: Column = { type: "Readonly<Record<string, number>>", isList: false, key: "0" };
 
-/** A receiver of rows that were put together from parts. */
+/** Builds a receiver of sealed rows. */
 const mirror = (body: string, members: string, { type }: Column): string => `
 interface Row {
   readonly key: string;
@@ -50,7 +50,7 @@ export class Mirror {
 }
 `;
 
-/** The text of the place where the order shows. */
+/** Returns the source text that observes the order. */
 function orderSeen(body: string, members = "", column = ROWS): string | undefined {
   const { protocol } = readSource(mirror(body, members, column));
   const role = roleOf(protocol, "Mirror");
@@ -70,105 +70,101 @@ const TOP = "private top = 0;";
 const BY = "private readonly by = new Map<number, string>();";
 const NAMES = "private readonly names = new Set<string>();";
 
-/** Another handler, which is given a client and the key of something. */
+/** Builds another handler, which receives a client and a key. */
 const asked = (body: string): string =>
   `@On() asked(m: { by: string; key: string }): void { const client = this.clients.at(m.by); ${body} }`;
 
-describe("a receiver cannot tell in which order a list was put together", () => {
+describe("a receiver cannot observe the merge order", () => {
   it.each([
-    ["is asked whether there are any", KEEP, KNOWN + TOP + asked("if (this.known.size) this.top = m.key.length;")],
+    ["later tests whether there are any", KEEP, KNOWN + TOP + asked("if (this.known.size) this.top = m.key.length;")],
     [
-      "is asked for one that goes by their number",
+      "later looks up an entry by their count",
       KEEP,
       KNOWN + asked("client.told({ value: this.known.get(String(this.known.size)) ?? 0 });"),
     ],
     [
-      "is asked for the last of others",
+      "later reads the last of another collection",
       KEEP,
       `${KNOWN} private readonly others = new Set<string>(); private last = ""; @On() add(m: { key: string }): void { this.others.add(m.key); } ${asked("for (const key of this.others) this.last = key;")}`,
     ],
     [
-      "is asked for something that throws",
+      "later runs code that throws",
       KEEP,
       KNOWN + asked('client.row({ key: "-".repeat(m.key.length - 3), value: 0 });'),
     ],
     [
-      "is asked to copy what it keeps",
+      "later copies the stored rows",
       KEEP,
       `${KNOWN} private readonly copy = new Map<string, number>(); ${asked("for (const [key, value] of [...this.known]) this.copy.set(key, value);")}`,
     ],
     [
-      "is asked to measure what it keeps",
+      "later measures the stored rows",
       "for (const row of m.rows) this.names.add(row.key);",
       NAMES + KNOWN + asked("for (const name of [...this.names]) this.known.set(name, name.length);"),
     ],
     [
-      "answers for what is not zero",
+      "answers for each nonzero value",
       "for (const value of m.rows.map((row) => row.value)) if (value) client.told({ value });",
       "",
     ],
-    ["does not look at it", "client.told({ value: m.other });", ""],
-    ["asks how many there are", "client.told({ value: m.rows.length });", ""],
-    ["asks for one of them", "client.told({ value: m.rows.some((row) => row.value > m.other) ? 1 : 0 });", ""],
+    ["ignores the list", "client.told({ value: m.other });", ""],
+    ["reads its length", "client.told({ value: m.rows.length });", ""],
+    ["tests for one row", "client.told({ value: m.rows.some((row) => row.value > m.other) ? 1 : 0 });", ""],
     ["takes the highest", "client.told({ value: Math.max(0, ...m.rows.map((row) => row.value)) });", ""],
     ["takes the lowest", "client.told({ value: Math.min(...m.rows.map((row) => row.value)) });", ""],
     ["looks for a value", "client.told({ value: m.rows.map((row) => row.value).includes(m.other) ? 1 : 0 });", ""],
-    ["counts those of a kind", "client.told({ value: m.rows.filter((row) => row.value > m.other).length });", ""],
+    ["counts the matching rows", "client.told({ value: m.rows.filter((row) => row.value > m.other).length });", ""],
     ["answers for each", "for (const row of m.rows) client.row(row);", ""],
-    ["answers for those of a kind", "for (const row of m.rows.filter((row) => row.value > 1)) client.row(row);", ""],
+    ["answers for each matching row", "for (const row of m.rows.filter((row) => row.value > 1)) client.row(row);", ""],
     [
-      "answers for what is in each",
+      "answers for the contents of each row",
       "for (const tag of m.rows.flatMap((row) => row.tags)) client.row({ key: tag, value: 0 });",
       "",
     ],
-    ["passes each on, in no order", "for (const row of m.rows) this.diary.heard(row);", ""],
-    ["keeps each under its key", KEEP, KNOWN],
-    ["keeps copies of them", "for (const row of [...m.rows]) this.known.set(row.key, row.value);", KNOWN],
+    ["relays each row without ordering", "for (const row of m.rows) this.diary.heard(row);", ""],
+    ["stores each row under its key", KEEP, KNOWN],
+    ["stores copies of the rows", "for (const row of [...m.rows]) this.known.set(row.key, row.value);", KNOWN],
     [
-      "keeps those that are higher",
+      "stores the rows that are higher",
       "for (const row of m.rows) if (row.value > (this.known.get(row.key) ?? 0)) this.known.set(row.key, row.value);",
       KNOWN,
     ],
     [
-      "keeps each, and the highest",
+      "stores each row and the maximum",
       `for (const row of m.rows) { this.known.set(row.key, row.value); this.top = Math.max(this.top, row.value); }`,
       KNOWN + TOP,
     ],
-    ["keeps the lowest", "for (const row of m.rows) this.top = Math.min(row.value, this.top);", TOP],
-    ["keeps what there is of values", "for (const row of m.rows) this.seen.add(row.value);", SEEN],
-    ["strikes values out", "for (const row of m.rows) this.seen.delete(row.value);", SEEN],
-    ["looks at the whole when all are kept", `${KEEP} client.told({ value: this.known.size });`, KNOWN],
-    ["refuses a message for another reason", `if (m.other < 0) throw new Error("no"); ${KEEP}`, KNOWN],
-    ["cannot do with another column", `const text = "-".repeat(m.other); ${KEEP}`, KNOWN],
-    ["refuses an empty one", `if (m.rows.length === 0) throw new Error("no"); ${KEEP}`, KNOWN],
+    ["stores the minimum", "for (const row of m.rows) this.top = Math.min(row.value, this.top);", TOP],
+    ["stores the set of values", "for (const row of m.rows) this.seen.add(row.value);", SEEN],
+    ["deletes values", "for (const row of m.rows) this.seen.delete(row.value);", SEEN],
+    ["reads the whole field after storing all rows", `${KEEP} client.told({ value: this.known.size });`, KNOWN],
+    ["throws for an unrelated reason", `if (m.other < 0) throw new Error("no"); ${KEEP}`, KNOWN],
+    ["may throw on another column", `const text = "-".repeat(m.other); ${KEEP}`, KNOWN],
+    ["throws on an empty list", `if (m.rows.length === 0) throw new Error("no"); ${KEEP}`, KNOWN],
     [
-      "counts something else while it goes",
+      "counts something else meanwhile",
       "let n = 0; for (const by of [m.by]) n += by.length; client.told({ value: n });",
       "",
     ],
+    ["later reads one stored row", KEEP, KNOWN + asked("client.told({ value: this.known.get(m.key) ?? 0 });")],
     [
-      "is asked for one of those that it has kept",
-      KEEP,
-      KNOWN + asked("client.told({ value: this.known.get(m.key) ?? 0 });"),
-    ],
-    [
-      "is asked how many it has kept",
+      "later counts the stored rows",
       KEEP,
       KNOWN + asked("if (this.known.size > 1) client.told({ value: this.known.size });"),
     ],
-    ["is asked whether one is kept", KEEP, KNOWN + asked("if (this.known.has(m.key)) client.told({ value: 1 });")],
+    ["later tests for a stored row", KEEP, KNOWN + asked("if (this.known.has(m.key)) client.told({ value: 1 });")],
     [
-      "is asked for each that it has kept",
+      "later answers for each stored row",
       KEEP,
       KNOWN + asked("for (const [key, value] of this.known) client.row({ key, value });"),
     ],
     [
-      "is asked for something else",
+      "later reads other state",
       KEEP,
       `${KNOWN} private readonly others = new Map<string, number>(); ${asked("const [first] = this.others.keys(); if (first !== undefined) client.row({ key: first, value: 0 });")}`,
     ],
     [
-      "forgets each that it has kept",
+      "later deletes each stored row",
       KEEP,
       KNOWN + asked("for (const key of this.known.keys()) this.known.delete(key);"),
     ],
@@ -177,61 +173,61 @@ describe("a receiver cannot tell in which order a list was put together", () => 
   });
 
   it.each([
-    ["keeps a map", "for (const [key, value] of m.rows) this.known.set(key, value);", MAP],
+    ["stores a map", "for (const [key, value] of m.rows) this.known.set(key, value);", MAP],
     ["looks for a key in a map", "client.told({ value: m.rows.get(m.by) ?? 0 });", MAP],
-    ["goes by the keys of a map", "for (const key of m.rows.keys()) this.known.set(key, 1);", MAP],
+    ["iterates over the keys of a map", "for (const key of m.rows.keys()) this.known.set(key, 1);", MAP],
     ["answers for the values of a map", "for (const value of m.rows.values()) client.told({ value });", MAP],
-    ["keeps the elements of a set", "for (const key of m.rows) this.known.set(key, 1);", SET],
-    ["keeps a map entry by entry", "for (const [key, value] of m.rows.entries()) this.known.set(key, value);", MAP],
+    ["stores the elements of a set", "for (const key of m.rows) this.known.set(key, 1);", SET],
+    ["stores a map entry by entry", "for (const [key, value] of m.rows.entries()) this.known.set(key, value);", MAP],
     ["looks for an element of a set", "client.told({ value: m.rows.has(m.by) ? m.rows.size : 0 });", SET],
     ["answers for the elements of a set", "for (const key of m.rows) client.row({ key, value: 0 });", SET],
-    ["keeps a record", "for (const [key, value] of Object.entries(m.rows)) this.known.set(key, value);", RECORD],
-    ["goes by the keys of a record", "for (const key of Object.keys(m.rows)) this.known.set(key, 1);", RECORD],
+    ["stores a record", "for (const [key, value] of Object.entries(m.rows)) this.known.set(key, value);", RECORD],
+    ["iterates over the keys of a record", "for (const key of Object.keys(m.rows)) this.known.set(key, 1);", RECORD],
   ])("when it %s", (_what, body, column) => {
     expect(orderSeen(body, KNOWN, column)).toBeUndefined();
   });
 
-  it("when it keeps each in its slot, and is asked whether one is high", () => {
+  it("when it stores each row by slot and later tests whether any is high", () => {
     const members = `private readonly slots: number[] = []; ${asked("client.told({ value: this.slots.some((value) => value > 1) ? 1 : 0 });")}`;
     expect(orderSeen("for (const row of m.rows) this.slots[row.slot] = row.value;", members, SLOTS)).toBeUndefined();
   });
 });
 
-describe("a receiver sees the order", () => {
+describe("a receiver observes the merge order", () => {
   it.each([
     [
-      "when it stops at one of what it has given a name",
+      "when it exits a loop over an alias early",
       "const { rows } = m; for (const row of rows) { if (row.value > 3) break; client.row(row); }",
       "",
     ],
     [
-      "when it goes twice through what it has given a name",
+      "when it iterates twice over an alias",
       "const { rows } = m; for (const row of rows) for (const other of rows) if (other.value > row.value) this.known.set(other.key, row.value);",
       KNOWN,
     ],
     [
-      "when it refuses a message of somebody for its first row",
+      "when it throws depending on the sender and the first row",
       'if (m.by !== "") { if ((m.rows[0]?.value ?? 0) > 3) throw new Error("no"); } client.told({ value: 0 });',
       "",
     ],
     [
-      "when it keeps the lowest of the highest so far",
+      "when it stores the minimum of a running maximum",
       "for (const row of m.rows) { this.top = Math.max(this.top, row.value); this.low = Math.min(this.low, this.top); }",
       TOP + "private low = 9;",
     ],
     ["when the last one wins if it is high", "for (const row of m.rows) this.top = Math.max(m.other, row.value);", TOP],
     [
-      "when the last one wins over what is kept elsewhere",
+      "when the last one wins over another field",
       "for (const row of m.rows) this.top = Math.max(this.low, row.value);",
       TOP + "private low = 9; @On() lower(): void { this.low -= 1; }",
     ],
     [
-      "when it keeps them in a set under a name, and tells that set",
+      "when it stores them in a nested set and sends that set",
       "for (const row of m.rows) this.tags.get(m.by)?.add(row.key);",
       TAGS + asked("client.list({ keys: [...(this.tags.get(m.by) ?? [])] });"),
     ],
     [
-      "when it keeps each, and then what has the same tag",
+      "when it stores each row, and then the row with the same tag",
       "for (const row of [...m.rows, ...m.rows.map((one) => ({ ...one, key: one.tags.join() }))]) this.known.set(row.key, row.value);",
       KNOWN,
     ],
@@ -241,7 +237,7 @@ describe("a receiver sees the order", () => {
       "",
     ],
     [
-      "when it looks for what it tells by the first",
+      "when it searches for a value derived from the first row",
       "client.told({ value: m.rows.map((row) => row.value).includes((m.rows[0]?.value ?? 0) + 1) ? 1 : 0 });",
       "",
     ],
@@ -251,7 +247,7 @@ describe("a receiver sees the order", () => {
       "",
     ],
     [
-      "when it takes them all for one number",
+      "when it converts the whole list to a number",
       "client.told({ value: Math.max(Number(m.rows.map((row) => row.value)), 0) });",
       "",
     ],
@@ -271,28 +267,28 @@ describe("a receiver sees the order", () => {
       BY,
     ],
     [
-      "when it is asked for the last one of a value among those that it keeps",
+      "when it later finds the last stored row with a value",
       KEEP,
       KNOWN + BY + asked("for (const [key, value] of [...this.known]) this.by.set(value, key);"),
     ],
     [
-      "when it is asked for the last one of a length among those that it keeps",
+      "when it later finds the last stored row with a length",
       "for (const row of m.rows) this.names.add(row.key);",
       NAMES + BY + asked("for (const name of this.names) this.by.set(name.length, name);"),
     ],
     [
-      "when it answers, and then refuses a message for its first row",
+      "when it answers, and then throws depending on the first row",
       'client.told({ value: 0 }); if (m.by !== "") { if ((m.rows[0]?.value ?? 0) > 3) throw new Error("no"); }',
       "",
     ],
     [
-      "when it keeps them in a set that is a part of something, and tells that set",
+      "when it stores them in a set inside a record and sends that set",
       "for (const row of m.rows) this.at.a.add(row.key);",
       `private readonly at = { a: new Set<string>() }; ${asked("client.list({ keys: [...this.at.a] });")}`,
     ],
-    ["when it sends on the whole message", "client.all(m);", ""],
+    ["when it relays the whole message", "client.all(m);", ""],
     [
-      "when it goes through the message itself",
+      "when it iterates over the message itself",
       "client.told({ value: Object.values(m).some((one) => String(one) === m.by) ? 1 : 0 });",
       "",
     ],
@@ -300,7 +296,7 @@ describe("a receiver sees the order", () => {
     ["when it numbers them", "for (const [at, row] of m.rows.entries()) client.row({ key: row.key, value: at });", ""],
     ["when it numbers them in a callback", "m.rows.forEach((row, at) => client.row({ key: row.key, value: at }));", ""],
     [
-      "when it looks for one behind the first",
+      "when it searches after the first row",
       "client.told({ value: m.rows.map((row) => row.value).includes(3, 1) ? 1 : 0 });",
       "",
     ],
@@ -310,7 +306,7 @@ describe("a receiver sees the order", () => {
       "",
     ],
     [
-      "when it takes the highest but for the first",
+      "when it takes the maximum of all but the first",
       "client.told({ value: Math.max(...m.rows.map((row, at) => at * row.value)) });",
       "",
     ],
@@ -326,7 +322,7 @@ describe("a receiver sees the order", () => {
       "",
     ],
     [
-      "when it goes through it twice over",
+      "when it iterates over it in nested loops",
       "for (const row of m.rows) for (const other of m.rows) if (other.value > row.value) client.row(other);",
       "",
     ],
@@ -336,34 +332,34 @@ describe("a receiver sees the order", () => {
       "for (const row of m.rows) for (const tag of row.tags) this.known.set(tag, row.value);",
       KNOWN,
     ],
-    ["when it stops at one", "for (const row of m.rows) { if (row.value > 3) break; client.row(row); }", ""],
+    ["when it exits the loop early", "for (const row of m.rows) { if (row.value > 3) break; client.row(row); }", ""],
     [
-      "when it counts while it goes",
+      "when it counts iterations in state",
       "for (const row of m.rows) { this.n += 1; client.row({ key: row.key, value: this.n }); }",
       "private n = 0;",
     ],
     [
-      "when it counts by itself while it goes",
+      "when it counts iterations in a variable",
       "let n = 0; for (const row of m.rows) { n += 1; client.row({ key: row.key, value: n }); }",
       "",
     ],
     [
-      "when it remembers the last by itself",
+      "when it remembers the last row in a variable",
       `let last = ""; m.rows.forEach((row) => { last = row.key; }); client.row({ key: last, value: 0 });`,
       "",
     ],
     [
-      "when it tells how many it had kept before",
+      "when it sends the number of rows stored so far",
       "for (const row of m.rows) { this.known.set(row.key, row.value); client.told({ value: this.known.size }); }",
       KNOWN,
     ],
     [
-      "when it looks up what another turn has kept",
+      "when it reads what another iteration stored",
       `for (const row of m.rows) { this.known.set(row.key, row.value); client.told({ value: this.known.get(row.tags.join()) ?? 0 }); }`,
       KNOWN,
     ],
     [
-      "when it tells the highest so far",
+      "when it sends the running maximum",
       "for (const row of m.rows) { this.top = Math.max(this.top, row.value); client.told({ value: this.top }); }",
       TOP,
     ],
@@ -388,17 +384,17 @@ describe("a receiver sees the order", () => {
       TOP,
     ],
     [
-      "when it takes the highest and the lowest in turn",
+      "when it alternates maximum and minimum",
       "for (const row of m.rows) { this.top = Math.max(this.top, row.value); this.top = Math.min(this.top, row.value + 2); }",
       TOP,
     ],
     [
-      "when it adds and strikes out in turn",
+      "when it alternates insertion and deletion",
       "for (const row of m.rows) { this.seen.add(row.value); this.seen.delete(row.value + 1); }",
       SEEN,
     ],
     [
-      "when it keeps each and strikes others out",
+      "when it stores each row and deletes others",
       `for (const row of m.rows) { this.known.set(row.key, row.value); this.known.delete(row.tags.join()); }`,
       KNOWN,
     ],
@@ -407,36 +403,40 @@ describe("a receiver sees the order", () => {
       "for (const row of m.rows) this.book.append(row);",
       "private readonly book = journal<Row>();",
     ],
-    ["when it passes each on, in order", "for (const row of m.rows) this.diary.noted({ key: row.key });", ""],
-    ["when it passes the list on", "this.last = m.rows;", "private last: readonly object[] = [];"],
-    ["when it passes the message on", "this.last = m;", "private last: object = {};"],
     [
-      "when it refuses a message for its first row",
+      "when it relays each row to a `@Fifo` handler",
+      "for (const row of m.rows) this.diary.noted({ key: row.key });",
+      "",
+    ],
+    ["when it relays the list", "this.last = m.rows;", "private last: readonly object[] = [];"],
+    ["when it relays the message", "this.last = m;", "private last: object = {};"],
+    [
+      "when it throws depending on the first row",
       `if ((m.rows[0]?.value ?? 0) > 3) throw new Error("no"); client.told({ value: 0 });`,
       "",
     ],
     [
-      "when it cannot do with the first row",
+      "when it may fail on the first row",
       `const text = "-".repeat(m.rows[0]?.value ?? 0); client.told({ value: 0 });`,
       "",
     ],
     [
-      "when it cannot do with a part of what it made of the first row",
+      "when it may fail on a value derived from the first row",
       'const first = { n: m.rows[0]?.value ?? 0 }; const text = "-".repeat(first.n); client.told({ value: 0 });',
       "",
     ],
     [
-      "when it cannot do with what it called the first row",
+      "when it may fail on an alias of the first row",
       `const [first] = m.rows; const { value } = first!; client.told({ value: 0 });`,
       "",
     ],
     [
-      "where tags stand in the order of the rows",
+      "when a set of tags inherits the order",
       "for (const row of m.rows) for (const tag of row.tags) { const of = this.tags.get(tag) ?? new Set<string>(); this.tags.set(tag, of.add(row.key)); }",
       TAGS,
     ],
     [
-      "in a map that it takes apart",
+      "when it destructures a map",
       `${KEEP} const [first] = this.known; client.told({ value: first?.[1] ?? 0 });`,
       KNOWN,
     ],
@@ -444,7 +444,7 @@ describe("a receiver sees the order", () => {
     expect(orderSeen(body, members)).toBeDefined();
   });
 
-  it("when it is asked, for each slot, about the first that is like this", () => {
+  it("when it finds the first matching row for each slot", () => {
     const first = "const first = this.slots.find((of) => of.size > 1);";
     const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of.size });`)}`;
     const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";
@@ -453,37 +453,41 @@ describe("a receiver sees the order", () => {
   });
 
   it.each([
-    ["asked for the first", "const [first] = this.known.keys(); client.row({ key: first ?? m.key, value: 0 });"],
-    ["asked for all of them", "client.list({ keys: [...this.known.keys()] });"],
+    ["queried for the first", "const [first] = this.known.keys(); client.row({ key: first ?? m.key, value: 0 });"],
+    ["queried for all of them", "client.list({ keys: [...this.known.keys()] });"],
     [
-      "asked for some of them",
+      "queried for some of them",
       "client.list({ keys: [...this.known].filter(([, value]) => value > 1).map(([key]) => key) });",
     ],
-    ["asked to remember the last", "for (const key of this.known.keys()) this.last = key;"],
+    ["made to store the last", "for (const key of this.known.keys()) this.last = key;"],
     [
-      "asked to remember the last by itself",
+      "made to remember the last in a variable",
       `let last = ""; for (const key of this.known.keys()) last = key; client.row({ key: last, value: 0 });`,
     ],
     [
-      "asked for something that is not understood",
+      "queried by an opaque handler",
       "const all: { [name: string]: unknown } = { ...this }; client.told({ value: JSON.stringify(all[m.key]).length });",
     ],
     [
-      "asked to keep them elsewhere, and for the first there",
+      "made to copy them to another field and read its first",
       `for (const key of this.known.keys()) this.others.add(key); const [first] = this.others; client.row({ key: first ?? m.key, value: 0 });`,
     ],
     [
-      "asked for a number, which the first may not give",
+      "queried for a value that may throw on the first",
       `const [first] = this.known.values(); const text = "-".repeat(first ?? 0); client.told({ value: 0 });`,
     ],
-  ])("when it has kept them in a map, and is %s", (_what, body) => {
+  ])("when it stores the rows in a map and is %s", (_what, body) => {
     const members = `${KNOWN} private last = ""; private readonly others = new Set<string>(); ${asked(body)}`;
     expect(orderSeen(KEEP, members)).toBeDefined();
   });
 
   it.each([
     ["the values of a map", "for (const value of m.rows.values()) this.known.set(String(value), value);", MAP],
-    ["a map by what is no key", "for (const [key, value] of m.rows) this.known.set(String(value), key.length);", MAP],
+    [
+      "a map by a non-unique column",
+      "for (const [key, value] of m.rows) this.known.set(String(value), key.length);",
+      MAP,
+    ],
     ["the first of a set", `const [first] = m.rows; client.row({ key: first ?? "", value: 0 });`, SET],
     [
       "a list by positions",

@@ -1,7 +1,7 @@
 import { findSeals } from "../../../../plugin/analysis/replication/seals.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
-/** Fields of which partitions have different entries, and `epoch` and `known`, of which they have copies. */
+/** `epoch` and `known` are replicated, and the other fields are partitioned. */
 const store = (body: string): string => `
 interface Row { slot: number; value: number }
 
@@ -51,16 +51,16 @@ export class Store {
 }
 `;
 
-const SPREAD = new Set(["rows", "named", "wide", "moved", "pairs", "deep", "tags", "counts", "list"]);
+const PARTITIONED = new Set(["rows", "named", "wide", "moved", "pairs", "deep", "tags", "counts", "list"]);
 const PATHS = ["", "0", "0.length", "1", "id", "slot", "value", "loop", "1.slot"];
 
-/** What is made of the columns of the message that is sent: with the paths at which elements have the key of their entry. */
+/** Classifies the columns of the sent message, with the paths at which elements hold the key of their entry. */
 function sealsOf(body: string): readonly string[] {
   const role = roleOf(readSource(store(body)).protocol, "Store");
   const sends = handlerOf(role, "all").body?.effects ?? [];
   return sends.flatMap((effect) => {
     if (effect.kind !== "send" || effect.payload === undefined) return [];
-    const { seals, others } = findSeals(effect.payload, { role, fields: SPREAD });
+    const { seals, others } = findSeals(effect.payload, { role, fields: PARTITIONED });
     return [
       ...seals.map(({ column, isList, isKey }) => {
         const keys = PATHS.filter((path) => isKey(path === "" ? [] : path.split("."))).map((path) => `[${path}]`);
@@ -74,21 +74,21 @@ function sealsOf(body: string): readonly string[] {
 
 const listed = (column: string): readonly string[] => sealsOf(`from.listed({ all: ${column} });`);
 
-describe("what partitions can each send a part of", () => {
+describe("columns that can be sealed", () => {
   it.each([
     ["a map", "this.rows", "container [0]"],
     ["a record", "this.counts", "container [0]"],
     ["a set", "this.tags", "container []"],
     ["the entries of a map", "[...this.rows]", "list [0] [1.slot]"],
     ["its keys", "[...this.rows.keys()]", "list []"],
-    ["its values, that have their keys in them", "[...this.rows.values()]", "list [slot]"],
+    ["values that contain their keys", "[...this.rows.values()]", "list [slot]"],
     ["the same, in another spelling", "Array.from(this.rows.values())", "list [slot]"],
-    ["values that do not have them", "[...this.named.values()]", "list"],
+    ["values that do not contain their keys", "[...this.named.values()]", "list"],
     ["values that one handler changes", "[...this.moved.values()]", "list"],
     ["values with columns from elsewhere", "[...this.pairs.values()]", "list [value]"],
     ["the elements of a set", "[...this.tags]", "list []"],
     ["the names in a record", "Object.keys(this.counts)", "list []"],
-    ["what it has under them", "Object.values(this.counts)", "list"],
+    ["the values of a record", "Object.values(this.counts)", "list"],
     ["both", "Object.entries(this.counts)", "list [0]"],
     ["some of them", "[...this.rows.values()].filter((row) => row.value > this.epoch)", "list [slot]"],
     ["its keys, sorted", "[...this.rows.keys()].sort()", "list []"],
@@ -103,16 +103,12 @@ describe("what partitions can each send a part of", () => {
       "[...[...this.rows.values()].map((row) => ({ loop: row.slot })), ...[...this.rows.values()].map((row) => ({ loop: row.value }))]",
       "list",
     ],
-    ["two lists of the same", "[...this.rows.keys(), ...this.rows.keys()]", "list []"],
-    ["two lists of different things", "[...this.rows.keys(), ...this.rows.values()]", "list"],
+    ["two lists with like elements", "[...this.rows.keys(), ...this.rows.keys()]", "list []"],
+    ["two lists with unlike elements", "[...this.rows.keys(), ...this.rows.values()]", "list"],
     ["keys of two fields", "[...this.rows.keys(), ...this.moved.keys()]", "list"],
-    ["some for each", "[...this.rows.keys()].flatMap((slot) => [slot, slot + 1])", "list"],
-    ["a set that is made of them", "new Set([...this.rows.values()].map((row) => row.value))", "container []"],
-    [
-      "a map that is made of them",
-      "new Map([...this.rows].map(([slot, { value }]) => [slot, value]))",
-      "container [0]",
-    ],
+    ["several elements per entry", "[...this.rows.keys()].flatMap((slot) => [slot, slot + 1])", "list"],
+    ["a set built from them", "new Set([...this.rows.values()].map((row) => row.value))", "container []"],
+    ["a map built from them", "new Map([...this.rows].map(([slot, { value }]) => [slot, value]))", "container [0]"],
     ["a record", "Object.fromEntries([...this.rows.values()].map((row) => [row.slot, row.value]))", "container [0]"],
   ])("%s: %s", (_what, column, expected) => {
     expect(listed(column)).toEqual([`all ${expected}`]);
@@ -123,13 +119,17 @@ describe("what partitions can each send a part of", () => {
     ["with keys that are perhaps overridden", "[...this.wide].map(([id, row]) => ({ id, ...row }))", ""],
     ["with keys that are certainly overridden", "[...this.named].map(([value, row]) => ({ value, ...row }))", ""],
     ["with keys that others may override", "[...this.named].map(([id, row]) => ({ id, ...row, ...m }))", ""],
-    ["with keys that a name may be", "[...this.named].map(([id, row]) => ({ id, [m.n]: row }))", ""],
+    ["with keys that a computed property may override", "[...this.named].map(([id, row]) => ({ id, [m.n]: row }))", ""],
     ["with keys that one of two may override", "[...this.named].map(([id, row]) => ({ id, ...{ ...row, ...m } }))", ""],
-    ["with keys that a part may override", "[...this.deep].map(([id, row]) => ({ id, ...row.inner }))", ""],
-    ["with what their keys are under another name", "[...this.pairs].map(([id, row]) => ({ id, ...row }))", " [value]"],
-    ["with what is under their keys", "[...this.named.keys()].map((id) => ({ id, ...this.named.get(id) }))", " [id]"],
+    ["with keys that a nested object may override", "[...this.deep].map(([id, row]) => ({ id, ...row.inner }))", ""],
+    ["with their keys under another name", "[...this.pairs].map(([id, row]) => ({ id, ...row }))", " [value]"],
     [
-      "with a part of what is under their keys",
+      "with the values under their keys",
+      "[...this.named.keys()].map((id) => ({ id, ...this.named.get(id) }))",
+      " [id]",
+    ],
+    [
+      "with a column of the values under their keys",
       "[...this.deep.keys()].map((id) => ({ id, ...this.deep.get(id)?.inner }))",
       "",
     ],
@@ -137,9 +137,9 @@ describe("what partitions can each send a part of", () => {
     ["with a key from the entry", "[...this.rows.keys()].map((id) => ({ id: this.rows.get(id)?.slot }))", " [id]"],
     ["as they are", "[...this.rows.keys()].map((slot) => this.rows.get(slot))", " [slot]"],
     ["as pairs", "[...this.rows.values()].map((row) => [row.slot, row.value])", " [0]"],
-    ["with a key behind others", "[...this.rows.values()].map((row) => [...[row.value], row.slot])", ""],
+    ["with a key after other elements", "[...this.rows.values()].map((row) => [...[row.value], row.slot])", ""],
     ["by the first letters of their keys", "[...this.named.keys()].map((name) => name[0])", ""],
-  ])("values that are made of each, %s: %s", (_what, column, keys) => {
+  ])("values computed from each entry, %s: %s", (_what, column, keys) => {
     expect(listed(column)).toEqual([`all list${keys}`]);
   });
 
@@ -167,17 +167,17 @@ describe("what partitions can each send a part of", () => {
     ],
     ["a map by first letters", "const all = new Map(); for (const [name] of this.named) all.set(name[0], 1);", "none"],
     [
-      "a map by what all have",
+      "a map keyed by replicated state",
       "const all = new Map(); for (const [slot] of this.rows) for (const one of this.known) all.set(one, slot);",
       "none",
     ],
     [
-      "a map by what a message names",
+      "a map keyed by a message column",
       "const all = new Map(); for (const [slot] of this.rows) for (const digit of String(m.n)) all.set(digit, slot);",
       "none",
     ],
     [
-      "a list that ends",
+      "a list with an early exit",
       "const all: number[] = []; for (const [slot] of this.rows) if (all.length < 3) all.push(slot);",
       "none",
     ],
@@ -187,7 +187,7 @@ describe("what partitions can each send a part of", () => {
       "none",
     ],
     [
-      "a list of pairs from a list of some",
+      "a list of pairs from a filtered list",
       "const slots = [...this.rows.keys()].filter((slot) => slot > 1); const all: number[] = []; for (const a of slots) for (const b of slots) all.push(a + b);",
       "none",
     ],
@@ -200,7 +200,7 @@ describe("what partitions can each send a part of", () => {
     expect(sealsOf(`${body} from.listed({ all });`)).toEqual([`all ${expected}`]);
   });
 
-  it("beside what all of them know, at any depth", () => {
+  it("alongside replicated values, at any depth", () => {
     expect(listed("{ n: this.epoch, rows: [...this.rows.keys()], tags: this.tags }")).toEqual([
       "all.rows list []",
       "all.tags container []",
@@ -208,7 +208,7 @@ describe("what partitions can each send a part of", () => {
   });
 });
 
-describe("the order of a list is that of its keys", () => {
+describe("a list that is sorted by key has a total order", () => {
   it.each([
     ["upwards", "[...this.rows.keys()].sort((a, b) => a - b)", "(a: number, b: number) => a - b"],
     ["downwards", "[...this.rows.keys()].toSorted((a, b) => b - a)", "(a: number, b: number) => b - a"],
@@ -242,38 +242,38 @@ describe("the order of a list is that of its keys", () => {
     ["letters in the end", "[...this.rows.keys()].sort((a, b) => a - b).toSorted()"],
     ["keys before they are changed", "[...this.rows.keys()].sort((a, b) => a - b).map((slot) => -slot)"],
     ["keys, with others behind them", "[...[...this.rows.keys()].sort((a, b) => a - b), ...this.rows.keys()]"],
-  ])("not where it is by %s: %s", (_what, column) => {
+  ])("but not if it is sorted by %s: %s", (_what, column) => {
     expect(listed(column)).toEqual([expect.not.stringContaining("=>")]);
     expect(listed(column)).toEqual([expect.stringMatching(/^all list/)]);
   });
 });
 
-describe("what is no union of parts", () => {
+describe("columns that are not a union over partitions", () => {
   it.each([
-    ["their number", "this.rows.size"],
-    ["a list whose positions count", "this.list"],
+    ["their count", "this.rows.size"],
+    ["a list whose indices are used", "this.list"],
     ["its elements", "[...this.list]"],
     ["the first", "[...this.rows.values()].slice(0, 1)"],
-    ["those with others before them", "[...this.rows.keys()].filter((_, i) => i > 1)"],
-    ["those that are not alone", "[...this.rows.keys()].filter(() => this.rows.size > 1)"],
-    ["those of which there is a next one", "[...this.rows.keys()].filter((slot) => this.rows.has(slot + 1))"],
-    ["them and one more", "[...this.rows.keys(), 1]"],
-    ["them and what all have", "[...this.rows.keys(), ...this.known]"],
+    ["entries that have predecessors", "[...this.rows.keys()].filter((_, i) => i > 1)"],
+    ["entries filtered by the list's length", "[...this.rows.keys()].filter(() => this.rows.size > 1)"],
+    ["entries that have a successor", "[...this.rows.keys()].filter((slot) => this.rows.has(slot + 1))"],
+    ["the entries and one more element", "[...this.rows.keys(), 1]"],
+    ["the entries and replicated state", "[...this.rows.keys(), ...this.known]"],
     ["a map by another column", "new Map([...this.rows.values()].map((row) => [row.value, row.slot]))"],
     ["a map by the lengths of keys", "new Map([...this.named].map(([name, row]) => [name.length, row]))"],
-    ["their positions", "[...[...this.rows.keys()].keys()]"],
-    ["them with their positions", "Object.entries([...this.rows.keys()])"],
+    ["their indices", "[...[...this.rows.keys()].keys()]"],
+    ["the entries with their indices", "Object.entries([...this.rows.keys()])"],
     ["one list in a list", "[[m.n].concat([...this.rows.keys()])]"],
     ["a map by the keys of two fields", "new Map([...this.rows, ...this.moved])"],
     ["a record by another column", "Object.fromEntries([...this.rows.values()].map((row) => [row.value, row.slot]))"],
     ["a set with one more", 'new Set([...this.tags, "more"])'],
-    ["one text", "JSON.stringify([...this.rows])"],
-    ["one text in a list", '["" + [...this.rows.keys()]]'],
+    ["a joined string", "JSON.stringify([...this.rows])"],
+    ["a joined string in a list", '["" + [...this.rows.keys()]]'],
   ])("%s: %s", (_what, column) => {
     expect(listed(column)).toEqual(["all none"]);
   });
 
-  it("a message that is itself all there is", () => {
+  it("a payload that is itself the whole collection", () => {
     for (const all of ["this.counts", "Object.fromEntries([...this.named.keys()].map((name) => [name, 1]))"]) {
       expect(sealsOf(`from.counted(${all});`)).toEqual([" none"]);
     }

@@ -1,4 +1,5 @@
 import { printEffect } from "../../../../plugin/model/effect.ts";
+import { termSignature } from "../../../../plugin/model/term.ts";
 import { findHandler, findRole, type Role } from "../../../../plugin/model/protocol.ts";
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
@@ -18,7 +19,7 @@ function effectsOf(role: Role, handler: string): readonly string[] {
   const body = findHandler(role, handler)?.body;
   if (body === undefined) throw new Error(`no handler ${handler}`);
   return [
-    ...body.effects.map((effect) => printEffect(effect).trim()),
+    ...body.effects.map((effect) => printEffect(effect, termSignature).trim()),
     ...body.opaque.map(({ why }) => `not understood: ${why}`),
   ];
 }

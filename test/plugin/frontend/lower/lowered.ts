@@ -1,6 +1,6 @@
 import type { HandlerBody } from "../../../../plugin/model/effect.ts";
 import { printEffect } from "../../../../plugin/model/effect.ts";
-import { printCell } from "../../../../plugin/model/term.ts";
+import { printCell, termSignature } from "../../../../plugin/model/term.ts";
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import type { Protocol } from "../../../../plugin/model/protocol.ts";
@@ -43,8 +43,8 @@ export function bodyOf(body: string, top = "", handler = "h"): HandlerBody {
 export function lowered(body: string, top = "", handler = "h"): readonly string[] {
   const found = bodyOf(body, top, handler);
   return [
-    ...found.effects.map((effect) => printEffect(effect).trim()),
-    ...found.reads.map((access) => `reads ${printCell(access.cell)}`),
+    ...found.effects.map((effect) => printEffect(effect, termSignature).trim()),
+    ...found.reads.map((access) => `reads ${printCell(access.cell, termSignature)}`),
     ...found.opaque.map((one) => `not understood: ${one.why}`),
     ...found.throws.map((one) => `may throw: ${one.why}`),
   ];

@@ -321,7 +321,7 @@ describe("functions", () => {
     ).toEqual([
       "set seen[digest(m.v)] 1",
       "set seen[shorten(m.v, 3)] 1",
-      "may throw: it may cut a character in two, and no message can carry half of one",
+      "may throw: it may split a surrogate pair, which messages cannot encode",
     ]);
   });
 

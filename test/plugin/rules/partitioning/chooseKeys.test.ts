@@ -1,4 +1,4 @@
-/** Which key a component gets when the plan names none: one that is legal, and spreads. */
+/** The choice of a routing key when the plan names none. */
 import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
 import { applySource, componentOf } from "../../../support/protocolInMemory.ts";
 
@@ -14,42 +14,42 @@ it.each([
   ["a column of the message rather than one deeper inside", "`${m.at.row}:${m.id}`", "@On()", ["id"]],
   ["a column deep inside rather than the sender", "`${m.at.row}:${from.id}`", "@On()", ["at.row"]],
   ["the sender rather than a column with few values", "`${m.urgent}:${from.id}`", "@On()", ["from.id"]],
-  ["the sender where its order counts", "`${m.at.row}:${from.id}`", "@Fifo() @On()", ["from.id"]],
-])("takes %s", (_what, key, decorators, chosen) => {
+  ["the sender for a `@Fifo` handler", "`${m.at.row}:${from.id}`", "@Fifo() @On()", ["from.id"]],
+])("chooses %s", (_what, key, decorators, chosen) => {
   expect(keyOf(`this.seen.add(${key});`, decorators)).toEqual(chosen);
 });
 
-it("takes several columns where each has few values", () => {
+it("chooses a tuple if each column has few values", () => {
   expect(keyOf("this.seen.add(`${m.urgent}:${m.kind}`);", "@On()")).toEqual(expect.arrayContaining(["urgent", "kind"]));
 });
 
 it.each([
   ["the column with many values", "@On()", ["id"]],
-  ["the sender where its order counts", "@Fifo() @On()", ["from.id"]],
-])("takes %s where there is no state", (_what, decorators, chosen) => {
+  ["the sender for a `@Fifo` handler", "@Fifo() @On()", ["from.id"]],
+])("chooses %s for a stateless handler", (_what, decorators, chosen) => {
   expect(keyOf("from.seen({ id: m.id });", decorators)).toEqual(chosen);
 });
 
 function keyOf(body: string, decorators: string): readonly string[] | undefined {
   const applied = applySource(node(body, decorators), "plan(Node, { main: { into: 2 } })");
   expect(applied.diagnostics.map(({ code, message }) => `${code} ${message}`)).toEqual([]);
-  return componentOf(applied, "Node", "main").partitioning?.keys["see"]?.map((part) => printKeySegment(part));
+  return componentOf(applied, "Node", "main").partitioning?.keys["see"]?.map((segment) => printKeySegment(segment));
 }
 
-it("takes the sender for all where the order counts for one", () => {
+it("routes all handlers by the sender if one is `@Fifo`", () => {
   const more =
     "@Fifo() @On() log(m: { row: number }, from: Ref<Client>): void { this.seen.add(`${m.row}:${from.id}`); }";
   const source = node("this.seen.add(`${m.at.row}:${from.id}`);", `${more} @On()`);
   const applied = applySource(source, "plan(Node, { main: { into: 2 } })");
   expect(applied.diagnostics).toEqual([]);
   const keys = componentOf(applied, "Node", "main").partitioning?.keys ?? {};
-  expect(Object.values(keys).map((key) => key.map((part) => printKeySegment(part)))).toEqual([
+  expect(Object.values(keys).map((key) => key.map((segment) => printKeySegment(segment)))).toEqual([
     ["from.id"],
     ["from.id"],
   ]);
 });
 
-it("refuses what cannot be a key also where there is no state", () => {
+it("refuses a non-primitive key even for a stateless handler", () => {
   const applied = applySource(node("from.seen({ id: m.id });", "@On()"), 'plan(Node, { main: { by: "at", into: 2 } })');
   expect(applied.diagnostics.map(({ code }) => code)).toEqual(["RVN310"]);
 });

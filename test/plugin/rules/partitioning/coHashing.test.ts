@@ -1,11 +1,18 @@
-/** Every reason for which state may not be spread, on protocols in TypeScript, and what looks risky and may. */
 import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
-import { applySource, componentOf, printDiagnostic, textAt, type PlannedModel } from "../../../support/protocolInMemory.ts";
+import {
+  applySource,
+  componentOf,
+  printDiagnostic,
+  textAt,
+  type PlannedModel,
+} from "../../../support/protocolInMemory.ts";
 import type { Component } from "../../../../plugin/model/component.ts";
 
 function refusedBy(applied: PlannedModel): readonly string[] {
   for (const diagnostic of applied.diagnostics) {
     expect(diagnostic.message).not.toMatch(/undefined|\[object/);
+    expect(diagnostic.message.length).toBeLessThanOrEqual(100);
+    expect(diagnostic.label).toBeDefined();
     expect(diagnostic.help).toBeDefined();
   }
   return applied.diagnostics.map(({ code, span }) => `${code} ${textAt(applied.protocol, span)}`);
@@ -40,13 +47,13 @@ function routes(
   expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
   const { partitioning } = componentOf(applied, "Node", "node");
   const keys = Object.entries(partitioning?.keys ?? {}).map(
-    ([name, key]) => [name, key.map((part) => printKeySegment(part)).join(", ")] as const,
+    ([name, key]) => [name, key.map((segment) => printKeySegment(segment)).join(", ")] as const,
   );
   return { keys: Object.fromEntries(keys), positions: partitioning };
 }
 
 describe("co-hashing", () => {
-  it("spreads what is keyed by one column everywhere", () => {
+  it("partitions state that is always keyed by one column", () => {
     const body = `@On() put(m: { id: string }): void { this.store.set(m.id, (this.store.get(m.id) ?? 0) + 1); }
   @On() drop(m: { id: string }): void { if (this.store.has(m.id)) this.store.delete(m.id); }`;
     expect(routes(body, '"id"')).toMatchObject({
@@ -68,27 +75,27 @@ describe("co-hashing", () => {
     });
   });
 
-  it("chooses the one column that is legal, and the coarsest of several", () => {
+  it("chooses the only legal column, or the outer key of nested maps", () => {
     const one = `@On() put(m: { a: string; id: string }): void { this.store.set(m.id, 1); }`;
     expect(routes(one).keys).toEqual({ put: "id" });
     const two = `@On() put(m: { a: string; b: string }): void { this.log.set(m.a, (this.log.get(m.a) ?? new Map<string, number>()).set(m.b, 1)); }`;
     expect(routes(two).keys).toEqual({ put: "a" });
   });
 
-  it("takes tuples, for messages that touch no state", () => {
+  it("accepts tuples for stateless handlers", () => {
     const body = `@On() put(m: { a: string; b: string }, from: Ref<Client>): void { from.ok({ id: m.a }); }`;
     expect(routes(body, '["a", "b"]').keys).toEqual({ put: "a, b" });
     const lacksOne = `${body} @On() ping(m: { a: string }, from: Ref<Client>): void { from.ok({ id: m.a }); }`;
     expect(routes(lacksOne, '["a", "b"]').keys).toEqual({ put: "a, b", ping: "" });
   });
 
-  it("refuses the inner key of nested maps: whether the inner map exists is a question about the outer key", () => {
+  it("refuses the inner key of nested maps, because the inner map's existence depends on the outer key", () => {
     const body = `@On() put(m: { a: string; b: string }): void { this.log.get(m.a)?.set(m.b, 1); }`;
     expect(refusedBy(apply(body, '["a", "b"]'))).toEqual(["RVN304 this.log.get(m.a)"]);
     expect(routes(body, '"a"').keys).toEqual({ put: "a" });
   });
 
-  it("takes a key for each handler where messages name it differently, and infers what is left out", () => {
+  it("accepts a key per handler, and infers the keys that the plan omits", () => {
     const body = `@On() put(m: { key: string }): void { this.store.set(m.key, 1); }
   @On() get(m: { name: string }, from: Ref<Client>): void { from.count({ n: this.store.get(m.name) ?? 0 }); }`;
     expect(routes(body, '{ put: "key", get: "name" }').keys).toEqual({ put: "key", get: "name" });
@@ -102,35 +109,35 @@ describe("co-hashing", () => {
     expect(routes(body).keys).toEqual({ put: "from.id" });
   });
 
-  it("lets handlers without state have any key, and none", () => {
+  it("lets stateless handlers have any key, or none", () => {
     const body = `@On() put(m: { id: string }): void { this.store.set(m.id, 1); }
   @On() echo(m: { id: string; x: string }, from: Ref<Client>): void { from.ok({ id: m.id }); }
   @On() ping(m: { x: string }, from: Ref<Client>): void { from.ok({ id: m.x }); }`;
     expect(routes(body, '"id"').keys).toEqual({ put: "id", echo: "id", ping: "" });
   });
 
-  it("runs a timer with state of its own on the first partition", () => {
+  it("runs a timer with private state on the first partition", () => {
     const body = `@On() put(m: { id: string }): void { this.store.set(m.id, 1); }
   @Every(10) tick(): void { this.seq += 1; }
   @Every(10) ping(): void { for (const c of this.clients) c.ok({ id: "t" }); }`;
     expect(routes(body, '"id"').keys).toEqual({ put: "id" });
   });
 
-  it("routes forwards by the columns of the message that they came from", () => {
+  it("routes forwards by the columns of their handler's message", () => {
     const source = node(
       `@On() go(m: { id: string; n: number }, from: Ref<Client>): void { this.seq += 1; for (const c of this.clients) c.count({ n: m.n }); }`,
     );
     const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2 } })`);
     expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Node", "out").partitioning?.keys).toEqual({
-      goCount: [{ kind: "column", path: ["id"] }],
+      sendCount: [{ kind: "column", path: ["id"] }],
     });
   });
 
   it.each([
     ["by the key that is named for its handler", "m: { id: string; n: number }", 'by: { go: "n" }'],
-    ["by the key that is named for itself", "m: { id: string; n: number }", 'by: { goCount: "n" }'],
-    ["without being asked, by a column that it sees", "{ id, n }: { id: string; n: number }", ""],
+    ["by the key that is named for itself", "m: { id: string; n: number }", 'by: { sendCount: "n" }'],
+    ["by a column in scope if the plan names none", "{ id, n }: { id: string; n: number }", ""],
   ])("routes a forward %s", (_how, parameter, by) => {
     const seen = parameter.startsWith("m") ? "m.n" : "n";
     const source = node(
@@ -139,11 +146,11 @@ describe("co-hashing", () => {
     const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], into: 2, ${by} } })`);
     expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Node", "out").partitioning?.keys).toEqual({
-      goCount: [{ kind: "column", path: ["n"] }],
+      sendCount: [{ kind: "column", path: ["n"] }],
     });
   });
 
-  it("says when a forward does not see the column", () => {
+  it("refuses a column that is not in scope in a moved statement", () => {
     const source = node(`@On() go(m: { id: string; n: number }): void { this.seq += 1; this.tell(m.n); }
   private tell(n: number): void { const k = this.seq; for (const c of this.clients) c.count({ n: n + k }); }`);
     const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2 } })`);
@@ -280,7 +287,7 @@ describe("co-hashing", () => {
 
   it.each([
     [
-      "what two handlers do in one helper",
+      "a helper that two handlers share",
       ["RVN301 this.seq += 1"],
       `@On() put(m: { id: string }): void { this.count(); } @On() drop(m: { id: string }): void { this.count(); }
   private count(): void { this.seq += 1; }`,
@@ -292,31 +299,31 @@ describe("co-hashing", () => {
   @On() all(m: { ids: readonly string[] }): void { for (const id of m.ids) this.store.set(id, 1); }`,
     ],
     [
-      "what is not followed, and so not what is around it either",
+      "nested opaque constructs",
       ["RVN315 eval(m.id)"],
       "@On() put(m: { id: string }): void { (this as any)[eval(m.id)] = 1; }",
     ],
     [
-      "what is not followed, however often",
+      "a repeated opaque construct",
       ["RVN315 eval(m.id)"],
       "@On() put(m: { id: string }): void { eval(m.id); eval(`${m.id}1`); }",
     ],
     [
-      "what is not followed in each of two handlers",
+      "each handler with an opaque construct",
       ["RVN315 eval(m.id)", "RVN315 eval(m.x)"],
       "@On() put(m: { id: string }): void { eval(m.id); } @On() drop(m: { x: string }): void { eval(m.x); }",
     ],
-  ])("says once %s", (_what, refusals, body) => {
+  ])("reports one diagnostic for %s", (_what, refusals, body) => {
     expect(refusedBy(apply(body, undefined))).toEqual(refusals);
   });
 
-  it("does not spread sends that nothing tells apart", () => {
+  it("refuses to partition sends that have no key", () => {
     const source = node("@Every(9) tick(): void { this.seq += 1; for (const c of this.clients) c.count({ n: 1 }); }");
     const applied = applySource(source, `plan(Node, { out: { moves: ["tick -> Client.count"], into: 2 } })`);
     expect(refusedBy(applied).map((text) => text.slice(0, 6))).toEqual(["RVN316"]);
   });
 
-  it("tells of each message without state where it runs", () => {
+  it("states each fact of the proof once", () => {
     const body = `private readonly timers = timers<"late">();
   @On() put(m: { id: string }): void { this.store.set(m.id, 1); this.timers.late.set(9, m.id); }
   @After("late") late(id: string): void { this.store.delete(id); }
@@ -324,15 +331,14 @@ describe("co-hashing", () => {
   @On() ping(m: { x: string }, from: Ref<Client>): void { from.ok({ id: m.x }); }`;
     const facts = componentOf(apply(body, '"id"'), "Node", "node").proofs.flatMap((proof) => proof.facts);
     expect(facts).toEqual([
-      "Every access to `store` is keyed by the key of the message, as its first key.",
-      "Every access to `timers.late` is keyed by the key of the message, as its first key.",
-      "`echo` touches no mutable state, so any key will do.",
-      "`ping` touches no mutable state and has no such column: the first partition takes it.",
-      "`late` runs on the partition that armed its timer, which is that of the timer's key.",
+      "Every access to `store` and `timers.late` uses the routing key as its first key.",
+      "`late` is routed by its timer key.",
+      "`echo` uses no mutable state, so any routing key is safe.",
+      "`ping` uses no mutable state and lacks the routing key, so it runs on the first partition.",
     ]);
   });
 
-  it("names who would have to send a column that is missing", () => {
+  it("names the senders that would have to add a missing column", () => {
     const source = `${CLIENT}
 @Role() export class Node {
   private readonly store = new Map<string, string>();
@@ -344,7 +350,7 @@ describe("co-hashing", () => {
     const applied = applySource(source, `plan(Node, { node: { by: "key", into: 3 } })`);
     const [diagnostic] = applied.diagnostics;
     expect(diagnostic?.code).toBe("RVN305");
-    expect(diagnostic?.help).toContain("`Worker.work` would have to send it");
+    expect(diagnostic?.help).toContain("sent by `Worker.work`");
     expect(diagnostic?.related.map(({ span }) => textAt(applied.protocol, span))).toContain(
       "from.done({ seq: m.seq })",
     );
@@ -357,20 +363,20 @@ describe("co-hashing", () => {
     expect(routes(body).keys).toEqual({ put: "from.id", echo: "from.id" });
   });
 
-  it("has one partition take @Fifo messages without a key, if there are no others with one", () => {
+  it("sends all `@Fifo` messages to one partition if none has a key", () => {
     const body = `@On() put(m: { id: string }): void { this.store.set(m.id, 1); }
   @Fifo() @On() ping(m: { x: string }, from: Ref<Client>): void { from.ok({ id: m.x }); }`;
     const more = "@Fifo() @On() echo(m: { id: string }, from: Ref<Client>): void { from.ok({ id: m.id }); }";
     expect(routes(body, '"id"').keys).toEqual({ put: "id", ping: "" });
     expect(refusedBy(apply(body + more, '"id"'))).toEqual(["RVN312 ping", "RVN312 echo"]);
-    expect(apply(body + more, '"id"').diagnostics.map(({ message }) => /routed by [^,]*/.exec(message)?.[0])).toEqual([
-      "routed by another key than its sender",
-      "routed by `id`",
+    expect(apply(body + more, '"id"').diagnostics.map(({ label }) => label)).toEqual([
+      expect.stringContaining("not be routed by its sender"),
+      expect.stringContaining("routed by `id`"),
     ]);
     expect(refusedBy(apply(more, '["from.id", "id"]'))).toEqual(["RVN312 echo"]);
   });
 
-  it("does not spread what sends to a @Fifo handler", () => {
+  it("refuses a handler that sends to a `@Fifo` handler", () => {
     const source = `
 @Role() export class Leader {
   private readonly slots = new Map<string, number>();
@@ -382,7 +388,7 @@ describe("co-hashing", () => {
     expect(refusedBy(applied)).toEqual(["RVN313 r.apply({ slot: m.slot })"]);
   });
 
-  it("accepts what only looks risky", () => {
+  it("accepts per-key counters and per-key subscriber sets", () => {
     const lock = `@On() acquire(m: { lock: string }, from: Ref<Client>): void {
     const token = (this.store.get(m.lock) ?? 0) + 1; // a token for each lock
     this.store.set(m.lock, token);

@@ -1,6 +1,11 @@
-/** Copies beside what is spread: what is accepted, in what form, and why the rest is refused. */
 import type { Component } from "../../../../plugin/model/component.ts";
-import { applySource, componentOf, printDiagnostic, textAt, type PlannedModel } from "../../../support/protocolInMemory.ts";
+import {
+  applySource,
+  componentOf,
+  printDiagnostic,
+  textAt,
+  type PlannedModel,
+} from "../../../support/protocolInMemory.ts";
 
 const CLIENT = `
 @Role({ external: true }) export abstract class Client {
@@ -108,7 +113,7 @@ describe("seals", () => {
   });
 });
 
-it("sends for each entry from the partition that has it, and drops entries below a bound", () => {
+it("sends one message per entry from the owning partition, and deletes entries below a bound", () => {
   const partitioning = accepted(
     acceptor(
       "for (const [slot, e] of this.log) { if (slot > m.ballot) continue; this.log.delete(slot); from.no({ ballot: e.ballot }); }",
@@ -117,16 +122,16 @@ it("sends for each entry from the partition that has it, and drops entries below
   expect(partitioning?.replication?.handlers).toEqual({ prepare: { sends: { "Client.no": { kind: "each" } } } });
 });
 
-it("refuses a message that is sent once here, and for each entry there", () => {
+it("refuses a message that is sent both once and per entry", () => {
   expect(refused(acceptor("for (const e of this.log.values()) from.no({ ballot: e.ballot });"))[0]).toContain("RVN339");
 });
 
-it("refuses the textbook, and leaves alone what has no handler of its own for its counter", () => {
+it("refuses the textbook acceptor, which raises its ballot in a keyed handler", () => {
   const textbook = acceptor(SORTED_MAP).replace("this.log.set", "this.ballot = m.ballot; this.log.set");
   expect(refused(textbook)).toEqual(["RVN330 this.log.set(m.slot,"]);
 });
 
-it("gives the coordinator a name of its own", () => {
+it("gives the coordinator a name that no component has", () => {
   const source = acceptor(
     SORTED_MAP,
     "@On() ping(m: { slot: number }, from: Ref<Client>): void { from.no({ ballot: m.slot }); }",
@@ -139,7 +144,7 @@ it("gives the coordinator a name of its own", () => {
   expect(componentOf(applied, "Acceptor", "main").partitioning?.replication?.coordinator).toBe("mainCoordinator");
 });
 
-it("does not have all partitions do what another component forwards", () => {
+it("refuses to replicate a forwarded fragment", () => {
   const source = `${CLIENT}
 @Role() export class Acceptor {
   private served = 0;
@@ -160,7 +165,7 @@ it("does not have all partitions do what another component forwards", () => {
   expect(diagnostics.map(({ code }) => code)).toEqual(["RVN338"]);
 });
 
-it("says once that a list has lost its order, whoever it is sent to", () => {
+it("reports a lost order once, however many roles receive the list", () => {
   const source = acceptor("from.keys({ slots: [...this.log.keys()] });")
     .replace(
       "@Role() export",
@@ -173,14 +178,14 @@ it("says once that a list has lost its order, whoever it is sent to", () => {
   expect(refused(source)).toEqual(["RVN335 from.keys({ slots: ["]);
 });
 
-it("says that two lists have lost their order", () => {
+it("reports a lost order for each list", () => {
   const both = "from.keys({ slots: [...this.log.keys()] }); from.rows({ rows: [...this.log.values()] });";
   expect(refused(acceptor(both))).toEqual(["RVN335 from.keys({ slots: [", "RVN335 from.rows({ rows: [."]);
 });
 
 it.each([
   [
-    "a timer without a key would be armed on all of them",
+    "every partition would arm a timer without a key",
     acceptor(
       SORTED_MAP,
       `private readonly timers = timers<"due">();
@@ -190,15 +195,15 @@ it.each([
     "RVN301 this.ballot = m.ball",
   ],
   [
-    "only a timer changes them",
+    "only a timer writes the keyless state",
     acceptor("").replace(/@On\(\) prepare[^]*?\n {2}}/, "@Every(9) tick(): void { this.ballot = this.log.size; }"),
     "RVN301 this.ballot",
   ],
-])("does not speak of copies where %s", (_why, source, refusal) => {
+])("does not mention replication if %s", (_why, source, refusal) => {
   expect(refused(source)).toEqual([refusal]);
 });
 
-it("does not let a timer that fires on one partition change what all have", () => {
+it("refuses a one-shot timer that writes replicated state", () => {
   const source = acceptor(
     SORTED_MAP,
     `private readonly timers = timers<"due">();
@@ -208,7 +213,7 @@ it("does not let a timer that fires on one partition change what all have", () =
   expect(refused(source)).toEqual(["RVN330 due", "RVN338 due"]);
 });
 
-it("lets another component forward entries to a component with copies, if it is spread in the same way", () => {
+it("refuses sequenced forwards to a partially partitioned component", () => {
   const source = acceptor("")
     .replace("this.log.set", "this.seen += 1; this.log.set")
     .replace("private ballot", "private seen = 0;\n  private ballot");

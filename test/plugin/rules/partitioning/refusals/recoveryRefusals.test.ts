@@ -1,20 +1,17 @@
-/** What is said of state that partitions do not have when they come back. */
-import { recoveryReason } from "../../../../../plugin/rules/partitioning/refusals/recoveryRefusals.ts";
+import { explainRecovery } from "../../../../../plugin/rules/partitioning/refusals/recoveryRefusals.ts";
 import { cell, handler, mapField, role, freshSpan } from "../../../../support/model.ts";
-import { spreading } from "../../steps.ts";
 
 it.each([
-  ["not-partitioned", "`epoch` reads `epoch`, which is not spread by the key."],
-  ["other-entry", "`epoch` reads more of `epoch` than the entry that a turn of a loop is about."],
-] as const)("%s", (kind, text) => {
+  ["not-partitioned", "reads `epoch`, which is not partitioned"],
+  ["other-entry", "reads more of `epoch` than the current entry"],
+] as const)("labels the access for %s", (kind, text) => {
   const span = freshSpan();
   const access = { handler: "back", cell: cell("epoch", []), write: undefined, span };
-  const node = role([mapField("epoch", 0)], [handler("back", { trigger: { kind: "recover" } })]);
-  const { because } = recoveryReason(spreading(node), {
+  const { label } = explainRecovery({
     kind: "recovery",
     handler: "back",
     span,
     reason: { kind, access },
   });
-  expect(because).toContain(text);
+  expect(label).toContain(text);
 });

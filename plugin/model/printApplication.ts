@@ -1,0 +1,88 @@
+import { PRECEDENCE, pureForm, shortName } from "./pureForm.ts";
+
+/** An expression, and the precedence of its outermost operator. */
+export interface Printed {
+  readonly text: string;
+  readonly binds: number;
+}
+
+const LOOSE = -1;
+const UNARY = PRECEDENCE.length;
+const TIGHT = UNARY + 1;
+
+/** Wraps an expression that never needs parentheses. */
+export function tight(text: string): Printed {
+  return { text, binds: TIGHT };
+}
+
+/** Wraps an expression that needs parentheses as an operand. */
+export function loose(text: string): Printed {
+  return { text, binds: LOOSE };
+}
+
+export function printLiteral(value: string | number | boolean): Printed {
+  return typeof value === "string" ? tight(JSON.stringify(value)) : { text: String(value), binds: UNARY };
+}
+
+/**
+ * Prints a pure function and its arguments in TypeScript syntax, with parentheses only where precedence requires them.
+ *
+ * @param declared Returns the expression that refers to a declaration of a module.
+ */
+export function printApplication(
+  name: string,
+  args: readonly Printed[],
+  declared: (file: string, name: string) => string = (_, own) => own,
+): Printed {
+  const arg = (i: number, atLeast: number): string => {
+    const { text, binds } = args[i] ?? tight("undefined");
+    return binds >= atLeast ? text : `(${text})`;
+  };
+  const list = (from: number): string =>
+    args
+      .slice(from)
+      .map(({ text }) => text)
+      .join(", ");
+  const form = pureForm(name, args.length);
+  switch (form?.kind) {
+    case "template": {
+      const holes = form.texts.map((text, i) => (i === 0 ? text : `\${${arg(i - 1, LOOSE)}}${text}`));
+      return tight(`\`${holes.join("")}\``);
+    }
+    case "binary": {
+      const level = PRECEDENCE.findIndex((operators) => operators.includes(form.operator));
+      const [left, right] = operandPrecedence(form.operator, level);
+      return { text: `${arg(0, left)} ${form.operator} ${arg(1, right)}`, binds: level };
+    }
+    case "prefix":
+      return { text: `${form.operator}${form.operator === "typeof" ? " " : ""}${arg(0, TIGHT)}`, binds: UNARY };
+    case "conditional":
+      return loose(`${arg(0, 0)} ? ${arg(1, 0)} : ${arg(2, 0)}`);
+    case "element":
+      return tight(`${arg(0, TIGHT)}[${arg(1, LOOSE)}]`);
+    case "tuple":
+      return tight(`[${list(0)}]`);
+    case "method":
+      return tight(`${arg(0, TIGHT)}.${form.name}(${list(1)})`);
+    case "property":
+      return tight(/^\d/.test(form.name) ? `${arg(0, TIGHT)}[${form.name}]` : `${arg(0, TIGHT)}.${form.name}`);
+    case "language":
+      return tight(`${form.name}(${list(0)})`);
+    case "module": {
+      const reference = declared(form.file, form.name);
+      return tight(args.length === 0 ? reference : `${reference}(${list(0)})`);
+    }
+    case undefined:
+      return tight(
+        /^\.\w+$/.test(name) && args.length > 0
+          ? `${arg(0, TIGHT)}${name}(${list(1)})`
+          : `${shortName(name)}(${list(0)})`,
+      );
+  }
+}
+
+function operandPrecedence(operator: string, level: number): readonly [number, number] {
+  // JavaScript forbids mixing `??` with `||` or `&&`, and a unary operator before `**`, without parentheses.
+  if (operator === "??") return [level + 3, level + 3];
+  return operator === "**" ? [TIGHT, UNARY] : [level, level + 1];
+}

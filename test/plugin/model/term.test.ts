@@ -1,0 +1,26 @@
+import { printTerm, printTermWith, termSignature, type Term } from "../../../plugin/model/term.ts";
+import { column, sender, freshSpan } from "../../support/model.ts";
+
+const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const [A, B] = [column("a"), column("b")];
+const forwarded: Term = { kind: "pure", name: "internal name", args: [sender], injective: false, display: "seq" };
+
+it.each<[string, Term]>([
+  ["(m.a + m.b) % 4", pure("%", pure("+", A, B), { kind: "literal", value: 4 })],
+  ["`${m.a}/${from.id}`", pure("`${}/${}`", A, sender)],
+  ["hash(m.a.slice(m.b))", pure("protocol.ts#hash", pure(".slice", A, B))],
+  ["!m.a.has(m.b)", pure("!", pure(".has", A, B))],
+  ["waiting[seq]", { kind: "read", cell: { field: "waiting", keys: [forwarded], aspect: "value" } }],
+  ["m.a or m.b", { kind: "choice", of: [A, B, A] }],
+  ["a value computed from m.a, m.b", { kind: "mixed", inputs: [A, B], why: "a loop", span: freshSpan() }],
+])("prints %s", (text, term) => {
+  expect(printTerm(term)).toBe(text);
+});
+
+it("prints columns under another payload name, or none", () => {
+  expect(["order", ""].map((name) => printTermWith(pure("+", A, B), name))).toEqual(["order.a + order.b", "a + b"]);
+});
+
+it("ignores display names in a signature", () => {
+  expect(termSignature(pure("+", A, forwarded))).toBe("+(m.a, internal name(from.id))");
+});

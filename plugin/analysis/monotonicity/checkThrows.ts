@@ -13,7 +13,7 @@ export function checkThrows(component: ComponentView, view: HandlerView): readon
   return (body?.throws ?? []).flatMap((site): readonly OrderBlocker[] => {
     if (!dependsOnState(component, view, site, body?.reads ?? [])) return [];
     const why = `${site.why}; and whether it does depends on what has been handled before`;
-    return [{ kind: "not-understood", handler: name, span: site.span, why, other: undefined }];
+    return [{ kind: "opaque", handler: name, span: site.span, why, other: undefined }];
   });
 }
 

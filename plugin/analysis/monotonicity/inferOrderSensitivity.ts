@@ -67,7 +67,7 @@ function notFollowed(role: Role, handler: Handler): readonly OrderBlocker[] {
   const { opaque: everything } = inferFootprint(role, handler);
   const place = { handler: handler.name, other: undefined } as const;
   return [
-    ...everything.map(({ why, span }): OrderBlocker => ({ kind: "not-understood", ...place, why, span })),
+    ...everything.map(({ why, span }): OrderBlocker => ({ kind: "opaque", ...place, why, span })),
     ...(handler.trigger.kind === "after" ? [{ kind: "timer", ...place, span: handler.nameSpan } as const] : []),
   ];
 }

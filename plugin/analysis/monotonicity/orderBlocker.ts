@@ -36,7 +36,7 @@ export type OrderBlocker =
       readonly in: "payload" | "destination" | "key" | "value" | "timer";
     })
   /** A condition on the state that may become false as the state grows. `other`: what it guards. */
-  | (Steered & { readonly kind: "not-up-closed"; readonly condition: Term; readonly negated: boolean })
+  | (Steered & { readonly kind: "not-monotone"; readonly condition: Term; readonly negated: boolean })
   /** What state guards happens again whenever the condition is tested again. `span`: the effect, `other`: the condition. */
   | (Steered & { readonly kind: "not-once" })
   /** What happens once for a key differs between the activations that may be the one. `other`: where it is marked as done. */
@@ -55,7 +55,7 @@ export type OrderBlocker =
   | (Place & { readonly kind: "timer"; readonly other: undefined })
   /** A random draw, or another source of values that differ between executions. */
   | (Place & { readonly kind: "random"; readonly other: undefined })
-  | (Place & { readonly kind: "not-understood"; readonly why: string; readonly other: undefined });
+  | (Place & { readonly kind: "opaque"; readonly why: string; readonly other: undefined });
 
 /** The entry without which a direct handler does nothing: it may wait for it. */
 export interface Parking {

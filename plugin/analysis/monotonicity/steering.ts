@@ -62,7 +62,10 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
     if (!isNew) return done(notMonotone(item, guard));
     once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
     const keys = once?.keys;
-    if (keys === undefined || !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys, mark.effect.iterations)))
+    if (
+      keys === undefined ||
+      !keys.every((key) => isOfKey(item.handler.handler, key, cell.keys, mark.effect.iterations))
+    )
       return done(notMonotone(item, guard));
     filters.push(guard);
   }
@@ -79,7 +82,7 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   const [term] = termsIn(formula);
   const negated = absentCell(formula) !== undefined;
   return {
-    kind: "not-up-closed",
+    kind: "not-monotone",
     handler: item.handler.handler.name,
     span,
     condition: term ?? { kind: "literal", value: true },

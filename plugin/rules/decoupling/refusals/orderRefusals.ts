@@ -48,7 +48,7 @@ export function refuseOrders(
  */
 function depthOf(blocker: OrderBlocker): number {
   switch (blocker.kind) {
-    case "not-understood":
+    case "opaque":
     case "counts":
     case "deletes":
     case "timer":
@@ -56,7 +56,7 @@ function depthOf(blocker: OrderBlocker): number {
       return 0;
     case "not-a-join":
       return blocker.marks === undefined ? 0 : blocker.marks === "something else" ? 3 : 5;
-    case "not-up-closed":
+    case "not-monotone":
     case "state-in-output":
     case "order-observed":
       return 1;
@@ -130,7 +130,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         help: `compute the ${blocker.in} from the message alone`,
       };
     }
-    case "not-up-closed":
+    case "not-monotone":
       return {
         code: "RVN220",
         summary: "a condition is not monotone",
@@ -197,7 +197,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         note: `\`${name}\` is forwarded at least once, so a retry would draw a second value and \`${component}\` would use both.`,
         help: "store the value in a local before the moved statement",
       };
-    case "not-understood":
+    case "opaque":
       return {
         code: "RVN212",
         summary: "the moved code is opaque",

@@ -124,11 +124,11 @@ describe("exceptions", () => {
   testEach({
     "an exception under two conditions, one of them on the state": {
       body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); if (m.n > 1 && this.s.size >= 3) throw new Error("full"); }`,
-      expected: ['not-understood in h: throw new Error("full");'],
+      expected: ['opaque in h: throw new Error("full");'],
     },
     "an exception within a condition on the message": {
       body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); if (m.n > 1) { if (this.s.size >= 3) throw new Error("full"); } }`,
-      expected: ['not-understood in h: throw new Error("full");'],
+      expected: ['opaque in h: throw new Error("full");'],
     },
     "an entry that is asked for, each time": {
       body: `private readonly names = new Map<string, string>(); @On() open(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, m.id); } @On() h(m: { id: string; ns: readonly number[] }, from: Ref<Other>) { for (const _ of m.ns) if (this.names.has(m.id)) from.take({ id: this.names.get(m.id)!.trim() }); }`,
@@ -136,36 +136,36 @@ describe("exceptions", () => {
     },
     "an entry that is made for some messages, and needed for others": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (m.n > 1 && !this.votes.has(m.id)) this.votes.set(m.id, new Set()); if (m.client === "x") this.votes.get(m.id)!.add(from.id); }`,
-      expected: ["not-understood in h: this.votes.get(m.id)!"],
+      expected: ["opaque in h: this.votes.get(m.id)!"],
     },
     "a value of the state that cannot be read": {
       body: `private text = "0"; private readonly s = new Set<string>(); @On() h(${M}) { if (m.id > this.text) this.text = m.id; if (this.s.has(m.id)) return; BigInt(this.text); }`,
-      expected: ["not-understood in h: BigInt(this.text)"],
+      expected: ["opaque in h: BigInt(this.text)"],
     },
     "an entry that another message has to make": {
       body: `private readonly votes = new Map<string, Set<string>>(); private readonly s = new Set<string>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.s.add(m.id); this.votes.get(m.id)!.add(from.id); }`,
-      expected: ["not-understood in h: this.votes.get(m.id)!"],
+      expected: ["opaque in h: this.votes.get(m.id)!"],
     },
     "an entry that was looked for before it was made": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { const v = this.votes.get(m.id); if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); v!.add(from.id); }`,
-      expected: ["not-understood in h: v!"],
+      expected: ["opaque in h: v!"],
     },
     "an entry that has been deleted": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { this.votes.delete(m.id); this.votes.get(m.id)!.add(from.id); }`,
       expected: [
         "deletes in h: this.votes.delete(m.id) / this.votes.get(m.id)!.add(from.id)",
-        "not-understood in h: this.votes.get(m.id)!",
+        "opaque in h: this.votes.get(m.id)!",
       ],
     },
     "an entry that is made for some messages": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (m.n > 1 && !this.votes.has(m.id)) this.votes.set(m.id, new Set()); this.votes.get(m.id)!.add(from.id); }`,
-      expected: ["not-understood in h: this.votes.get(m.id)!"],
+      expected: ["opaque in h: this.votes.get(m.id)!"],
     },
     "an entry whose key is there, and it is not": {
       body: `private readonly names = new Map<string, string>(); private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, m.id + "!"); this.votes.get(this.names.get(m.id)!)!.add(from.id); }`,
       expected: [
         "state-in-output in h: this.votes.get(this.names.get(m.id)!)!.add(from.id) / this.names.get(m.id)",
-        "not-understood in h: this.votes.get(this.names.get(m.id)!)!",
+        "opaque in h: this.votes.get(this.names.get(m.id)!)!",
       ],
     },
     "an exception that the message alone decides": {

@@ -25,49 +25,49 @@ const NUMBERS: { readonly [name: string]: Case } = {
     body: `private readonly acks = new Map<string, number>(); private readonly done = new Set<string>(); @On() h(${M}) { this.acks.set(m.id, (this.acks.get(m.id) ?? -2) + 1); this.ask(m.id); } @On() g(${M}) { this.ask(m.id); } private ask(id: string) { if ((this.acks.get(id) ?? 0) >= 0 && !this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,
     direct: ["h", "g"],
     expected: [
-      "not-up-closed in h: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
-      "not-up-closed in h: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
-      "not-up-closed in g: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
-      "not-up-closed in g: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
+      "not-monotone in h: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
+      "not-monotone in h: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
+      "not-monotone in g: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
+      "not-monotone in g: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
     ],
   },
   "a counter in an entry that begins below what is taken for none": {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { acks: -2 }; this.entries.set(m.id, e); e.acks += 1; this.ask(m.id); } @On() g(${M}) { this.ask(m.id); } private ask(id: string) { if ((this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,
     direct: ["h", "g"],
     expected: [
-      "not-up-closed in h: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
-      "not-up-closed in h: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
-      "not-up-closed in g: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
-      "not-up-closed in g: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
+      "not-monotone in h: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
+      "not-monotone in h: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
+      "not-monotone in g: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.done.add(id)",
+      "not-monotone in g: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
     ],
   },
   "not below a bound, also before there is a value": {
     body: `private readonly high: Record<string, number> = {}; private readonly done = new Set<string>(); @On() h(${M}) { if (m.n > (this.high[m.id] ?? 0)) this.high[m.id] = m.n; if (this.high[m.id] < 2 || this.done.has(m.id)) return; ${ONCE} }`,
     expected: [
-      "not-up-closed in h: return; / this.done.add(m.id)",
-      "not-up-closed in h: return; / this.only.take({ id: m.id })",
+      "not-monotone in h: return; / this.done.add(m.id)",
+      "not-monotone in h: return; / this.only.take({ id: m.id })",
     ],
   },
   "not fewer, also before there are any": {
     body: `private readonly votes: Record<string, Set<string>> = {}; private readonly done = new Set<string>(); @On() h(${M}) { (this.votes[m.id] ??= new Set()).add(from.id); if (!this.done.has(m.id) && this.votes[m.id].size >= 2) { ${ONCE} } } @On() g(${M}) { if (this.done.has(m.id) || this.votes[m.id]?.size < 2) return; ${ONCE} }`,
     expected: [
-      "not-up-closed in g: return; / this.done.add(m.id)",
-      "not-up-closed in g: return; / this.only.take({ id: m.id })",
+      "not-monotone in g: return; / this.done.add(m.id)",
+      "not-monotone in g: return; / this.only.take({ id: m.id })",
       "not-a-join in g: this.done.add(m.id) / this.done.add(m.id)",
     ],
   },
   "null, which is not below zero": {
     body: `private high: number | null = null; private told = false; @On() h(${M}) { if (m.n > (this.high ?? 0)) this.high = m.n; if (this.high! >= 0 && !this.told) { this.told = true; this.only.take({ id: "zero" }); } }`,
     expected: [
-      "not-up-closed in h: this.high! >= 0 && !this.told / this.told = true",
-      'not-up-closed in h: this.high! >= 0 && !this.told / this.only.take({ id: "zero" })',
+      "not-monotone in h: this.high! >= 0 && !this.told / this.told = true",
+      'not-monotone in h: this.high! >= 0 && !this.told / this.only.take({ id: "zero" })',
     ],
   },
   "a part that may be left out": {
     body: `private high: { n?: number } = {}; private told = false; @On() h(${M}) { if (m.n > (this.high.n ?? 0)) this.high.n = m.n; if (!(this.high.n! < 2) && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
     expected: [
-      "not-up-closed in h: !(this.high.n! < 2) && !this.told / this.told = true",
-      'not-up-closed in h: !(this.high.n! < 2) && !this.told / this.only.take({ id: "two" })',
+      "not-monotone in h: !(this.high.n! < 2) && !this.told / this.told = true",
+      'not-monotone in h: !(this.high.n! < 2) && !this.told / this.only.take({ id: "two" })',
     ],
   },
   "larger than what is there for some messages only": {
@@ -102,8 +102,8 @@ const NUMBERS: { readonly [name: string]: Case } = {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { acks: 0 }; this.entries.set(m.id, e); e.acks += 1; } @On() g(${M}) { if (this.entries.get(m.id)?.acks! < 2 || this.done.has(m.id)) return; ${ONCE} }`,
     direct: ["h", "g"],
     expected: [
-      "not-up-closed in g: return; / this.done.add(m.id)",
-      "not-up-closed in g: return; / this.only.take({ id: m.id })",
+      "not-monotone in g: return; / this.done.add(m.id)",
+      "not-monotone in g: return; / this.only.take({ id: m.id })",
     ],
   },
   "not below a bound, in an entry that has just been made": {
@@ -112,8 +112,8 @@ const NUMBERS: { readonly [name: string]: Case } = {
   "not below a bound, in a part that an entry may not have": {
     body: `private readonly entries = new Map<string, { votes?: Set<string> }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); if (this.done.has(m.id) || e.votes?.size! < 2) return; ${ONCE} } @On() g(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); (e.votes ??= new Set()).add(from.id); }`,
     expected: [
-      "not-up-closed in h: return; / this.done.add(m.id)",
-      "not-up-closed in h: return; / this.only.take({ id: m.id })",
+      "not-monotone in h: return; / this.done.add(m.id)",
+      "not-monotone in h: return; / this.only.take({ id: m.id })",
     ],
   },
   "not below a bound, while the message waits for the entry": {
@@ -127,14 +127,14 @@ const NUMBERS: { readonly [name: string]: Case } = {
     body: `private readonly s = new Set<string>(); private done = false;
       @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) this.s.add(id + "!"); if (this.s.size === 2 && !this.done) { this.done = true; this.only.take({ id: "two" }); } }`,
     expected: [
-      "not-up-closed in h: this.s.size === 2 && !this.done / this.done = true",
-      'not-up-closed in h: this.s.size === 2 && !this.done / this.only.take({ id: "two" })',
+      "not-monotone in h: this.s.size === 2 && !this.done / this.done = true",
+      'not-monotone in h: this.s.size === 2 && !this.done / this.only.take({ id: "two" })',
     ],
   },
   "a count that a loop may move past the number": {
     body: `private n = 0; @On() h(m: { ids: readonly string[] }) { m.ids.forEach(() => { this.n += 1; }); if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
-    expected: ['not-up-closed in h: this.n === 3 / this.only.take({ id: "three" })'],
+    expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
   },
   "exactly so many, after a loop that adds the same each time": {
     body: `private readonly s = new Set<string>(); private told = false; @On() h(m: { id: string; ids: readonly string[] }) { for (const _ of m.ids) this.s.add(m.id + "!"); if (this.s.size === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
@@ -142,8 +142,8 @@ const NUMBERS: { readonly [name: string]: Case } = {
   "exactly so many maxima": {
     body: `private readonly highs = new Map<string, number>(); private told = false; @On() h(${M}) { if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n); if (this.highs.size === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
     expected: [
-      "not-up-closed in h: this.highs.size === 2 && !this.told / this.told = true",
-      'not-up-closed in h: this.highs.size === 2 && !this.told / this.only.take({ id: "two" })',
+      "not-monotone in h: this.highs.size === 2 && !this.told / this.told = true",
+      'not-monotone in h: this.highs.size === 2 && !this.told / this.only.take({ id: "two" })',
     ],
   },
   "a count that another message asks for, too, once": {
@@ -153,22 +153,22 @@ const NUMBERS: { readonly [name: string]: Case } = {
   "a count that matters for some messages": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; if (m.n > 1 && this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
-    expected: ['not-up-closed in h: m.n > 1 && this.n === 3 / this.only.take({ id: "three" })'],
+    expected: ['not-monotone in h: m.n > 1 && this.n === 3 / this.only.take({ id: "three" })'],
   },
   "a count that one message moves by two": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
-    expected: ['not-up-closed in h: this.n === 3 / this.only.take({ id: "three" })'],
+    expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
   },
   "a count that another message asks for": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); } @On() g(${M}) { if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h", "g"],
-    expected: ['not-up-closed in g: this.n === 3 / this.only.take({ id: "three" })'],
+    expected: ['not-monotone in g: this.n === 3 / this.only.take({ id: "three" })'],
   },
   "a count that some messages leave as it is": {
     body: `private n = 0; @On() h(${M}) { if (m.n > 0) this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
-    expected: ['not-up-closed in h: this.n === 3 / this.only.take({ id: "three" })'],
+    expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
   },
   "a direct counter for each of several keys": {
     body: `private readonly acks = new Map<string, number>(); @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) { const n = (this.acks.get(id) ?? 0) + 1; this.acks.set(id, n); if (n === 2) this.only.take({ id }); } }`,

@@ -90,7 +90,7 @@ describe("what has been overtaken", () => {
     },
     "once, but for each of a list": {
       body: `${DONE} @On() h(m: { id: string; ns: readonly number[] }) { const isNew = !this.done.has(m.id); for (const _ of m.ns) if (isNew) { ${ONCE} } }`,
-      expected: ["not-up-closed in h: isNew / this.only.take({ id: m.id })"],
+      expected: ["not-monotone in h: isNew / this.only.take({ id: m.id })"],
     },
     "once, but again after somebody else has done it": {
       body: `${DONE} @On() h(${M}) { const isNew = !this.done.has(m.id); this.tell(m.id); if (isNew) { ${ONCE} } } @On() g(${M}) { this.tell(m.id); } private tell(id: string) { if (!this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,

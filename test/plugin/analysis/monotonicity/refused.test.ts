@@ -98,46 +98,46 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private b = 0; private c = 0; private readonly s = new Map<number, number>(); @On() h(${M}) { this.s.set(this.c, this.b); } @On() g(m: { b: number }) { if (m.b > this.b) this.b = m.b; if (m.b > this.c) this.c = m.b; }`,
     expected: ["state-in-output in h: this.s.set(this.c, this.b) / this.b"],
   },
-  // not-up-closed
+  // not-monotone
   "a negation": {
     body: `private readonly cancelled = new Set<string>(); @On() cancel(${M}) { this.cancelled.add(m.id); } @On() ship(${M}) { if (!this.cancelled.has(m.id)) from.take({ id: m.id }); }`,
     direct: ["ship"],
-    expected: ["not-up-closed in ship: !this.cancelled.has(m.id) / from.take({ id: m.id })"],
+    expected: ["not-monotone in ship: !this.cancelled.has(m.id) / from.take({ id: m.id })"],
   },
   "below a bound": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); if (this.s.size < 3) from.take({ id: m.id }); }`,
     direct: ["h"],
-    expected: ["not-up-closed in h: this.s.size < 3 / from.take({ id: m.id })"],
+    expected: ["not-monotone in h: this.s.size < 3 / from.take({ id: m.id })"],
   },
   "else of a threshold": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2) { if (this.done.has(m.id)) return; this.done.add(m.id); this.only.take({ id: m.id }); } else from.take({ id: m.id }); }`,
-    expected: ["not-up-closed in h: v.size >= 2 / from.take({ id: m.id })"],
+    expected: ["not-monotone in h: v.size >= 2 / from.take({ id: m.id })"],
   },
   "exactly so many, with nothing that says once": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size === 2) this.only.take({ id: m.id }); }`,
-    expected: ["not-up-closed in h: v.size === 2 / this.only.take({ id: m.id })"],
+    expected: ["not-monotone in h: v.size === 2 / this.only.take({ id: m.id })"],
   },
   "exactly so many, beside another condition": {
     body: `${VOTES} private readonly open = new Set<string>(); @On() o(${M}) { this.open.add(m.id); }
       @On() h(${M}) { ${VOTE} if (v.size === 2 && this.open.has(m.id) && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
-      "not-up-closed in h: v.size === 2 && this.open.has(m.id) && !this.done.has(m.id) / this.done.add(m.id)",
-      "not-up-closed in h: v.size === 2 && this.open.has(m.id) && !this.done.has(m.id) / this.only.take({ id: m.id })",
+      "not-monotone in h: v.size === 2 && this.open.has(m.id) && !this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in h: v.size === 2 && this.open.has(m.id) && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "once, but as often as the message says": {
     body: `private readonly done = new Set<string>(); @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) if (!this.done.has(id)) { this.done.add(id); for (const _ of m.ids) this.only.take({ id }); } }`,
-    expected: ["not-up-closed in h: !this.done.has(id) / this.only.take({ id })"],
+    expected: ["not-monotone in h: !this.done.has(id) / this.only.take({ id })"],
   },
   "a stale ballot": {
     body: `private b = 0; @On() h(${M}) { if (m.n >= this.b) from.take({ id: m.id }); } @On() g(m: { b: number }) { if (m.b > this.b) this.b = m.b; }`,
     direct: ["h"],
-    expected: ["not-up-closed in h: m.n >= this.b / from.take({ id: m.id })"],
+    expected: ["not-monotone in h: m.n >= this.b / from.take({ id: m.id })"],
   },
   "nothing after it is there": {
     body: `private readonly closed = new Set<string>(); private readonly s = new Set<string>(); @On() close(${M}) { this.closed.add(m.id); } @On() h(${M}) { if (this.closed.has(m.id)) return; this.s.add(m.id); } @On() ask(${M}) { if (this.s.has(m.id)) from.take({ id: m.id }); }`,
     direct: ["ask"],
-    expected: ["not-up-closed in h: return; / this.s.add(m.id)"],
+    expected: ["not-monotone in h: return; / this.s.add(m.id)"],
   },
   // not-once
   "a threshold without a mark": {
@@ -249,8 +249,8 @@ const REFUSED: { readonly [name: string]: Case } = {
       @On() ask(${M}) { if (!this.entries.get(m.id)?.open && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }
       @On() close(${M}) { if (!this.entries.has(m.id)) this.entries.set(m.id, { open: true }); this.entries.get(m.id)!.open = false; }`,
     expected: [
-      "not-up-closed in ask: !this.entries.get(m.id)?.open && !this.done.has(m.id) / this.done.add(m.id)",
-      "not-up-closed in ask: !this.entries.get(m.id)?.open && !this.done.has(m.id) / this.only.take({ id: m.id })",
+      "not-monotone in ask: !this.entries.get(m.id)?.open && !this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in ask: !this.entries.get(m.id)?.open && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "another message for the same": {
@@ -267,14 +267,14 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private readonly entries = new Map<string, { names: Set<string> }>(); private readonly done = new Set<string>();
       @On() h(${M}) { let e = this.entries.get(m.id); if (!e) { e = { names: new Set([m.id]) }; this.entries.set(m.id, e); } e.names.add(from.id); if (e.names.size === 1 && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
-      "not-up-closed in h: e.names.size === 1 && !this.done.has(m.id) / this.done.add(m.id)",
-      "not-up-closed in h: e.names.size === 1 && !this.done.has(m.id) / this.only.take({ id: m.id })",
+      "not-monotone in h: e.names.size === 1 && !this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in h: e.names.size === 1 && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "a counter that counts two at once": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); } @On() g(${M}) { this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h", "g"],
-    expected: ['not-up-closed in h: this.n === 3 / this.only.take({ id: "three" })'],
+    expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
   },
   // order-observed
   "the first of a set": {
@@ -322,17 +322,17 @@ const REFUSED: { readonly [name: string]: Case } = {
   },
   "something that is not followed": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { try { this.s.add(m.id); } finally { this.s.add("x"); } }`,
-    expected: ['not-understood in h: try { this.s.add(m.id); } finally { this.s.add("x"); }'],
+    expected: ['opaque in h: try { this.s.add(m.id); } finally { this.s.add("x"); }'],
   },
   "an entry that has to be there": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.votes.get(m.id)!.add(from.id); }`,
-    expected: ["not-understood in h: this.votes.get(m.id)!"],
+    expected: ["opaque in h: this.votes.get(m.id)!"],
   },
   "an exception because of the state": {
     body: `private readonly s = new Set<string>(); private readonly t = new Set<string>(); @On() h(${M}) { this.s.add(m.id); if (this.s.size >= 3) throw new Error("full"); this.t.add(m.id); }`,
     expected: [
-      'not-up-closed in h: throw new Error("full"); / this.t.add(m.id)',
-      'not-understood in h: throw new Error("full");',
+      'not-monotone in h: throw new Error("full"); / this.t.add(m.id)',
+      'opaque in h: throw new Error("full");',
     ],
   },
   "a drain": {

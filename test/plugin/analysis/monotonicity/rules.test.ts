@@ -159,8 +159,8 @@ describe("what this activation has made, or no longer looks at", () => {
     "no more votes because of another key": {
       body: `${VOTES} @On() h(${M}) { if (this.done.has(m.client)) return; ${VOTE} if (v.size >= 2) { this.done.add(m.client); this.only.take({ id: m.client }); } }`,
       expected: [
-        "not-up-closed in h: return; / v.add(from.id)",
-        "not-up-closed in h: return; / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in h: return; / v.add(from.id)",
+        "not-monotone in h: return; / this.votes.set(m.id, v.add(from.id))",
         "not-of-key in h: this.done.add(m.client) / v.size >= 2",
         "not-of-key in h: this.only.take({ id: m.client }) / v.size >= 2",
       ],
@@ -170,22 +170,22 @@ describe("what this activation has made, or no longer looks at", () => {
       expected: [
         "edge-triggered in h: this.votes.size >= 2 && !this.many / this.votes.set(m.id, v.add(from.id))",
         "edge-triggered in h: this.votes.size >= 2 && !this.many / this.votes.set(m.id, v.add(from.id))",
-        "not-up-closed in h: return; / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in h: return; / this.votes.set(m.id, v.add(from.id))",
         "deletes in h: this.votes.delete(m.id) / v.add(from.id)",
       ],
     },
     "no more votes, and what another message sees of them": {
       body: `${VOTES} private readonly over = new Set<string>(); @On() h(${M}) { if (this.done.has(m.id)) return; ${VOTE} if (v.size >= 2) { ${ONCE} } } @On() ask(${M}) { if ((this.votes.get(m.id)?.size ?? 0) >= 3) this.over.add(m.id); }`,
       expected: [
-        "not-up-closed in h: return; / v.add(from.id)",
+        "not-monotone in h: return; / v.add(from.id)",
         "edge-triggered in ask: (this.votes.get(m.id)?.size ?? 0) >= 3 / v.add(from.id)",
       ],
     },
     "no more votes, and somebody lists them": {
       body: `${VOTES} private text = ""; @On() h(${M}) { if (this.done.has(m.id)) return; ${VOTE} if (v.size >= 2) { ${ONCE} this.votes.delete(m.id); } } @On() list(${M}) { this.text = [...this.votes.keys()].join(); }`,
       expected: [
-        "not-up-closed in h: return; / v.add(from.id)",
-        "not-up-closed in h: return; / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in h: return; / v.add(from.id)",
+        "not-monotone in h: return; / this.votes.set(m.id, v.add(from.id))",
         "deletes in h: this.votes.delete(m.id) / v.add(from.id)",
         "order-observed in list: this.text = [...this.votes.keys()].join() / ...this.votes.keys()",
       ],

@@ -12,9 +12,9 @@ describe("what makes it happen once", () => {
     "marks for two keys": {
       body: `${S("done")} ${S("also")} @On() h(${M}) { if (!this.done.has(m.id) && !this.also.has(m.client)) { this.done.add(m.id); this.also.add(m.client); this.only.take({ id: "x" }); } }`,
       expected: [
-        "not-up-closed in h: !this.done.has(m.id) && !this.also.has(m.client) / this.done.add(m.id)",
-        "not-up-closed in h: !this.done.has(m.id) && !this.also.has(m.client) / this.also.add(m.client)",
-        'not-up-closed in h: !this.done.has(m.id) && !this.also.has(m.client) / this.only.take({ id: "x" })',
+        "not-monotone in h: !this.done.has(m.id) && !this.also.has(m.client) / this.done.add(m.id)",
+        "not-monotone in h: !this.done.has(m.id) && !this.also.has(m.client) / this.also.add(m.client)",
+        'not-monotone in h: !this.done.has(m.id) && !this.also.has(m.client) / this.only.take({ id: "x" })',
       ],
     },
     "votes that are counted already": {
@@ -23,10 +23,10 @@ describe("what makes it happen once", () => {
     "exactly so many of two things": {
       body: `${S("a")} ${S("b")} private told = false; @On() h(${M}) { this.a.add(m.id); this.ask(); } @On() g(${M}) { this.b.add(m.id); this.ask(); } private ask() { if (this.a.size === 2 && this.b.size === 2 && !this.told) { this.told = true; this.only.take({ id: "x" }); } }`,
       expected: [
-        "not-up-closed in h: this.a.size === 2 && this.b.size === 2 && !this.told / this.told = true",
-        'not-up-closed in h: this.a.size === 2 && this.b.size === 2 && !this.told / this.only.take({ id: "x" })',
-        "not-up-closed in g: this.a.size === 2 && this.b.size === 2 && !this.told / this.told = true",
-        'not-up-closed in g: this.a.size === 2 && this.b.size === 2 && !this.told / this.only.take({ id: "x" })',
+        "not-monotone in h: this.a.size === 2 && this.b.size === 2 && !this.told / this.told = true",
+        'not-monotone in h: this.a.size === 2 && this.b.size === 2 && !this.told / this.only.take({ id: "x" })',
+        "not-monotone in g: this.a.size === 2 && this.b.size === 2 && !this.told / this.told = true",
+        'not-monotone in g: this.a.size === 2 && this.b.size === 2 && !this.told / this.only.take({ id: "x" })',
       ],
     },
     "under a condition that is written twice": {
@@ -46,14 +46,14 @@ describe("what makes it happen once", () => {
     },
     "for some of those that are the first": {
       body: `${S("done")} @On() h(${M}) { if (!this.done.has(m.id)) { this.done.add(m.id); if (m.n > 3) this.only.take({ id: m.id }); } }`,
-      expected: ["not-up-closed in h: !this.done.has(m.id) / this.only.take({ id: m.id })"],
+      expected: ["not-monotone in h: !this.done.has(m.id) / this.only.take({ id: m.id })"],
     },
     "how many there were before": {
       body: `private readonly counts = new Map<string, number>(); ${S("done")} @On() h(${M}) { const n = this.counts.get(m.id); this.counts.set(m.id, (n ?? 0) + 1); if (!(n! < 2) && !this.done.has(m.id)) { ${ONCE} } }`,
       direct: ["h"],
       expected: [
-        "not-up-closed in h: !(n! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
-        "not-up-closed in h: !(n! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
+        "not-monotone in h: !(n! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
+        "not-monotone in h: !(n! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
       ],
     },
   });
@@ -126,8 +126,8 @@ describe("what is certainly there", () => {
       body: `private readonly counts = new Map<string, number>(); ${S("done")} @On() h(${M}) { if (m.ok) this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1); if (!(this.counts.get(m.id)! < 2) && !this.done.has(m.id)) { ${ONCE} } }`,
       direct: ["h"],
       expected: [
-        "not-up-closed in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
-        "not-up-closed in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
+        "not-monotone in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
+        "not-monotone in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
       ],
     },
     "a counter that has just been deleted": {
@@ -135,17 +135,17 @@ describe("what is certainly there", () => {
       direct: ["count", "h"],
       expected: [
         "deletes in h: this.counts.delete(m.id) / this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1)",
-        "not-up-closed in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
-        "not-up-closed in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
+        "not-monotone in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
+        "not-monotone in h: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
       ],
     },
     "a set that has just been deleted": {
       body: `${VOTES} @On() vote(${M}) { ${VOTE} } @On() h(${M}) { this.votes.delete(m.id); if (!(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id)) { ${ONCE} } }`,
       expected: [
         "deletes in h: this.votes.delete(m.id) / v.add(from.id)",
-        "not-up-closed in h: !(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id) / this.done.add(m.id)",
-        "not-up-closed in h: !(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
-        "not-understood in h: this.votes.get(m.id)!",
+        "not-monotone in h: !(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id) / this.done.add(m.id)",
+        "not-monotone in h: !(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
+        "opaque in h: this.votes.get(m.id)!",
       ],
     },
     "a tally with a vote": {
@@ -163,8 +163,8 @@ describe("what is certainly there", () => {
       body: `private readonly counts = new Map<string, number>(); ${S("a")} ${S("b")} ${S("done")} @On() h(${M}) { this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1); if (!(this.counts.get(m.id)! < 2) && !this.done.has(m.id)) { ${ONCE} } } @On() g(${M}) { this.a.add(m.id); this.b.add(m.id); if (!(this.counts.get(m.id)! < 2) && !this.done.has(m.id)) { ${ONCE} } }`,
       direct: ["h", "g"],
       expected: [
-        "not-up-closed in g: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
-        "not-up-closed in g: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
+        "not-monotone in g: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.done.add(m.id)",
+        "not-monotone in g: !(this.counts.get(m.id)! < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
         "not-a-join in g: this.done.add(m.id) / this.done.add(m.id)",
       ],
     },
@@ -188,7 +188,7 @@ describe("what nothing looks at any more", () => {
     "deleted at the decision, and somebody asks for one vote": {
       body: `private readonly votes: Record<string, Record<string, true>> = {}; ${S("done")} ${S("over")} @On() h(${M}) { if (this.done.has(m.id)) return; (this.votes[m.id] ??= {})[from.id] = true; if (Object.keys(this.votes[m.id]!).length >= 2) { ${ONCE} delete this.votes[m.id]; } } @On() ask(${M}) { if (this.votes[m.id]?.[m.client]) this.over.add(m.id); }`,
       expected: [
-        "not-up-closed in h: return; / (this.votes[m.id] ??= {})[from.id] = true",
+        "not-monotone in h: return; / (this.votes[m.id] ??= {})[from.id] = true",
         "deletes in h: this.votes[m.id] / this.votes[m.id] ??= {}",
         "edge-triggered in ask: this.votes[m.id]?.[m.client] / this.votes[m.id] ??= {}",
       ],
@@ -196,26 +196,26 @@ describe("what nothing looks at any more", () => {
     "a sum of what is not added any more": {
       body: `private readonly weight = new Counter(); ${S("done")} private told = false; @On() h(${M}) { if (this.done.has(m.id)) return; this.weight.add(m.id, m.n); if (m.n > 2) this.done.add(m.id); if (this.weight.value >= 3 && !this.told) { this.told = true; this.only.take({ id: "x" }); } }`,
       expected: [
-        "not-up-closed in h: return; / this.weight.add(m.id, m.n)",
-        "not-up-closed in h: return; / this.told = true",
-        'not-up-closed in h: return; / this.only.take({ id: "x" })',
+        "not-monotone in h: return; / this.weight.add(m.id, m.n)",
+        "not-monotone in h: return; / this.told = true",
+        'not-monotone in h: return; / this.only.take({ id: "x" })',
       ],
     },
     "somebody who asks about another key": {
       body: `${VOTES} ${S("over")} @On() h(${M}) { if (this.done.has(m.id)) return; ${VOTE} if (v.size >= 2) { ${ONCE} } } @On() g(${M}) { if (this.done.has(m.client)) return; if ((this.votes.get(m.id)?.size ?? 0) >= 3) this.over.add(m.id); }`,
-      expected: ["not-up-closed in h: return; / v.add(from.id)", "not-up-closed in g: return; / this.over.add(m.id)"],
+      expected: ["not-monotone in h: return; / v.add(from.id)", "not-monotone in g: return; / this.over.add(m.id)"],
     },
     "deleted, and written by somebody who does not ask": {
       body: `${S("s")} ${S("done")} @On() h(${M}) { if (this.done.has(m.id)) return; this.s.add(m.id); if (m.ok) { this.done.add(m.id); this.s.delete(m.id); } } @On() g(${M}) { this.s.add(m.id); }`,
       expected: [
-        "not-up-closed in h: return; / this.s.add(m.id)",
+        "not-monotone in h: return; / this.s.add(m.id)",
         "deletes in h: this.s.delete(m.id) / this.s.add(m.id)",
       ],
     },
     "all cleared at one decision, and somebody looks": {
       body: `${VOTES} private over = false; ${S("many")} @On() h(${M}) { if (this.over) return; ${VOTE} if (v.size >= 2) { this.over = true; this.only.take({ id: "x" }); this.votes.clear(); } } @On() ask(${M}) { if ((this.votes.get(m.id)?.size ?? 0) >= 2) this.many.add(m.id); }`,
       expected: [
-        "not-up-closed in h: return; / v.add(from.id)",
+        "not-monotone in h: return; / v.add(from.id)",
         "deletes in h: this.votes.clear() / v.add(from.id)",
         "edge-triggered in ask: (this.votes.get(m.id)?.size ?? 0) >= 2 / v.add(from.id)",
       ],

@@ -2,7 +2,7 @@
  * Tries the extension in a real Visual Studio Code, the one for browsers. `code-server` on npm is one (Node 20, version 4.100.3; its install
  * script compiles native modules):
  *
- *     npm run vscode:package
+ *     npm run generate -- vscode
  *     code-server --install-extension plugin/editor/vscode/dist/riven-vscode-0.1.0.vsix
  *     code-server --auth none --bind-addr 127.0.0.1:8123 --disable-workspace-trust
  *     node plugin/editor/vscode/tryOut.mjs http://127.0.0.1:8123 PICTURES
@@ -46,7 +46,7 @@ try {
   await page.locator('.explorer-folders-view .monaco-list-row[aria-label^="protocol.ts"]').dblclick();
   await page.locator('.tab[data-resource-name="protocol.ts"]').waitFor();
   await page.keyboard.press("Control+Shift+M");
-  await step("problems", () => problem("cannot be partitioned").waitFor());
+  await step("problems", () => problem("cannot partition").waitFor());
   await step("notes", () =>
     page.locator(".codelens-decoration", { hasText: "can move to a component" }).first().waitFor(),
   );

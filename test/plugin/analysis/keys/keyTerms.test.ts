@@ -47,7 +47,7 @@ it("routes by columns, the sender, and functions of these", () => {
   for (const term of [text("a"), pure("f", text("a")), pure("f", column("id"), { kind: "self" })]) {
     expect(isKeyTerm(term)).toBe(false);
   }
-  expect(printKey(TIMER)).toBe("the timer's key");
+  expect(printKey(TIMER)).toBe("timerKey");
 });
 
 describe("findRoutingProblem", () => {

@@ -4,13 +4,16 @@ module.exports = {
   maxWorkers: "100%",
   // Ends tests that hang. Machines differ in speed by a factor of four, so no test has a tighter limit.
   testTimeout: 300_000,
+  // A worker with a large heap can need more than the default half second to exit.
+  workerGracefulExitTimeout: 10_000,
   // In the sandbox, each access to a global calls into Node, which would double the time of a simulation.
   sandboxInjectedGlobals: [
     ...["Array", "Map", "Object", "Proxy", "Set", "WeakMap", "WeakSet"],
     ...["BigInt", "Boolean", "JSON", "Math", "Number", "Reflect", "String", "Symbol"],
     ...["ArrayBuffer", "Buffer", "Int32Array", "Uint8Array", "Uint32Array"],
   ],
-  testMatch: ["**/*.test.ts"],
+  testMatch: require("./test/support/jest/tiers.cjs"),
+  testSequencer: "<rootDir>/test/support/jest/sequencer.cjs",
   testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   globalSetup: "<rootDir>/test/support/jest/globalSetup.cjs",
   testEnvironment: "<rootDir>/test/support/jest/environment.cjs",

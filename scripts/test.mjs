@@ -1,6 +1,6 @@
 /**
- * `npm test` runs the static checks and every test file. `npm run test:unit` runs only the files that
- * test/unitTests.json selects. Further arguments go to Jest. The last line counts each test and each static check.
+ * `npm test` runs the static checks and the standard tier of tests. `npm run test:unit` runs only the files that
+ * test/support/jest/tiers.cjs selects. Further arguments go to Jest. The last line counts each test and each static check.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +27,9 @@ function runJest(args, env) {
 if (!ensureInstalled(root)) process.exit(1);
 const args = process.argv.slice(2);
 const results =
-  args[0] === "--unit" ? [runJest(args.slice(1), { RIVEN_TIER: "unit" })] : [await runStaticChecks(), runJest(args)];
+  args[0] === "--unit"
+    ? [runJest(args.slice(1), { RIVEN_TIER: "unit" })]
+    : [await runStaticChecks(), runJest(args, { RIVEN_TIER: "standard" })];
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
 process.exitCode = total("failed") === 0 ? 0 : 1;

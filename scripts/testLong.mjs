@@ -2,8 +2,8 @@ import { dispatch, JEST, tsx } from "./lib/commands.mjs";
 
 const campaigns = {
   broad: {
-    about: "the tests that `npm test` runs on a sample of their inputs, on all inputs",
-    command: [JEST, "--findRelatedTests", "test/support/tier.ts"],
+    about: "all Jest tests, including the slow ones, with more seeds and inputs; takes file patterns",
+    command: [JEST],
     env: { RIVEN_TIER: "long" },
   },
   page: { about: "the `riven viz` page in Chromium", command: [JEST, "--testMatch=**/*.page.ts"] },

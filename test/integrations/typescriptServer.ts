@@ -38,9 +38,6 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
       }
       return said;
     },
-    stop: () => {
-      server.stop();
-      return Promise.resolve();
-    },
+    stop: () => server.stop(),
   };
 }

@@ -1,8 +1,8 @@
-/** Lets a test do less in `npm test` than in `npm run test:long -- broad`, which runs the files that import this module. */
+/** Lets a test do less in `npm test` than in `npm run test:long -- broad`. */
 
 const isLong = process.env["RIVEN_TIER"] === "long";
 
-export function byTier<T>(values: { readonly standard: T; readonly long: T }): T {
+export function byTier<S, L>(values: { readonly standard: S; readonly long: L }): S | L {
   return isLong ? values.long : values.standard;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Samples as processes that are killed and come back: their invariants hold of what the clients see, what was
- * acknowledged is not lost, and work goes on. `npm run test:crashes` does the same with all of them, for longer.
+ * acknowledged is not lost, and work goes on. `npm run test:long -- crashes` does the same with all of them, for longer.
  */
 import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,9 +9,13 @@ import { join } from "node:path";
 import { readJournal } from "../../../runtime/durability/readJournal.ts";
 import { surviveCrashes } from "./crashRun.ts";
 import { loadSample } from "../sampleNames.ts";
+import { byTier } from "../../support/tier.ts";
 
 /** State that is lost, journals, durable state behind an order, copies with a coordinator, and timers. */
-const SAMPLES = ["voting", "twopc", "kvs", "rset/partial", "lock-server"] as const;
+const SAMPLES = byTier({
+  standard: ["twopc"] as const,
+  long: ["voting", "twopc", "kvs", "rset/partial", "lock-server"] as const,
+});
 const KILLS = 4;
 const SEED = Number(process.env["CRASH_SEED"] ?? randomInt(2 ** 31));
 

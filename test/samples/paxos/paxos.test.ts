@@ -6,13 +6,14 @@ import { verifySystem } from "../../../tools/verify/index.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { loadSample } from "../sampleNames.ts";
 import { agree } from "./agree.ts";
+import { byTier } from "../../support/tier.ts";
 
 const RUNS = { "as written": 40, rewritten: 12 } as const;
 const VERIFIED_RUNS = 12;
 /** Of each run, on the average: where leaders die all the time most commands wait in vain. */
 const COMPLETED = 0.5;
 
-const SYSTEMS = [3, 5].flatMap((acceptors) =>
+const SYSTEMS = byTier({ standard: [3], long: [3, 5] }).flatMap((acceptors) =>
   [false, true].map(
     (faults) => [acceptors, faults, paxos({ proposers: 3, acceptors, replicas: 3, retained: 1 })] as const,
   ),

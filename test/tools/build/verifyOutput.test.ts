@@ -32,6 +32,7 @@ export class Pages {
 const PLAN = `
 import { plan } from "riven";
 import { Pages } from "./protocol.ts";
+import { describeLong } from "../../support/tier.ts";
 export default plan(Pages, { main: { by: "page", into: 2 } });`;
 const RIGHT = "export const encode = (page: string): string => `/${page}`;";
 const WRONG = "export const encode = (page: string): string => String(page.length);";
@@ -134,7 +135,7 @@ it("verifies and runs without a run.ts", async () => {
   }
 });
 
-describe("a role that is not rewritten", () => {
+describeLong("a role that is not rewritten", () => {
   async function buildBeside(other: string, files: { readonly [path: string]: string } = {}): Promise<Ended> {
     const { root, run } = project(RIGHT);
     const imports = 'import { On, Role, type Ref } from "riven";\nimport { Visitor } from "./protocol.ts";\n';

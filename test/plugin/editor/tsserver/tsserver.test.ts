@@ -9,7 +9,6 @@ import { installRiven } from "./installRiven.ts";
 import { TypeScriptServer, type ServerDiagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
 import { fixtureFolder } from "../../../support/fixtureFolders.ts";
 
-const root = join(__dirname, "../../../..");
 const FIXTURES = ["acks-without-key", "banned-in-the-half-that-left", "marks-by-label"];
 
 const LEDGER = `import { On, Role } from "riven";

@@ -1,5 +1,6 @@
 /** Drives a TypeScript server as editors do: a line of JSON in, frames with a length out. */
 import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 
 const modules = join(process.cwd(), "node_modules");
@@ -79,8 +80,8 @@ export class TypeScriptServer {
     });
   }
 
-  stop(): void {
-    this.#process.kill();
+  async stop(): Promise<void> {
+    if (this.#process.kill()) await once(this.#process, "close");
   }
 
   #next(): Message | undefined {

@@ -7,17 +7,17 @@ import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.t
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
 import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts";
+import { byTier } from "../../../support/tier.ts";
 
-/** `RIVEN_KEPT=all` takes every fixture; a few minutes. */
-const names =
-  process.env["RIVEN_KEPT"] === "all"
-    ? fixtureNames()
-    : [
-        "base-classes-in-other-files",
-        "bins-by-a-function-inside-a-handler",
-        "accounts-spread-behind-a-deduplicator",
-        "acceptor-with-a-durable-sorted-log",
-      ];
+const names = byTier({
+  standard: [
+    "base-classes-in-other-files",
+    "bins-by-a-function-inside-a-handler",
+    "accounts-spread-behind-a-deduplicator",
+    "acceptor-with-a-durable-sorted-log",
+  ],
+  long: fixtureNames(),
+});
 
 /** What people do to a file, each to the text as it was. Some leave it broken. */
 const edits: readonly ((text: string, method: string) => string)[] = [

@@ -3,6 +3,7 @@ import { component, On, OnStart, peer, Role, self, type Ref } from "riven";
 import { instances, system, type RewrittenSystem } from "riven/runtime";
 import { verifyExactly } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
 import { routes } from "../../../fixtures/verify/routes.ts";
+import { byTier } from "../../../support/tier.ts";
 
 interface Question {
   readonly id: string;
@@ -78,8 +79,8 @@ const rewritten: RewrittenSystem = {
 const restless = [instances(Desk, 1), instances(Beacon, 1), instances(Mirror, 1)];
 
 it.each([
-  ["becomes quiescent", restless.slice(0, 1)],
-  ["livelocks", restless],
+  ["becomes quiescent", restless.slice(0, 1)] as const,
+  ...byTier({ standard: [], long: [["livelocks", restless] as const] }),
 ])("accepts a forward lost in a crash, in a system that %s", (_, roles) => {
   const asking = system({ name: "asking", roles, clients: { driver: Asking } });
   const { verdict } = verifyExactly({ system: asking, rewritten, clients: 1, operations: 1, salts: 1, crashes: 1 });

@@ -5,6 +5,7 @@ import { openCacheEntry, type CacheEntry } from "../../../tools/build/verificati
 import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
 import { BuiltProtocols } from "../../../tools/bundler/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
+import { describeLong } from "../../support/tier.ts";
 import { riven, type Ended } from "../cli/riven.ts";
 
 /** The rewrite is unsafe if the function in `key.ts` is not injective, which the static checker assumes. */
@@ -32,7 +33,6 @@ export class Pages {
 const PLAN = `
 import { plan } from "riven";
 import { Pages } from "./protocol.ts";
-import { describeLong } from "../../support/tier.ts";
 export default plan(Pages, { main: { by: "page", into: 2 } });`;
 const RIGHT = "export const encode = (page: string): string => `/${page}`;";
 const WRONG = "export const encode = (page: string): string => String(page.length);";

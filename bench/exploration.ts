@@ -42,7 +42,7 @@ interface Result extends Pick<ModelCheckResult, "verdict" | "distinct" | "genera
 
 function run(index: number): Result {
   const [model, system, options] = MODELS[index] ?? failsAt(index);
-  const { verdict, distinct, generated, depth, seconds, bytes, tableSizes: parts } = modelCheck(system, {
+  const { verdict, distinct, generated, depth, seconds, bytes, tableSizes } = modelCheck(system, {
     ...options,
     bound: { states: 5_000_000 },
     onProgress: ({ distinct: states, statesPerSecond, queue, depth: at }) =>
@@ -51,7 +51,7 @@ function run(index: number): Result {
       ),
   });
   const residentBytes = process.memoryUsage.rss();
-  return { model, verdict, distinct, generated, depth, seconds, bytes, reactions: parts.reactions, residentBytes };
+  return { model, verdict, distinct, generated, depth, seconds, bytes, reactions: tableSizes.reactions, residentBytes };
 }
 
 async function measure(index: number): Promise<Result> {

@@ -20,7 +20,7 @@ import { layOutTorn, type RecoveredLog } from "../../tools/simulator/host/tornLo
 import type { BootingProcess, InterceptorContext, InterceptorFactory } from "../../tools/simulator/index.ts";
 import type { Packet } from "../../tools/simulator/network.ts";
 
-export type Mutant = InterceptorFactory;
+type Mutant = InterceptorFactory;
 type Selector = (instance: DeployedInstance) => boolean;
 
 // Durability

@@ -142,7 +142,7 @@ it("reports the forward that no well-typed message reaches, and stops at the bud
   const verify = (): ReturnType<typeof verifySystem> =>
     verifySystem({ system: generated.system, rewritten, budget: 1500 });
   const { reach, coverage } = verify();
-  expect(reach.unreachedForwards).toEqual(["Front.resetAlarm"]);
+  expect(reach.unreachedForwards).toEqual(["Front.sendAlarmOnReset"]);
   expect(coverage.steps).toBeLessThan(1600);
   expect(verify().coverage).toEqual(coverage);
 });

@@ -56,8 +56,8 @@ export function emitComponents(
     const text = texts.get(role.name);
     const shifted = text?.rewritten.components.find(({ name }) => name === component.name);
     if (text === undefined || shifted === undefined) return new Set(role.fields.map(({ name }) => name)); // the role is not rewritten
-    const parts = readClassLayout(text.role, text.module, text.source);
-    return selectCode(text.role, text.rewritten, shifted, parts, text.source).needed;
+    const layout = readClassLayout(text.role, text.module, text.source);
+    return selectCode(text.role, text.rewritten, shifted, layout, text.source).needed;
   };
   return [
     ...files,

@@ -172,7 +172,7 @@ export class Replica {
 }
 
 /** What a replica knew about a cart when it closed it. */
-interface Reply {
+export interface Reply {
   readonly additions: readonly Addition[];
   readonly removals: readonly string[];
 }

@@ -32,7 +32,7 @@ export abstract class Client {
   abstract found(m: { id: string; lock: string; token: number; holder?: string | undefined }): void;
 }
 
-interface Request {
+export interface Request {
   readonly client: string;
   /** Chosen by the client, and higher than those of its earlier requests. */
   readonly request: number;
@@ -40,7 +40,7 @@ interface Request {
   readonly lease: number;
 }
 
-interface Grant extends Request {
+export interface Grant extends Request {
   readonly token: number;
 }
 

@@ -41,12 +41,12 @@ export abstract class Customer {
   abstract bestseller(m: { sku: string }): void;
 }
 
-interface Progress extends Order {
+export interface Progress extends Order {
   readonly customer: string;
   readonly step: Step;
 }
 
-type Step = "reserving" | "charging" | "shipping" | "returning" | "shipped" | "rejected";
+export type Step = "reserving" | "charging" | "shipping" | "returning" | "shipped" | "rejected";
 
 @Role()
 export class Orders {
@@ -150,7 +150,7 @@ export class Orders {
   }
 }
 
-interface Reservation {
+export interface Reservation {
   readonly quantity: number;
   readonly state: "held" | "refused" | "given back";
 }
@@ -208,7 +208,7 @@ export class Inventory {
   }
 }
 
-interface Charge {
+export interface Charge {
   readonly customer: string;
   readonly sku: string;
   readonly cents: number;

@@ -68,10 +68,10 @@ function choose(
   if (!isNeeded && (mayThrow || operand.throws === undefined)) return { hoisted: [], mixed: [] };
   if (others.length === operand.reads.length && !effects.some((id) => moving.has(id)))
     return { hoisted: [operand], mixed: [] };
-  const parts = (operand.parts ?? []).map((inner) => choose(context, inner, mayThrow));
-  const hoisted = parts.flatMap((inner) => inner.hoisted);
+  const chosen = (operand.parts ?? []).map((inner) => choose(context, inner, mayThrow));
+  const hoisted = chosen.flatMap((inner) => inner.hoisted);
   const isCovered = others.every((read) => hoisted.some(({ reads }) => reads.includes(read)));
-  const mixed = parts.flatMap((inner) => inner.mixed);
+  const mixed = chosen.flatMap((inner) => inner.mixed);
   return { hoisted, mixed: isCovered || mixed.length > 0 ? mixed : [operand] };
 }
 

@@ -184,7 +184,7 @@ function isOverload(member: Node): boolean {
   return (Node.isMethodDeclaration(member) || Node.isConstructorDeclaration(member)) && member.isOverload();
 }
 
-/** What the runtime does about `@Forget` it does wherever the field is; for everything else there is the routing table. */
+/** Lists the decorators that a component may lose. `@Forget` applies wherever its field is. */
 function markersOf(member: ClassMemberTypes): readonly Decorator[] {
   const decorators = Node.isDecoratable(member) ? rivenDecorators(member) : [];
   return decorators.filter(({ name }) => name !== "Forget").map(({ node }) => node);

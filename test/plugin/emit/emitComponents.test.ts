@@ -209,7 +209,7 @@ const stateful: Plans = {
 const column = (...path: readonly string[]): KeySegment => ({ kind: "column", path });
 const constant = (value: string | number): KeySegment => ({ kind: "literal", value });
 const applied = (name: string, ...args: readonly KeySegment[]): KeySegment => ({ kind: "applied", name, args });
-const hash = (part: KeySegment): KeySegment => applied("protocol.ts#hash", part);
+const hash = (segment: KeySegment): KeySegment => applied("protocol.ts#hash", segment);
 const partitioned: Plans = {
   // Keys are computed by functions, and a coordinator orders the changes to replicated state.
   ledger: {

@@ -83,7 +83,7 @@ describe("a relay", () => {
     const leader = { role: "Leader", id: "leader" };
     const bad: readonly (readonly [object | string, RegExp])[] = [
       ["[]", /^the line is not a JSON object$/],
-      [{ to: leader, handler: "proposeVote", payload: {} }, /^Leader takes no message "proposeVote"$/],
+      [{ to: leader, handler: "sendVote", payload: {} }, /^Leader takes no message "sendVote"$/],
       [{ to: { role: "Judge", id: "j" }, handler: "propose" }, /^there is no role "Judge" to send to$/],
       [{ to: { role: "Leader", id: "j" }, handler: "propose" }, /^there is no Leader "j"$/],
       [{ to: leader, handler: "propose", payload: { $bytes: "?" } }, /^the payload has \$bytes with something/],

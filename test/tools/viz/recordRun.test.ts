@@ -33,7 +33,7 @@ test("messages leave before they arrive, and clients see the answer last", () =>
   const { run } = recordRun({ system, rewritten, setup });
   expect(run.rows.filter(({ arrow }, row) => arrow?.row !== undefined && arrow.row >= row)).toEqual([]);
   expect(run.rows.map(({ name }) => name)).toEqual(
-    expect.arrayContaining(["propose", "proposeVote", "vote", "voted", "decided"]),
+    expect.arrayContaining(["propose", "sendVote", "vote", "voted", "decided"]),
   );
   expect(run.rows.at(-1)).toMatchObject({ name: "decided" });
 });

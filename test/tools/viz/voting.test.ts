@@ -37,7 +37,7 @@ test("messages say which way they go before the rewrite, and which way after it"
     ({ name, from, to, when, key }) => `${when}: ${name} ${from} > ${to} by ${String(key)}`,
   );
   expect(ways.sort()).toEqual([
-    "after: proposeVote Leader.main > Leader.broadcaster by id",
+    "after: sendVote Leader.main > Leader.broadcaster by id",
     "after: vote Leader.broadcaster > Participant.main by id",
     "before: vote Leader.main > Participant.main by null",
     "both: decided Leader.collector > Client.main by null",
@@ -57,9 +57,9 @@ test("a handler shows its source, the lines that leave it, and what was written 
     "  }",
   ]);
   const rows = picture.cards.find(({ id }) => id === moved?.card)?.rows;
-  expect(rows).toMatchObject([{ name: "proposeVote", handler: "propose", kind: "part", key: "id" }]);
+  expect(rows).toMatchObject([{ name: "sendVote", handler: "propose", kind: "part", key: "id" }]);
   expect(rows?.[0]?.code).toMatchObject({ file: "rewritten/leader.broadcaster.ts" });
-  expect(rows?.[0]?.code?.text).toMatch(/^proposeVote\(.*participant\.vote\(.*^}$/ms);
+  expect(rows?.[0]?.code?.text).toMatch(/^sendVote\(.*participant\.vote\(.*^}$/ms);
 });
 
 test("steps that were done, that are open and that were refused are told apart, and none is both", () => {
@@ -85,16 +85,16 @@ test("a Mermaid chart has the same cards and messages", () => {
   expect(toMermaid(picture, "after")).toContain(`  subgraph r1["Leader"]
     c1["<b>main</b><br>propose"]
     c2["<b>collector ×3</b><br>voted: id"]
-    c3["<b>broadcaster ×3</b><br>proposeVote: id"]
+    c3["<b>broadcaster ×3</b><br>sendVote: id"]
   end
 `);
-  expect(toMermaid(picture, "after")).toContain('c1 -.->|"proposeVote"| c3');
+  expect(toMermaid(picture, "after")).toContain('c1 -.->|"sendVote"| c3');
 });
 
 test("an SVG picture stands alone: its colours are in it, and nothing refers to anything outside", () => {
   const svg = built.renderStill(picture, layouts, "after");
   expect(svg).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" [^>]*viewBox="0 0 [\d.]+ [\d.]+"/);
-  for (const name of ["collector", "broadcaster", "proposeVote", "votes"]) expect(svg).toContain(`>${name}</text>`);
+  for (const name of ["collector", "broadcaster", "sendVote", "votes"]) expect(svg).toContain(`>${name}</text>`);
   expect(svg).toContain("prefers-color-scheme:dark");
   expect(svg).not.toMatch(/var\(--|href|url\((?!#)|<script/);
 });

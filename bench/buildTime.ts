@@ -1,6 +1,6 @@
 /**
  * How long a build takes, cold, and where the time goes: each build is a process of its own, started with the compiler
- * compiled to JavaScript in memory by tsx, as everything in this repository is. `npm run bench:build` prints the table
+ * compiled to JavaScript in memory by tsx, as everything in this repository is. `npm run bench -- build` prints the table
  * and writes bench/results/build-time.json.
  */
 import { fork } from "node:child_process";
@@ -46,7 +46,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: `cold build of ${FOLDER}, milliseconds`,
-  ...describeMachine("npm run bench:build"),
+  ...describeMachine("npm run bench -- build"),
   rows,
   total,
   builds,

@@ -1,6 +1,6 @@
 /**
  * Measures what verification adds to `riven build`, in a project that has the compiled package: without verification, with an empty cache,
- * and with a cached pass, in alternation. `npm run bench:build` prints the table and writes bench/results/build-verification.json.
+ * and with a cached pass, in alternation. `npm run bench -- build` prints the table and writes bench/results/build-verification.json.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -52,7 +52,11 @@ const rows = SAMPLES.map((sample) => {
   };
 });
 
-const result = { benchmark: "verification in a build, milliseconds", ...describeMachine("npm run bench:build"), rows };
+const result = {
+  benchmark: "verification in a build, milliseconds",
+  ...describeMachine("npm run bench -- build"),
+  rows,
+};
 writeFileSync(new URL("./results/build-verification.json", import.meta.url), `${JSON.stringify(result, null, 2)}\n`);
 for (const { sample, unverified, addedCold, addedCached } of rows) {
   const added = `verification adds ${String(addedCold)} ms, or ${String(addedCached)} ms when cached`;

@@ -1,6 +1,6 @@
 /**
  * What a hop inside a node costs: a forward over each kind of channel beside a message to another role, in the same run,
- * over TCP loopback between two processes. `npm run bench:hop` prints the table and writes
+ * over TCP loopback between two processes. `npm run bench -- hop` prints the table and writes
  * bench/results/channel-hop.json.
  *
  * Every round trip is a message that is passed on (or not, for comparison) and answered. The cost of a hop is what a
@@ -149,7 +149,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "cost of a hop inside a node over TCP loopback, two processes",
-  ...describeMachine("npm run bench:hop"),
+  ...describeMachine("npm run bench -- hop"),
   rounds: ROUNDS,
   windowMilliseconds: WINDOW_MILLISECONDS,
   rows,

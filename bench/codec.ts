@@ -1,6 +1,6 @@
 /**
  * What it takes to turn a message into bytes and back, and what the names of properties have to do with it: they travel, so with names
- * of one letter the codec does hardly more than one that leaves them out. `npm run bench:codec` prints the table and writes
+ * of one letter the codec does hardly more than one that leaves them out. `npm run bench -- codec` prints the table and writes
  * bench/results/codec.json.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -103,7 +103,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "microseconds to encode and to decode a message",
-  ...describeMachine("npm run bench:codec"),
+  ...describeMachine("npm run bench -- codec"),
   rounds: ROUNDS,
   messages: MESSAGES,
   rows,

@@ -1,6 +1,6 @@
 /**
  * What it costs that all partitions do something together: operations of which none, some or all concern all partitions,
- * as the partitions grow, in one process and as processes over TCP. `npm run bench:coordination` prints the table and
+ * as the partitions grow, in one process and as processes over TCP. `npm run bench -- coordination` prints the table and
  * writes bench/results/coordination-cost.json.
  *
  * The load is a closed loop. What is reported: operations per second, the median latency, and CPU for each operation, of
@@ -143,7 +143,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "operations of which some concern all partitions",
-  ...describeMachine("npm run bench:coordination"),
+  ...describeMachine("npm run bench -- coordination"),
   rounds: ROUNDS,
   windowSeconds: SECONDS,
   rows,

@@ -1,7 +1,7 @@
 /**
  * How long an engineer waits for diagnostics: from the notification of an edit to the diagnostics of the language server, beside
  * TypeScript's own diagnostics of the same edit in the same run, one after the other. On the samples, and on a generated project
- * of 200 files and 50 roles. `npm run bench:editor` prints the table and writes bench/results/editor-latency.json.
+ * of 200 files and 50 roles. `npm run bench -- editor` prints the table and writes bench/results/editor-latency.json.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -116,7 +116,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "from an edit to its diagnostics",
-  ...describeMachine("npm run bench:editor"),
+  ...describeMachine("npm run bench -- editor"),
   edits: EDITS,
   rows,
 };

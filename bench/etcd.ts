@@ -1,6 +1,6 @@
 /**
  * etcd on this machine, as context and no rival: it replicates by Raft, speaks gRPC, and has features that a sample has not.
- * `npm run bench:etcd` starts three members on loopback, puts values of 16 bytes with more and more requests in flight, prints
+ * `npm run bench -- etcd` starts three members on loopback, puts values of 16 bytes with more and more requests in flight, prints
  * the table and writes bench/results/etcd.json. It needs the program `etcd` (`apt-get install etcd-server`). BENCH_DATA says where
  * the members keep their logs: /dev/shm unless said, as for the samples; a directory on a disk makes every put wait for it.
  */
@@ -143,7 +143,7 @@ mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "etcd, three members",
   version,
-  ...describeMachine("npm run bench:etcd"),
+  ...describeMachine("npm run bench -- etcd"),
   data: DATA,
   rows,
 };

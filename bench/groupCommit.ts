@@ -1,8 +1,8 @@
 /**
  * What durability costs, and what group commit gives back: transactions per second and syncs per transaction, as more of
  * them are in flight, of a durable handler and of two-phase commit (samples/twopc), beside the same records written by hand
- * with bare `fs` calls, in the same run. `npm run bench:commit` prints the tables and writes bench/results/group-commit.json.
- * The kinds alternate, so that what else the machine and its disk do hits all of them. docs/reference/benchmarks.md says
+ * with bare `fs` calls, in the same run. `npm run bench -- commit` prints the tables and writes bench/results/group-commit.json.
+ * The kinds alternate, so that what else the machine and its disk do hits all of them. docs/internals/benchmarks.md says
  * what is compared.
  */
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
@@ -129,7 +129,7 @@ mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "durable transactions, all nodes in one process",
   workloads: Object.fromEntries(WORKLOADS.map(({ name, transaction }) => [name, transaction])),
-  ...describeMachine("npm run bench:commit"),
+  ...describeMachine("npm run bench -- commit"),
   /** The number that statfs gives: 61267 is ext4, 16914836 is tmpfs, where a sync costs nothing. */
   filesystem: statfsSync(tmpdir()).type,
   rounds: ROUNDS,

@@ -1,6 +1,6 @@
 /**
  * What the runtime costs a whole protocol: the rewritten Multi-Paxos beside one that was written by hand on bare sockets, with the
- * same processes and the same durability. `npm run bench:paxos` prints the table and writes bench/results/hand-written-paxos.json.
+ * same processes and the same durability. `npm run bench -- paxos` prints the table and writes bench/results/hand-written-paxos.json.
  *
  * Both run without limits, in turns. What counts is the CPU for each command, of all processes of the protocol and of the busiest.
  */
@@ -165,7 +165,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "CPU for each command of Multi-Paxos, rewritten and by hand",
-  ...describeMachine("npm run bench:paxos"),
+  ...describeMachine("npm run bench -- paxos"),
   partitions: PARTITIONS,
   rounds: ROUNDS,
   rows,

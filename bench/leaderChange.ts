@@ -1,5 +1,5 @@
 /**
- * Multi-Paxos through a change of leaders: the leader is killed under load, and stays dead. `npm run bench:leader` prints, as
+ * Multi-Paxos through a change of leaders: the leader is killed under load, and stays dead. `npm run bench -- leader` prints, as
  * written and rewritten, the longest time in which no command completed, beside that of the same run without a crash, and writes
  * bench/results/leader-change.json.
  */
@@ -65,7 +65,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "Multi-Paxos, its leader killed",
-  ...describeMachine("npm run bench:leader"),
+  ...describeMachine("npm run bench -- leader"),
   rows,
   samples,
 };

@@ -2,7 +2,7 @@
  * How fast histories are checked for linearizability: those of a register without keys, which is the hardest that models come,
  * by how many operations they have and how many processes issue them. Right ones, and ones whose last read is wrong, so that
  * everything before it has to be tried; what it takes to find a small proof is part of it.
- * `npm run bench:linearizability` prints the table and writes bench/results/linearizability.json.
+ * `npm run bench -- linearizability` prints the table and writes bench/results/linearizability.json.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { checkLinearizability, register } from "../tools/linearizability/index.ts";
@@ -97,7 +97,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "checking histories of a register for linearizability",
-  ...describeMachine("npm run bench:linearizability"),
+  ...describeMachine("npm run bench -- linearizability"),
   rows,
 };
 writeFileSync(new URL("linearizability.json", folder), `${JSON.stringify(result, null, 2)}\n`);

@@ -1,6 +1,6 @@
 /**
  * What a message costs: the runtime beside a bare hand-written loop, in the same run, over TCP loopback between two
- * processes. `npm run bench:messages` prints the table and writes bench/results/message-cost.json.
+ * processes. `npm run bench -- messages` prints the table and writes bench/results/message-cost.json.
  *
  * A message is one that a side received, handled and answered: its cost on a side is the CPU time of that process
  * over the messages that it answered. The two kinds alternate, so that what else the machine does hits both.
@@ -184,7 +184,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "message cost over TCP loopback, two processes",
-  ...describeMachine("npm run bench:messages"),
+  ...describeMachine("npm run bench -- messages"),
   rounds: ROUNDS,
   windowMilliseconds: WINDOW_MILLISECONDS,
   rows,

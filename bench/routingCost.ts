@@ -1,7 +1,7 @@
 /**
  * What it costs to find the partition of a message: the same message to the same component of five partitions, with and
  * without a key, sent by a client (`client`) and by a handler that got a message itself (`inside`), up to the moment at
- * which it is handed to a transport. `npm run bench:routing` prints the table and writes bench/results/routing-cost.json.
+ * which it is handed to a transport. `npm run bench -- routing` prints the table and writes bench/results/routing-cost.json.
  *
  * Everything happens in one process, and the ways take turns, so that what else the machine does hits all of them. A
  * ratio is that of neighbouring windows, with a key over without.
@@ -139,7 +139,7 @@ const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
   benchmark: "diagnostic the partition of a message, of five, up to the transport",
-  ...describeMachine("npm run bench:routing"),
+  ...describeMachine("npm run bench -- routing"),
   rounds: ROUNDS,
   messagesPerWindow: MESSAGES,
   rows,

@@ -1,9 +1,9 @@
 /**
- * How much more the samples can take when they are rewritten: all of it overnight (`npm run bench:all`), or the most telling
- * part in ten minutes (`npm run bench:short`). Names limit it to those, and --pairs says how often each is measured:
- * `npm run bench:all -- voting paxos --pairs 3`. Results are kept in bench/results, a folder for each, and those
+ * How much more the samples can take when they are rewritten: all of it overnight (`npm run bench -- all`), or the most telling
+ * part in ten minutes (`npm run bench -- short`). Names limit it to those, and --pairs says how often each is measured:
+ * `npm run bench -- all voting paxos --pairs 3`. Results are kept in bench/results, a folder for each, and those
  * of the short version in riven-bench, where they replace nothing better;
- * docs/reference/benchmarks.md says how they are measured.
+ * docs/internals/benchmarks.md says how they are measured.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -17,7 +17,8 @@ import { SUITE, type Entry } from "./scaleOut/suite.ts";
 
 const { positionals, values } = parseArgs({ allowPositionals: true, options: { pairs: { type: "string" } } });
 const [mode = "", ...names] = positionals;
-if (mode !== "all" && mode !== "short") throw new Error("Say all or short: npm run bench:all, npm run bench:short.");
+if (mode !== "all" && mode !== "short")
+  throw new Error("Say all or short: npm run bench -- all, npm run bench -- short.");
 
 const LENGTH = {
   all: { pairs: 5, seconds: 2, warmUpSeconds: 3 },

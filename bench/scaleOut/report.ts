@@ -10,7 +10,7 @@ import { SUITE } from "./suite.ts";
 
 const results = fileURLToPath(new URL("../results/", import.meta.url));
 const readme = fileURLToPath(new URL("../../README.md", import.meta.url));
-const BEGIN = "<!-- benchmarks: made by npm run bench:report -->";
+const BEGIN = "<!-- benchmarks: made by npm run bench -- report -->";
 const END = "<!-- end of benchmarks -->";
 
 interface Kept {
@@ -38,7 +38,7 @@ function printPage(kept: readonly Kept[]): string {
   return [
     "# Results",
     "",
-    "Made by `npm run bench:report` from the result files beside it. [How they are measured](../../docs/reference/benchmarks.md).",
+    "Made by `npm run bench -- report` from the result files beside it. [How they are measured](../../docs/internals/benchmarks.md).",
     "",
     ...kept.flatMap(({ name, comparison }) => [
       `## ${comparison.name}`,

@@ -7,6 +7,7 @@ import { spanOf } from "./syntax/source/spanOf.ts";
 
 /** What a diagnostic may have beside its message; related places and edits are given by their nodes. */
 export interface MoreToSay {
+  readonly label?: string;
   readonly related?: readonly { readonly message: string; readonly at: Node }[];
   readonly scenario?: readonly string[];
   readonly help?: string;

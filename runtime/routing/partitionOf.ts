@@ -31,7 +31,7 @@ export function hashKey(key: KeyValue): number {
 
 function addKey(hash: number, key: KeyValue): number {
   // A key may also be what its type excludes, a function for instance; it is refused below.
-  // eslint-disable-next-line @typescript-eslint/switch-exhaustiveness-check
+  // oxlint-disable-next-line typescript/switch-exhaustiveness-check
   switch (typeof key) {
     case "string":
       return addText(addByte(hash, 0x73 /* s */), key);

@@ -4,7 +4,7 @@ import { describeInvariants } from "../../decorators/invariant.ts";
 const nothing: Snapshot = { all: () => [], history: [] };
 
 // The classes below are nothing but invariants.
-/* eslint-disable @typescript-eslint/no-extraneous-class */
+/* oxlint-disable typescript/no-extraneous-class */
 
 test("invariants are found with those of base classes, and an override takes the place of what it overrides", () => {
   class Base {

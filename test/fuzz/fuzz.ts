@@ -1,4 +1,4 @@
-/** `npm run fuzz`: see HELP. */
+/** `npm run test:long -- fuzz`: see HELP. */
 import { parseArgs } from "node:util";
 import { runCampaign, type Campaign } from "./campaign.ts";
 import { FIXTURES, writeFixture } from "./fixtures.ts";
@@ -6,7 +6,7 @@ import type { Tally } from "./tally.ts";
 
 const HELP = `Makes up protocols, has them compiled, and runs what the compiler accepts.
 
-    npm run fuzz -- --seconds 120 --seed 7
+    npm run test:long -- fuzz --seconds 120 --seed 7
 
   --seconds <n>    how long to go on; 60 unless said
   --seed <n>       of the first protocol; the next ones have the next seeds; a random one unless said

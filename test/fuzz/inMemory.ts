@@ -26,7 +26,7 @@ export class ModulesInMemory {
     this.#loaded.set(path, exported);
     const require = (name: string): object => this.#resolve(path, name);
     // What is evaluated is what the fuzzer has made up, and what the compiler has made of it.
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval
+    // oxlint-disable-next-line typescript/no-implied-eval
     const evaluate = new Function("exports", "require", "__filename", transpile(text)) as (
       exports: object,
       require: (name: string) => object,

@@ -1,4 +1,4 @@
-/** `npm run fuzz:plans`: see HELP. */
+/** `npm run test:long -- fuzz-plans`: see HELP. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -13,7 +13,7 @@ import { optionsOf, printPlan, samplePlans } from "./plans.ts";
 
 const HELP = `Takes protocols that somebody has written, and runs what the compiler says may be done with them, whatever their plans ask for.
 
-    npm run fuzz:plans -- samples/voting samples/twopc --plans 20
+    npm run test:long -- fuzz-plans samples/voting samples/twopc --plans 20
 
   --plans <n>  plans made up for each protocol, of one legal step or several; 10 unless said
   --runs <n>   simulated runs of each without faults, and as many with faults; 20 unless said

@@ -2,9 +2,9 @@
  * Asks all doors of Riven about all protocols in test/fixtures, and says where one of them does not report what
  * `riven check` reports:
  *
- *     npm run compare:doors                      every protocol: goes on for a while
- *     npm run compare:doors -- --only NAME       those whose name contains NAME
- *     npm run compare:doors -- --part 3/10       the third of ten parts
+ *     npm run test:long -- integrations                      every protocol: goes on for a while
+ *     npm run test:long -- integrations --only NAME       those whose name contains NAME
+ *     npm run test:long -- integrations --part 3/10       the third of ten parts
  */
 import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";

@@ -50,7 +50,7 @@ export async function bundleTests(...more: readonly Plugin[]): Promise<(given: I
     },
     plugins: [recordedSources, ...more],
     define: { WeakMap: "injectedFromOutside.Memory" },
-    alias: { "fast-check": "./test/support/fastCheck.cjs" },
+    alias: { "fast-check": "./test/support/jest/fastCheck.cjs" },
     bundle: true,
     write: false,
     platform: "node",

@@ -1,4 +1,4 @@
-/** `npm run mutate`: see HELP, and docs/reference/mutation-testing.md. */
+/** `npm run test:long -- mutation`: see HELP, and docs/internals/mutation-testing.md. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { hashOf, LIST, readOutcomes } from "./survivors.ts";
 
 const HELP = `Changes the rules and the analysis in one place after another, and asks each time whether a test notices.
 
-    npm run mutate -- plugin/rules/decoupling/functional.ts plugin/analysis/keys
+    npm run test:long -- mutation plugin/rules/decoupling/functional.ts plugin/analysis/keys
 
 Without files or folders: all of plugin/rules, then all of plugin/analysis.
 

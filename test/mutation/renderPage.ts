@@ -1,9 +1,9 @@
 /** The part of the page about mutation testing that says what came of it. */
 import type { Outcome, Outcomes, Survivor } from "./survivors.ts";
 
-export const PAGE = "docs/reference/mutation-testing.md";
+export const PAGE = "docs/internals/mutation-testing.md";
 
-const START = "<!-- From here on written by `npm run mutate`. -->";
+const START = "<!-- From here on written by `npm run test:long -- mutation`. -->";
 
 /** The page with its last part anew. */
 export function renderPage(page: string, outcomes: Outcomes): string {

@@ -107,7 +107,7 @@ export class InProcessRunner implements TestRunner {
       const timeSpentMs = performance.now() - start;
       const reached = stryker.mutantCoverage?.perTest[test.name] ?? {};
       for (const mutant of Object.keys(reached).filter((one) => constants.has(one) && !others.has(one))) {
-        // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- Stryker's own record
+        // oxlint-disable-next-line typescript/no-dynamic-delete -- Stryker's own record
         delete reached[mutant];
         this.constant.add(mutant);
       }

@@ -60,12 +60,12 @@ function aboutHandler(
   planned: readonly PlannedComponent[],
   rewrites: RoleRewrites,
 ): readonly string[] {
-  const { reads, writes, sends, opaque: notUnderstood } = describeHandler(handler, (file) => file);
+  const { reads, writes, sends, opaque } = describeHandler(handler, (file) => file);
   const home = planned.find(({ handlers }) => handlers.includes(handler.name));
   return [
     signature(handler),
     [...list("reads", reads), ...list("writes", writes), ...list("sends", sends)].join("\n"),
-    ...notUnderstood.map((why) => `Not understood: ${why}`),
+    ...opaque.map((why) => `Not understood: ${why}`),
     ...(home === undefined ? [] : [`Runs in ${printComponent(home)}.`, proofs(home)]),
     own(rewrites, handler.name),
     keys(keysOf(rewrites, handler.name)),

@@ -4,7 +4,7 @@
  */
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
-import { compileProject, nothing, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
+import { compileProject, emptyResult, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { findProtocol } from "./findProtocol.ts";
 import { filesReached } from "./filesReached.ts";
@@ -72,7 +72,7 @@ export class Engine {
     if (known !== undefined) return known.result;
     const opened = this.#programs.open(folder);
     if (opened.diagnostics !== undefined) {
-      const result = nothing(folder, opened.diagnostics);
+      const result = emptyResult(folder, opened.diagnostics);
       this.#analysed.set(folder, { result, reached: undefined, isComplete: true });
       return result;
     }

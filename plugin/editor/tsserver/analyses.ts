@@ -10,7 +10,7 @@ import { locateProtocol, refuseWithoutRole } from "../../frontend/project/openPr
 import { findModule, isProtocolFile, PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
-import { compileProject, nothing, withOutput, type CompileResult } from "../../pipeline.ts";
+import { compileProject, emptyResult, withOutput, type CompileResult } from "../../pipeline.ts";
 import { filesReached } from "../engine/filesReached.ts";
 import { findProtocol, type UnsavedTexts } from "../engine/findProtocol.ts";
 
@@ -75,7 +75,7 @@ function analyse(program: ts.Program, folder: string, unsaved: UnsavedTexts): An
   const everything = program.getSourceFiles();
   const without = (diagnostics: CompileResult["diagnostics"]): Analysed => ({
     place: undefined,
-    result: nothing(folder, diagnostics),
+    result: emptyResult(folder, diagnostics),
     hasOutput: true,
     dependsOn: everything,
   });

@@ -1,4 +1,4 @@
-/** `npm run vscode:package`: makes the extension's .vsix in plugin/editor/vscode/dist, with the server that it brings. */
+/** `npm run generate -- vscode`: makes the extension's .vsix in plugin/editor/vscode/dist, with the server that it brings. */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

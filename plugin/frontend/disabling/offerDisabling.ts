@@ -21,6 +21,6 @@ function disable({ root, project }: OpenProject, { code, span }: Diagnostic): Fi
   return {
     title: `Disable ${code} for this line`,
     edits: [{ span: spanBetween(file, start, start, root), newText }],
-    disables: true,
+    suppresses: true,
   };
 }

@@ -6,7 +6,7 @@ import { declaredFields } from "./readFields.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 
-type Blockers = Role["notUnderstood"];
+type Blockers = Role["opaque"];
 
 /** What a class inherits becomes part of its components, as text: it has to be known, and to mean the same there. */
 export function inheritanceBlockers(owner: ClassDeclaration, span: (node: Node) => Span): Blockers {

@@ -68,7 +68,7 @@ function areFit(names: readonly string[]): boolean {
 export function compile(parameters: { readonly [name: string]: unknown }, text: string): unknown {
   try {
     // The only way to make objects of properties that are not known before as fast as literals.
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval, @typescript-eslint/no-unsafe-call
+    // oxlint-disable-next-line typescript/no-implied-eval, typescript/no-unsafe-call
     return new Function(...Object.keys(parameters), `"use strict"; return ${text}`)(...Object.values(parameters));
   } catch (error) {
     if (error instanceof EvalError) return undefined;

@@ -1,10 +1,10 @@
-/** `npm run fuzz:order`: see HELP. */
+/** `npm run test:long -- fuzz-order`: see HELP. */
 import { parseArgs } from "node:util";
 import { judgeOrders } from "./judgeOrders.ts";
 
 const HELP = `Makes up components, and runs those that the analysis takes for insensitive to the order of their inputs.
 
-    npm run fuzz:order -- --seconds 120 --seed 7
+    npm run test:long -- fuzz-order --seconds 120 --seed 7
 
   --seconds <n>    how long to go on; 60 unless said
   --seed <n>       of the first components; the next ones have the next seeds; a random one unless said

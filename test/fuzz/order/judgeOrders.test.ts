@@ -1,4 +1,4 @@
-/** What is taken for insensitive to the order of its inputs is, on made-up components; `npm run fuzz:order` goes on for longer. */
+/** What is taken for insensitive to the order of its inputs is, on made-up components; `npm run test:long -- fuzz-order` goes on for longer. */
 import { judgeComponents, judgeOrders } from "./judgeOrders.ts";
 import { KNOWN } from "./known.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Components between which a detail decides. Each is here because some condition of the analysis could be dropped otherwise, and no
- * test would notice: `npm run mutate` asks them all. What is accepted is run in different orders, too.
+ * test would notice: `npm run test:long -- mutation` asks them all. What is accepted is run in different orders, too.
  */
 import type { MadeUp } from "./madeUp.ts";
 

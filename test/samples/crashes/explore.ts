@@ -1,7 +1,7 @@
 /**
  * Kills processes of the samples for longer than the tests do:
  *
- *     npm run test:crashes -- --kills 200 --seed 7 --sample kvs
+ *     npm run test:long -- crashes --kills 200 --seed 7 --sample kvs
  *
  * Without --sample all of them, as written and rewritten; without --seed a random one, which is printed. Ends with exit code
  * 1 at the first thing that goes wrong, and says with what seed it can be seen again.

@@ -1,5 +1,5 @@
 /**
- * The page in a real browser: `npm run test:page`. It needs Chromium, from the PATH or from the variable CHROMIUM, and
+ * The page in a real browser: `npm run test:long -- page`. It needs Chromium, from the PATH or from the variable CHROMIUM, and
  * leaves pictures of what it saw in test/.tmp/page, for people to look at.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";

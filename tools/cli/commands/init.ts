@@ -85,7 +85,7 @@ function editorStep(hasPlugins: boolean): string {
       ]
     : [
         "The editor plugin needs TypeScript 5.9 or 6 in this project: install it, and run riven init again.",
-        "The language server works with any version; see node_modules/riven/docs/reference/editor.md.",
+        "The language server works with any version; see node_modules/riven/docs/guides/editors.md.",
       ];
   return `\n\nEditor:\n${lines.map((line) => `  ${line}`).join("\n")}`;
 }

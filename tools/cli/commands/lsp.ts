@@ -7,7 +7,7 @@ export function declareLsp(program: Command, run: Run): void {
     .summary("serve editors: diagnostics, fixes and explanations where the protocol is written")
     .description(
       "Speaks the Language Server Protocol on standard input and output, for as long as the editor does. Editors start it; " +
-        "docs/reference/editor.md says how to set them up.",
+        "docs/guides/editors.md says how to set them up.",
     )
     .option("--stdio", "use standard input and output, as it always does; some editors say so")
     .option("--clientProcessId <pid>", "the editor's process; the server ends when that is gone")

@@ -16,11 +16,11 @@ function renderRole(
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
   return [
     `${colours.bold(role)} could be rewritten`,
-    ...groups.flatMap(({ handlers, fields, rule, keys: groupKeys, together }) => [
+    ...groups.flatMap(({ handlers, fields, rule, keys: groupKeys, inseparable }) => [
       ...(apart && rule !== null
         ? [possible(`${listed(handlers, fields)} in a component of its own`, rule, colours)]
         : []),
-      ...refusals(`${handlers.join(", ")} independent of each other`, together, colours),
+      ...refusals(`${handlers.join(", ")} independent of each other`, inseparable, colours),
       ...(apart ? renderKeys(handlers.join(", "), groupKeys, colours) : []),
     ]),
     ...forwarding.map(({ name, split, returned, rule }) => {
@@ -46,7 +46,7 @@ function listed(handlers: readonly string[], fields: readonly string[]): string 
 
 function renderKeys(what: string, { legal, refused }: RoutingOptions, colours: Colours): readonly string[] {
   return [
-    ...legal.map(({ by, rule, chosen, replicatedFields: copies, together }) => {
+    ...legal.map(({ by, rule, chosen, replicatedFields: copies, replicatedHandlers: together }) => {
       const why = [
         rule,
         ...(copies.length === 0 ? [] : [`a copy of ${copies.join(", ")} everywhere`]),

@@ -1,8 +1,7 @@
 /** Follows what every part of every node holds, step by step. */
-import type { DeployedInstance } from "../../../runtime/index.ts";
+import { type DeployedInstance, printPayload } from "../../../runtime/index.ts";
 import type { Watch } from "../../simulator/index.ts";
 import { instanceLabel } from "../../verify/counterexample/diagram/lifelines.ts";
-import { printPayload } from "../../verify/printPayload.ts";
 import { isCoordinator } from "../../verify/replication.ts";
 import { stateOf } from "../../verify/stateOf.ts";
 import type { StateChange } from "./recording.ts";

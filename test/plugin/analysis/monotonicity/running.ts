@@ -29,11 +29,11 @@ export function outputsOf(program: Program, inputs: readonly Input[], waits: Wai
     only: node("only"),
   };
   for (const [name, { initial }] of Object.entries(FIELDS)) {
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the initial values of the class under test
+    // oxlint-disable-next-line typescript/no-implied-eval -- the initial values of the class under test
     const make = new Function(`return ${initial}`) as () => unknown;
     state[name] = make();
   }
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the bodies of the class under test
+  // oxlint-disable-next-line typescript/no-implied-eval -- the bodies of the class under test
   const handlers = program.handlers.map((body) => new Function("m", "from", body) as Handler);
   const isWaiting = (input: Input): boolean => {
     const wait = waits[input.handler];

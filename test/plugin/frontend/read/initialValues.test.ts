@@ -7,7 +7,7 @@ const blockersOf = (field: string): readonly string[] =>
     @Role() export class Meter {
       ${field}
       @On() read({ n }: Reading): void { this.latest = { n }; }
-    }`).protocol.roles.flatMap(({ opaque: notUnderstood }) => notUnderstood.map(({ why }) => why));
+    }`).protocol.roles.flatMap(({ opaque }) => opaque.map(({ why }) => why));
 
 it.each(["latest: Reading | undefined = undefined;", "latest: Reading | null = null;", "latest: Reading = { n: 0 };"])(
   "a field may start with nothing, or with an object of its own: %s",

@@ -14,7 +14,7 @@ interface HandlerDetailsProps {
 }
 
 export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps): JSX.Element {
-  const { name, signature, code, moved, reads, writes, sends, opaque: notUnderstood, mayThrow } = handler;
+  const { name, signature, code, moved, reads, writes, sends, opaque: opaque, mayThrow } = handler;
   const cards = picture.cards.filter((card) => card.role === role && !card.provided);
   const markOfCard = (id: string): Mark => markOf(cards.find((card) => card.id === id)?.decoupledBy ?? null);
   const runs = cards.flatMap((card) => card.rows.filter((row) => row.handler === name).map((row) => ({ card, row })));
@@ -53,7 +53,7 @@ export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps):
       <Touches title="Reads" lines={reads} />
       <Touches title="Changes" lines={writes} />
       <Touches title="Sends" lines={sends} />
-      <Touches title="Not understood" lines={notUnderstood} />
+      <Touches title="Not understood" lines={opaque} />
       <Touches title="May throw" lines={mayThrow} />
       {steps.length > 0 && (
         <section>

@@ -101,7 +101,7 @@ export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadNam
   }
   throw new UsageError(
     `There is no ${String(wanted)} workload in ${shown(folder, io.cwd)}.`,
-    `The workloads there are: ${all.map(({ name }) => name).join(", ")}. The declared one needs a run.ts.`,
+    `Available workloads: ${all.map(({ name }) => name).join(", ")}. The declared workload needs a run.ts.`,
   );
 }
 
@@ -159,11 +159,11 @@ function withModules(system: SystemDefinition, { modules }: ProtocolSource): Sys
 }
 
 async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
-  const exported = await loadDefault(file, io, "It says which nodes there are: export default system({ … }).");
+  const exported = await loadDefault(file, io, "It must describe the nodes and clients: export default system({ … }).");
   if (isSystemDefinition(exported)) return exported;
   throw new UsageError(
     `The default export of ${shown(file, io.cwd)} is not a system.`,
-    'It has to be: export default system({ name, roles, clients }), with system from "riven/runtime".',
+    'Expected export default system({ name, roles, clients }), with system from "riven/runtime".',
   );
 }
 

@@ -64,9 +64,7 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
 
 function createProgram(io: Io, json: boolean, run: Run): Command {
   const program = new Command("riven")
-    .description(
-      "Scales out protocols that are written as plain TypeScript classes, by rewrites that it analyses and tests against the original.",
-    )
+    .description("Scales out distributed protocols written as TypeScript classes, by decoupling and partitioning them.")
     .version(io.version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print help")
     .configureOutput({
@@ -82,7 +80,7 @@ function createProgram(io: Io, json: boolean, run: Run): Command {
     .exitOverride()
     .addHelpText(
       "after",
-      "\nriven <command> --help shows examples. Exit codes: 0 all is well, 1 diagnostics, 2 wrong usage, 70 a bug in Riven.",
+      "\nRun riven <command> --help for options and examples.\nExit codes: 0 success, 1 check failed, 2 usage error, 70 internal error.",
     );
   for (const declare of COMMANDS) declare(program, run);
   return program;
@@ -103,7 +101,7 @@ function report(io: Io, json: boolean, exitCode: number, error: string, help: st
 function bugReport(version: string): string {
   return (
     `This is a bug in Riven ${version}, not in your protocol. ` +
-    "Please report what follows, with the command that you ran."
+    "Please report the following error, with the command that you ran."
   );
 }
 

@@ -9,7 +9,7 @@ export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (tex
     if (!/^\d+$/.test(text) || value < least || value > most) {
       const range =
         most === Number.MAX_SAFE_INTEGER ? `${String(least)} or more` : `from ${String(least)} to ${String(most)}`;
-      throw new InvalidArgumentError(`It has to be a whole number, ${range}.`);
+      throw new InvalidArgumentError(`Expected a whole number, ${range}.`);
     }
     return value;
   };
@@ -19,7 +19,7 @@ export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (tex
 export function seconds(text: string): number {
   const value = Number(text);
   if (!/^\d*\.?\d+$/.test(text) || value <= 0 || value > 86_400) {
-    throw new InvalidArgumentError("It has to be a number of seconds, more than 0 and at most a day.");
+    throw new InvalidArgumentError("Expected a number of seconds, more than 0 and at most a day.");
   }
   return value;
 }

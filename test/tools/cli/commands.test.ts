@@ -19,10 +19,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const inFolder = (...argv: readonly string[]): Promise<Ended> => riven(argv, { cwd: folder });
 const json = ({ out }: Ended): unknown => JSON.parse(out);
 
-test("check: nothing to report", async () => {
+test("check: no problems found", async () => {
   expect(await inFolder("check")).toEqual({
     exitCode: 0,
-    out: "2 roles and 1 plan in .: nothing to report.\n",
+    out: "2 roles and 1 plan in .: no problems found.\n",
     err: "",
   });
   expect(json(await inFolder("check", "--json"))).toEqual({
@@ -45,15 +45,15 @@ test("explain: roles, possibilities, plan", async () => {
     writes      set heard[m.id]
     sends       say -> Client.echoed
 `);
-  expect(out).toContain(`  yes  all of Server partitioned by id  (co-hashing)
-  no   all of Server partitioned by from.id
+  expect(out).toContain(`  yes  partition Server by id  (co-hashing)
+  no   partition Server by from.id
 `);
-  expect(out).toContain(`Server becomes
-  main  2 partitions
-    runs say
-    routes say by id
-    spreads heard
-    co-hashing: `);
+  expect(out).toContain(`Plan for Server
+  component main (2 partitions)
+    runs: say
+    routes: say by id
+    partitioned state: heard
+    safe by co-hashing: `);
 });
 
 test("explain: effects, and what a pass made", async () => {
@@ -74,7 +74,7 @@ test("build, verify, run: one after another", async () => {
   const before = await inFolder("build", "--check");
   expect(before.exitCode).toBe(1);
   expect(before.out).toContain("  missing rewritten/index.ts\n");
-  expect(before.out).toContain("Run riven build . and commit what it writes.");
+  expect(before.out).toContain("Run riven build . and commit the result.");
   expect(existsSync(join(folder, "rewritten"))).toBe(false);
 
   const built = await inFolder("build");

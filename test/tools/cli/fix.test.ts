@@ -63,13 +63,13 @@ test("check --fix does it, and says so", async () => {
     exitCode: 0,
     err: "",
     out: expect.stringMatching(
-      /^fixed {3}RVN215 at protocol\.ts:\d+: Add `hold: true` .*\nwrote {3}riven\.plan\.ts\n2 roles and 1 plan in \.: nothing to report\.\n$/,
+      /^fixed {3}RVN215 at protocol\.ts:\d+: Add `hold: true` .*\nwrote {3}riven\.plan\.ts\n2 roles and 1 plan in \.: no problems found\.\n$/,
     ) as string,
   });
   expect(read(cwd, "riven.plan.ts")).toContain("table: { hold: true, moves:");
   expect(read(cwd, "protocol.ts")).toBe(protocol);
   expect(readdirSync(cwd).sort()).toEqual(["protocol.ts", "riven.plan.ts", "run.ts", "tsconfig.json"]);
-  expect((await riven(["check", "--fix"], { cwd })).out).toBe("2 roles and 1 plan in .: nothing to report.\n");
+  expect((await riven(["check", "--fix"], { cwd })).out).toBe("2 roles and 1 plan in .: no problems found.\n");
 });
 
 test("check --fix compiles again after each change: one may mend two diagnostics", async () => {
@@ -97,7 +97,7 @@ test("check --fix without a fix leaves everything as it is", async () => {
   const before = ["protocol.ts", "riven.plan.ts"].map((file) => read(cwd, file));
   const { exitCode, out } = await riven(["check", "--fix"], { cwd });
   expect(exitCode).toBe(1);
-  expect(out).toContain("No fix is known to mend what was found. Nothing was written.\n");
+  expect(out).toContain("No automatic fix is available. Nothing was written.\n");
   expect(["protocol.ts", "riven.plan.ts"].map((file) => read(cwd, file))).toEqual(before);
 });
 

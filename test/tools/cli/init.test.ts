@@ -57,7 +57,7 @@ test("adds what is missing, keeps comments, and the example is in order; a secon
 
   const before = everything();
   const tried = await inFolder("init", "--dry-run");
-  expect(tried.out).toContain("This would be written:\n  package.json ");
+  expect(tried.out).toContain("Would write:\n  package.json ");
   expect(everything()).toEqual(before);
 
   const { exitCode, out } = await inFolder("init");
@@ -71,10 +71,10 @@ test("adds what is missing, keeps comments, and the example is in order; a secon
   for (const line of tsconfig.split("\n")) expect(changed.split("\n")).toContain(line);
 
   const after = everything();
-  expect((await inFolder("init")).out).toBe("Riven is set up here already; nothing was changed.\n");
+  expect((await inFolder("init")).out).toBe("Riven is already set up. Nothing was changed.\n");
   expect(everything()).toEqual(after);
 
-  expect((await inFolder("check", "src/voting")).out).toBe("3 roles and 2 plans in src/voting: nothing to report.\n");
+  expect((await inFolder("check", "src/voting")).out).toBe("3 roles and 2 plans in src/voting: no problems found.\n");
   expect(await inFolder("build", "src/voting")).toMatchObject({ exitCode: 0 });
   const verified = await inFolder("verify", "src/voting", "--seeds", "20");
   expect(verified.out).toContain("the rewritten system refined the original in 20 runs");
@@ -103,7 +103,7 @@ test("where something is not understood, nothing is written", async () => {
   const before = everything();
   const { exitCode, err } = await inFolder("init");
   expect(exitCode).toBe(2);
-  expect(err).toContain("tsconfig.json:3 is no JSON");
+  expect(err).toContain("tsconfig.json:3 is not valid JSON");
   expect(everything()).toEqual(before);
   expect(existsSync(join(folder, "voting"))).toBe(false);
 });

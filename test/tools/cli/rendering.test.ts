@@ -59,7 +59,7 @@ process           CPU µs per command   activations   messages per write
 Server/a#main.0                 10.0          2000                 12.3
 Server/b#main.0                  5.0          2000                 12.3
 Server/b#main.0: 1 activation failed and had no effect
-Server/b#main.0: 2 messages to nobody
+Server/b#main.0: 2 messages had no recipient
 Server/b#main.0: 3 messages dropped`);
 });
 

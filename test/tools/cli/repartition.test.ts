@@ -24,7 +24,9 @@ const repartition = (...argv: readonly string[]): Promise<Ended> =>
 test("a dry run says what would happen", async () => {
   const { exitCode, out } = await repartition("--data", "data", "--dry-run");
   expect(exitCode).toBe(0);
-  expect(out).toMatch(/^component +from +to partitions +entries of each +journal records\nLibrary\/east#desk +1 +3 /);
+  expect(out).toMatch(
+    /^component +from +to partitions +entries per partition +journal records\nLibrary\/east#desk +1 +3 /,
+  );
   expect(out).toContain("Nothing was changed: this was a dry run.\n");
 });
 
@@ -61,6 +63,6 @@ test("moving says where the old data is; and then there is nothing to do", async
     },
   });
   expect((await repartition("--data", "data", "--partitions", "5")).out).toBe(
-    "There is nothing to move: all state lies where it belongs.\n",
+    "There is nothing to move: every entry is already in the right partition.\n",
   );
 });

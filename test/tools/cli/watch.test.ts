@@ -61,7 +61,7 @@ test("builds again after changes of the protocol, its plan and what it imports, 
     err: printed.take,
     interrupted: () => interrupted,
   });
-  expect(await printed.until("Ctrl-C ends.\n")).toContain("wrote   echo/rewritten/index.ts\n");
+  expect(await printed.until("press Ctrl-C to stop.\n")).toContain("wrote   echo/rewritten/index.ts\n");
 
   // Its own output was no reason to build again: the next that it prints is about the plan.
   edit("echo/riven.plan.ts", "into: 2", "into: 3");

@@ -25,7 +25,7 @@ test("prints what documents take in, and writes nothing then", async () => {
 });
 
 test.each([
-  [["--seed", "7"], "--seed is for --run."],
+  [["--seed", "7"], "--seed requires --run."],
   [["--run", "--format", "svg"], "Only the page has runs."],
   [["--replay", "nothing.json"], "There is no file nothing.json."],
 ])("refuses what it would ignore or cannot read: %j", async (options, said) => {

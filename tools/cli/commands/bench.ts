@@ -30,33 +30,28 @@ interface BenchOptions {
 
 export function declareBench(program: Command, run: Run): void {
   withSharedOptions(program.command("bench"))
-    .summary("measure how much more the rewritten protocol can take")
+    .summary("compare the peak throughput of the original and the rewritten protocol")
     .description(
-      "Runs the protocol as written and rewritten, in turns, each instance as a process of its own over TCP with the same small " +
-        "part of a core, and raises the load until throughput stops rising. Besides it measures the CPU that the busiest process " +
-        "needs for a command. Writes a result file, a table and plots, also when it is stopped. docs/internals/benchmarks.md " +
-        "says how to read them.",
+      "Runs the original and the rewritten protocol alternately over TCP, with one process per instance and the " +
+        "same CPU limit for every process, and raises the load until throughput levels off. Also measures the CPU " +
+        "time per command of the busiest process. Writes a result file, a table and plots, even if interrupted.",
     )
-    .argument("[folder]", "the folder of the protocol", ".")
-    .option(
-      "--partitions <n,...>",
-      "the numbers of partitions to compare; those of the plan unless said",
-      partitionCounts,
-    )
+    .argument("[folder]", "the protocol's folder", ".")
+    .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
     .addOption(
-      new Option("--cpu <percent>", "the part of a core that each process gets; none for no limit")
+      new Option("--cpu <percent>", "CPU limit per process, as a percentage of one core, or none")
         .argParser(cpuShare)
         .default(0.1, "10%"),
     )
-    .option("--pairs <n>", "how often everything is measured, in turns", wholeNumber(1, 1000), 5)
-    .option("--together", "all at once instead: steadier on a shared machine, if it has room for all")
-    .option("--seconds <s>", "the length of a window", seconds, 3)
-    .option("--warm-up <s>", "how long to run before measuring, while the code gets compiled", seconds, 5)
-    .option("--clients <n>", "clients", wholeNumber(1, 10_000), 64)
-    .option("--client-processes <n>", "over how many processes they are shared out", wholeNumber(1, 64), 1)
-    .option("--data <dir>", "where durable state is kept meanwhile: /dev/shm measures without a disk")
-    .option("--out <dir>", "where the results go; riven-bench/<name of the system> unless said")
-    .option("--render <dir>", "measure nothing: make the table and the plots again from the result in a directory")
+    .option("--pairs <n>", "number of times to measure each system", wholeNumber(1, 1000), 5)
+    .option("--together", "run all systems concurrently; steadier on a shared machine with enough cores")
+    .option("--seconds <s>", "length of a measurement window", seconds, 3)
+    .option("--warm-up <s>", "time to run before measuring, for JIT compilation", seconds, 5)
+    .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
+    .option("--client-processes <n>", "number of processes that host the clients", wholeNumber(1, 64), 1)
+    .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
+    .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
+    .option("--render <dir>", "regenerate the table and plots from an existing result, without measuring")
     .addHelpText(
       "after",
       "\nExamples:\n  riven bench samples/voting\n  riven bench samples/paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
@@ -102,8 +97,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
       save: (soFar) => {
         writeResult(directory, soFar);
       },
-      onStopped: (reason) =>
-        io.err(`\n${reason}\nWhat was measured until then is in ${relative(io.cwd, directory)}.\n`),
+      onStopped: (reason) => io.err(`\n${reason}\nThe partial results are in ${relative(io.cwd, directory)}.\n`),
     }),
   );
   return report(comparison, directory, context);
@@ -146,7 +140,7 @@ function cpuShare(text: string): number | "none" {
   if (text === "none") return text;
   const percent = Number(text.replace(/%$/, ""));
   if (!/^\d+(\.\d+)?%?$/.test(text) || percent < 1 || percent > 100) {
-    throw new InvalidArgumentError("It has to be from 1% to 100% of a core, or none.");
+    throw new InvalidArgumentError("Expected a value from 1% to 100% of a core, or none.");
   }
   return percent / 100;
 }

@@ -29,17 +29,17 @@ interface BuildOptions {
 
 export function declareBuild(program: Command, run: Run): void {
   withSharedOptions(program.command("build"))
-    .summary("write the rewritten protocol")
+    .summary("apply the plan and write the rewritten protocol")
     .description(
-      "Applies the plan of a protocol and writes one TypeScript file per component, the routing table and source maps " +
-        "to rewritten/, beside the protocol. First it tests that output against the original in the simulator. " +
-        "If the static checker refuses a step or the verifier finds a counterexample, nothing is written.",
+      "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
+        "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
+        "Writes nothing if the static checker refuses a step or the verifier finds a counterexample.",
     )
-    .argument("[folder]", "the folder of the protocol", ".")
-    .option("--check", "write nothing; fail when what is there differs from what would be built")
+    .argument("[folder]", "the protocol's folder", ".")
+    .option("--check", "write nothing, and fail if rewritten/ is out of date")
     .option("--no-verify", "skip the test against the original")
     .addOption(
-      new Option("--watch", "build again whenever the protocol, its plan or what they import changes").conflicts([
+      new Option("--watch", "rebuild whenever the protocol, its plan or their imports change").conflicts([
         "check",
         "json",
       ]),
@@ -121,8 +121,8 @@ function upToDate(files: number): string {
 
 function staleOutput(differences: readonly Difference[], folder: string): string {
   return [
-    "What is there is not what would be built:",
+    "The generated files are out of date:",
     ...differences.map(({ kind, path }) => `  ${kind.padEnd(7)} ${path}`),
-    `Run riven build ${folder} and commit what it writes.`,
+    `Run riven build ${folder} and commit the result.`,
   ].join("\n");
 }

@@ -18,16 +18,13 @@ import type { Outcome } from "../outcome.ts";
 
 export function declareCheck(program: Command, run: Run): void {
   withSharedOptions(program.command("check"))
-    .summary("report everything that Riven has to say about a protocol")
+    .summary("report errors and warnings in a protocol and its plan")
     .description(
-      "Analyses the protocol in a folder, and its plan if there is one. Where a change is known that mends what is found, " +
-        "it is named: it has been tried, and the rewrite that comes of it is proven safe. Writes nothing without --fix.",
+      "Analyzes the protocol in a folder, and its plan if it has one, and prints diagnostics. Every suggested " +
+        "fix has been compiled, and removes its diagnostic without adding an error. Writes nothing without --fix.",
     )
-    .argument("[folder]", "the folder of the protocol", ".")
-    .option(
-      "--fix",
-      "apply the first fix of each diagnostic, trying again after each, and write the files that changed",
-    )
+    .argument("[folder]", "the protocol's folder", ".")
+    .option("--fix", "apply the suggested fixes to the source files")
     .addHelpText(
       "after",
       "\nExamples:\n  riven check samples/voting\n  riven check samples/voting --fix\n" +
@@ -63,7 +60,7 @@ function checkAndFix(folder: string, context: Context): Outcome {
     ...fixed.map(({ code, file, line, title }) => `fixed   ${code} at ${file}:${String(line)}: ${title}`),
     ...written.map((file) => `wrote   ${file}`),
   ];
-  const said = lines.length === 0 ? ["No fix is known to mend what was found. Nothing was written."] : lines;
+  const said = lines.length === 0 ? ["No automatic fix is available. Nothing was written."] : lines;
   const isQuiet = mended.result.diagnostics.length === 0 && lines.length === 0;
   return outcomeOf(mended.result, shown(path, cwd), { fixed, written }, isQuiet ? [] : said);
 }
@@ -82,7 +79,7 @@ function write({ result: { root }, changed }: FixResult, cwd: string): void {
     const now = bytes?.toString();
     const mark = now?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : "";
     if (now !== mark + before) {
-      throw new UsageError(`${shown(file, cwd)} has changed while it was checked. Nothing was written.`, "Try again.");
+      throw new UsageError(`${shown(file, cwd)} changed during the check. Nothing was written.`, "Try again.");
     }
     return { path, text: mark + text };
   });
@@ -99,7 +96,7 @@ function outcomeOf(
   lines: readonly string[],
 ): Outcome {
   const what = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")} in ${folder}`;
-  const quiet = diagnostics.length === 0 ? [`${what}: nothing to report.`] : [];
+  const quiet = diagnostics.length === 0 ? [`${what}: no problems found.`] : [];
   return {
     diagnostics,
     root,

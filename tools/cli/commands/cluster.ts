@@ -18,13 +18,13 @@ export function declareCluster(program: Command, run: Run): void {
   withSharedOptions(cluster.command("replace"))
     .summary("readmit processes whose log is missing or damaged")
     .description(
-      "Gives each process an empty log, while nothing runs on the data directory. The process forgets all that it has " +
-        "acknowledged, which the protocol may not tolerate: restore the files instead if you can. The remains of the " +
-        "old log are kept in a backup directory.",
+      "Gives each process an empty log. The system must be stopped. The process loses everything that it has " +
+        "acknowledged, which the protocol may not tolerate, so restore the files instead if you can. Any " +
+        "remaining files of the old log are moved to a backup directory.",
     )
-    .argument("<process...>", "as the refused run names it: Role/id#component.partition")
-    .requiredOption("--data <dir>", "the data directory, as given to riven run")
-    .option("--accept-data-loss", "confirm that the durable state of these processes is given up")
+    .argument("<process...>", "process names, as printed by the failed start: Role/id#component.partition")
+    .requiredOption("--data <dir>", "the data directory that was passed to riven run")
+    .option("--accept-data-loss", "confirm that the durable state of these processes is discarded")
     .addHelpText(
       "after",
       "\nExamples:\n  riven cluster replace Store/store#main.0 --data /var/lib/locks --accept-data-loss",
@@ -41,6 +41,6 @@ function replace(processes: readonly string[], options: ReplaceCommandOptions, c
     false,
     () => replaceLogs({ data, processes, acceptDataLoss: options.acceptDataLoss === true }),
     ({ replaced, backup }) =>
-      `Replaced ${replaced.join(", ")}. Any files that were left are in ${String(backup)}. The system can start again.`,
+      `Replaced ${replaced.join(", ")}. Any remaining files were moved to ${String(backup)}. The system can start again.`,
   );
 }

@@ -49,14 +49,15 @@ function isAnalysis(name: string): name is Analysis {
 
 export function declareExplain(program: Command, run: Run): void {
   withSharedOptions(program.command("explain"))
-    .summary("show what was found in a protocol, or what a code means")
+    .summary("show how a protocol can be scaled out, or explain a diagnostic code")
     .description(
-      "For a folder: roles, state, what each handler reads, writes and sends, and which rewrites are legal; for those " +
-        "that are not, why. For the code of a diagnostic: its page.",
+      "Given a folder, prints each role's state, the reads, writes and sends of each handler, the rewrites that " +
+        "are safe, the reasons why others are refused, and the result of the plan. Given a diagnostic code, " +
+        "prints its documentation.",
     )
-    .argument("[folder or code]", "the folder of the protocol, or a code such as RVN302", ".")
-    .option("--effects", "each effect of a handler with its conditions, not only what it touches")
-    .addOption(new Option("--after <pass>", "what the compiler knows after one of its passes").choices(SHOWN_PASSES))
+    .argument("[folder or code]", "the protocol's folder, or a diagnostic code such as RVN302", ".")
+    .option("--effects", "list every effect of each handler with its conditions")
+    .addOption(new Option("--after <pass>", "print the output of a compiler pass or analysis").choices(SHOWN_PASSES))
     .addHelpText(
       "after",
       "\nExamples:\n  riven explain samples/voting\n  riven explain samples/voting --effects\n" +
@@ -107,8 +108,7 @@ function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Co
     const start = performance.now();
     found = { made: ANALYSES[after](protocol), milliseconds: performance.now() - start };
   }
-  if (found === undefined)
-    return { diagnostics, root, text: `The compiler did not get as far as ${after}.`, result: null };
+  if (found === undefined) return { diagnostics, root, text: `Compilation stopped before ${after}.`, result: null };
   const made = printable(found.made);
   const text = inspect(made, { depth: null, colors: colours.isColorSupported, breakLength: 120, maxArrayLength: null });
   return { diagnostics: [], root, text, result: { pass: after, milliseconds: found.milliseconds, made } };

@@ -18,13 +18,14 @@ export function declareInit(program: Command, run: Run): void {
   withSharedOptions(program.command("init"))
     .summary("add Riven to a project")
     .description(
-      "Adds the dependency to package.json, the editor plugin to tsconfig.json where the project's TypeScript takes it, and " +
-        "a small protocol to start from. What is there stays as it is, comments included; a second run changes nothing.",
+      "Adds the dependency to package.json, enables the editor plugin in tsconfig.json if the project's " +
+        "TypeScript supports plugins, and writes a small example protocol. Preserves existing settings and " +
+        "comments. Running it again changes nothing.",
     )
-    .argument("[folder]", "the folder of the project, with its package.json", ".")
-    .option("--example <folder>", "where the example goes; src/voting unless said, or voting where there is no src")
-    .option("--no-example", "without an example")
-    .option("--dry-run", "write nothing; say what would be done")
+    .argument("[folder]", "the folder that contains package.json", ".")
+    .option("--example <folder>", "folder for the example (default: src/voting, or voting if there is no src)")
+    .option("--no-example", "do not write the example")
+    .option("--dry-run", "list the changes without writing them")
     .addHelpText("after", "\nExamples:\n  riven init --dry-run\n  riven init\n  riven init --example protocols/voting")
     .action((folder: string, options: InitCommandOptions, command: Command) =>
       run(command, (context) => init(folder, options, context)),
@@ -43,8 +44,8 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
   const lines = changes.map((change) => `${place(change.path).padEnd(width)}  ${change.what}`);
   const text =
     changes.length === 0
-      ? "Riven is set up here already; nothing was changed."
-      : [dryRun ? "This would be written:" : "Written:", ...lines.map((line) => `  ${line}`)].join("\n");
+      ? "Riven is already set up. Nothing was changed."
+      : [dryRun ? "Would write:" : "Wrote:", ...lines.map((line) => `  ${line}`)].join("\n");
   const hasExample = changes.some((change) => /\/run\.m?ts$/.test(change.path));
   const next =
     dryRun || changes.length === 0
@@ -65,10 +66,10 @@ function write(folder: string, changes: readonly { readonly path: string; readon
 function nextSteps(example: string): string {
   const steps = [
     ["npm install", ""],
-    [`npx riven check ${example}`, "what Riven has to say about it"],
-    [`npx riven build ${example}`, "writes the protocol as the plan wants it, to read and to commit"],
-    [`npx riven verify ${example}`, "runs it against the original"],
-    [`npx riven run ${example}`, "runs it under load, and measures it"],
+    [`npx riven check ${example}`, "check the protocol and its plan"],
+    [`npx riven build ${example}`, "generate the rewritten protocol"],
+    [`npx riven verify ${example}`, "test it against the original in the simulator"],
+    [`npx riven run ${example}`, "run it under load and measure it"],
   ] as const;
   const shownSteps = example === "" ? steps.slice(0, 1) : steps;
   const width = Math.max(...shownSteps.map(([command]) => command.length));

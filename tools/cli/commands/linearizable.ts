@@ -36,30 +36,30 @@ interface LinearizableCommandOptions {
 
 export function declareLinearizable(program: Command, run: Run): void {
   withSharedOptions(program.command("linearizable"))
-    .summary("check a history of what clients did and saw for linearizability")
+    .summary("check a history of client operations for linearizability")
     .description(
-      "Reads a history (JSON lines, EDN as Jepsen and Porcupine write it, or a log of Jepsen) and decides whether the operations " +
-        "could have happened one at a time, each between its invocation and its response.",
+      "Reads a history (JSON Lines, Jepsen or Porcupine EDN, or a Jepsen log) and decides whether each " +
+        "operation could have taken effect atomically between its invocation and its response.",
     )
-    .argument("<file>", "the history")
+    .argument("<file>", "the history file")
     .addOption(
-      new Option("--model <name>", "what the operations are on")
+      new Option("--model <name>", "the sequential model to check against")
         .choices(Object.keys(spokenModels))
         .makeOptionMandatory(),
     )
     .addOption(
-      new Option("--format <format>", "how the file is written; what it looks like unless said").choices([
+      new Option("--format <format>", "file format (default: detected from the content)").choices([
         "json",
         "edn",
         "log",
       ]),
     )
-    .option("--independent", "values are [key value], as jepsen.independent makes them")
-    .option("--absent-is-empty", "a key of a kv that has no value reads as an empty text")
-    .option("--failed-cas-answers", "a cas that fails has found another value; unless said so, it has not happened")
-    .option("--steps <n>", "how much to search: so many steps of the model", wholeNumber(1))
-    .option("--megabytes <n>", "how much memory the search may use for what it has seen", wholeNumber(1, 65_536))
-    .option("--svg <file>", "draw what was found: the contradiction, or an order when the history is small")
+    .option("--independent", "read values as [key value] pairs, as written by jepsen.independent")
+    .option("--absent-is-empty", "in the kv model, a missing key reads as the empty string")
+    .option("--failed-cas-answers", "treat a failed cas as having read a different value (default: as not executed)")
+    .option("--steps <n>", "maximum number of model steps to search", wholeNumber(1))
+    .option("--megabytes <n>", "memory limit for the cache of visited states", wholeNumber(1, 65_536))
+    .option("--svg <file>", "draw the contradiction, or a linearization if the history is small")
     .addHelpText(
       "after",
       "\nExamples:\n  riven linearizable history.jsonl --model register\n" +
@@ -85,8 +85,8 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
   const format = options.format ?? formatOf(text);
   if (options.independent === true && format !== "edn")
     throw new UsageError(
-      `--independent is for EDN, and ${name} is read as ${format}.`,
-      "JSON has a key in each event.",
+      `--independent requires EDN, but ${name} is read as ${format}.`,
+      "In JSON, put the key in each event.",
     );
   const operations = understood(name, () =>
     operationsOf(atLeastOne(readHistory(text, format, { independent: options.independent === true }), name), dialect),
@@ -98,7 +98,7 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
     },
     onProgress: ({ steps, placed, operations: all, partitionsDone, partitions }) =>
       progress(
-        `${String(steps)} steps, part ${String(partitionsDone + 1)} of ${String(partitions)}: ${String(placed)} of ${String(all)} ...`,
+        `${String(steps)} steps, partition ${String(partitionsDone + 1)} of ${String(partitions)}: ${String(placed)} of ${String(all)} ...`,
       ),
   });
   const picture = options.svg === undefined ? undefined : drawing(checked, model);
@@ -107,7 +107,7 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
   const drawn =
     options.svg === undefined
       ? []
-      : [picture === undefined ? "Nothing was drawn: the history is large." : `wrote ${options.svg}`];
+      : [picture === undefined ? "Nothing was drawn: the history is too large." : `wrote ${options.svg}`];
   return {
     diagnostics: [],
     root: io.cwd,
@@ -133,7 +133,7 @@ function* atLeastOne(events: Iterable<HistoryEvent>, name: string): Generator<Hi
     yield event;
   }
   if (none)
-    throw new UsageError(`There is no operation in ${name}.`, "--format says how it is written: json, edn or log.");
+    throw new UsageError(`There is no operation in ${name}.`, "Specify its format with --format: json, edn or log.");
 }
 
 function understood<T>(name: string, work: () => T): T {

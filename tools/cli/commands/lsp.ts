@@ -4,14 +4,14 @@ import type { Run } from "../context.ts";
 export function declareLsp(program: Command, run: Run): void {
   program
     .command("lsp")
-    .summary("serve editors: diagnostics, fixes and explanations where the protocol is written")
+    .summary("start the language server")
     .description(
-      "Speaks the Language Server Protocol on standard input and output, for as long as the editor does. Editors start it; " +
-        "docs/guides/editors.md says how to set them up.",
+      "Serves diagnostics, fixes, hovers and code lenses over the Language Server Protocol on standard input " +
+        "and output. Editors start this command; see docs/guides/editors.md.",
     )
-    .option("--stdio", "use standard input and output, as it always does; some editors say so")
-    .option("--clientProcessId <pid>", "the editor's process; the server ends when that is gone")
-    .addHelpText("after", "\nExample, for an editor's settings:\n  npx riven lsp --stdio")
+    .option("--stdio", "accepted for compatibility; the server always uses standard input and output")
+    .option("--clientProcessId <pid>", "exit when the editor process with this id exits")
+    .addHelpText("after", "\nExample command for an editor's settings:\n  npx riven lsp --stdio")
     .action((_options: object, command: Command) =>
       run(command, async ({ io }) => {
         // No other command has to load it.

@@ -25,18 +25,18 @@ const SHAPE =
 
 export function declareMigrate(program: Command, run: Run): void {
   withSharedOptions(program.command("migrate"))
-    .summary("convert durable state to changed fields and types")
+    .summary("convert durable state after its fields or types change")
     .description(
-      "Applies your function to the stored fields of each node, while nothing runs on the data directory, and checks the " +
-        "result against the current types. What was there is kept in a backup directory. If it is interrupted, nothing " +
-        `has happened, or the next command finishes it. ${SHAPE} docs/reference/durability.md says more.`,
+      "Applies your migration to the stored fields of each node, and checks the result against the current " +
+        "types. The system must be stopped. The old data is moved to a backup directory. An interrupted migration " +
+        `either has no effect or is completed by the next command. ${SHAPE} See docs/reference/durability.md.`,
     )
-    .argument("[folder]", "the folder of the protocol, with the new types", ".")
-    .requiredOption("--data <dir>", "the data directory, as given to riven run")
-    .option("--with <file>", "the migration; without one, stored values are kept, and must have the new types")
-    .option("--base", "for a system that runs as written")
-    .option("--partitions <n>", "as given to riven run", wholeNumber(1, MAX_PARTITIONS))
-    .option("--dry-run", "convert and check everything, and change nothing")
+    .argument("[folder]", "the protocol's folder, with the new types", ".")
+    .requiredOption("--data <dir>", "the data directory that was passed to riven run")
+    .option("--with <file>", "the migration module; without it, stored values must already match the new types")
+    .option("--base", "migrate the data of a system that runs with --base")
+    .option("--partitions <n>", "the partition count that was passed to riven run", wholeNumber(1, MAX_PARTITIONS))
+    .option("--dry-run", "convert and check the data without writing it")
     .addHelpText(
       "after",
       "\nExamples:\n  riven migrate samples/twopc --data /tmp/twopc --with migrations/decisions.ts\n" +
@@ -73,12 +73,14 @@ async function loadMigration(file: string, io: Io): Promise<Migration> {
 }
 
 function renderMigration({ nodes, alreadyApplied, backup }: MigrateResult, dryRun: boolean): string {
-  if (alreadyApplied) return "This migration has been applied already, and was not applied again.";
+  if (alreadyApplied) return "This migration has already been applied.";
   const lines = nodes.map(
     ({ node, fields, removed }) =>
       `${node}: ${fields.join(", ") || "no fields"}${removed.length === 0 ? "" : `; removed: ${removed.join(", ")}`}`,
   );
   if (dryRun) return [...lines, "Nothing was changed: this was a dry run."].join("\n");
   if (backup === undefined) return "There is nothing to migrate: the stored state has the current types.";
-  return [...lines, `The state is migrated. What was there is in ${backup}; remove it when all is well.`].join("\n");
+  return [...lines, `Migrated the state. The old data is in ${backup}; delete it once the system runs correctly.`].join(
+    "\n",
+  );
 }

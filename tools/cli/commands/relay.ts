@@ -21,23 +21,24 @@ interface RelayCommandOptions {
 
 export function declareRelay(program: Command, run: Run): void {
   withSharedOptions(program.command("relay"))
-    .summary("run a protocol for clients that are programs of your own, in any language")
+    .summary("serve a protocol to external clients written in any language")
     .description(
-      "Runs the system that run.ts describes, each instance as a process of its own over TCP, and a relay in place of its " +
-        "clients: programs in any language connect with it, and exchange lines of JSON. docs/reference/relay.md says how.",
+      "Runs the system that run.ts describes over TCP, with one process per instance and a relay in place of " +
+        "its clients. External programs connect to the relay and exchange JSON lines. See " +
+        "docs/reference/relay.md.",
     )
-    .argument("[folder]", "the folder of the protocol", ".")
-    .option("--port <port>", "where the relay takes clients; 0 for any free port", wholeNumber(0, 65_535), 0)
-    .option("--clients <n>", "how many clients there may be", wholeNumber(1, 10_000), 16)
-    .option("--base", "run the protocol as written instead")
-    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MAX_PARTITIONS))
+    .argument("[folder]", "the protocol's folder", ".")
+    .option("--port <port>", "port that the relay listens on; 0 picks a free port", wholeNumber(0, 65_535), 0)
+    .option("--clients <n>", "maximum number of clients", wholeNumber(1, 10_000), 16)
+    .option("--base", "run the original protocol instead of the rewritten one")
     .option(
-      "--base-port <port>",
-      "the first of the TCP ports that instances listen on; any free ones unless said",
-      wholeNumber(1, 65_000),
+      "--partitions <n>",
+      "override the partition count of every partitioned component",
+      wholeNumber(1, MAX_PARTITIONS),
     )
-    .option("--data <dir>", "where durable state is kept, to be there the next time")
-    .option("--seconds <s>", "how long to run; until it is interrupted unless said", seconds)
+    .option("--base-port <port>", "first TCP port for the instances (default: free ports)", wholeNumber(1, 65_000))
+    .option("--data <dir>", "directory that stores durable state across runs")
+    .option("--seconds <s>", "time to run (default: until interrupted)", seconds)
     .addHelpText(
       "after",
       "\nExamples:\n  riven relay samples/voting --port 7000\n  riven relay samples/voting --port 7000 --partitions 5 --clients 100",
@@ -67,14 +68,14 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
     try {
       const { relayPort } = running;
       // Not the outcome of the command, but what its user waits for.
-      io.err(`The relay takes clients at 127.0.0.1:${String(relayPort)}.\n`);
+      io.err(`The relay is listening on 127.0.0.1:${String(relayPort)}.\n`);
       await (options.seconds === undefined ? running.unlessFailed(FOR_EVER) : running.elapse(options.seconds));
       return { port: relayPort, processes: running.processes };
     } finally {
       await running.stop();
     }
   });
-  const text = `${String(result.processes.length)} processes and a relay ran, and are stopped.`;
+  const text = `Stopped ${String(result.processes.length)} processes and the relay.`;
   return { diagnostics: [], root: io.cwd, text, result };
 }
 

@@ -19,21 +19,22 @@ interface RepartitionCommandOptions {
 
 export function declareRepartition(program: Command, run: Run): void {
   withSharedOptions(program.command("repartition"))
-    .summary("move durable state to another number of partitions")
+    .summary("redistribute durable state over a different number of partitions")
     .description(
-      "Rewrites the logs of a data directory for another number of partitions, or for changed key functions, while nothing runs on " +
-        "it. Every entry goes to the partition that owns it by the routing table in rewritten/. What was there is kept in " +
-        "a backup directory. If it is interrupted, nothing has happened, or the next run or re-partitioning finishes it.",
+      "Rewrites the logs in a data directory after a partition count or key function changes. The system must " +
+        "be stopped. Each entry moves to the partition that owns it according to the routing table in rewritten/. " +
+        "The old data is moved to a backup directory. An interrupted command either has no effect or is completed " +
+        "by the next run or repartition.",
     )
-    .argument("[folder]", "the folder of the protocol", ".")
-    .requiredOption("--data <dir>", "the data directory, as given to riven run")
+    .argument("[folder]", "the protocol's folder", ".")
+    .requiredOption("--data <dir>", "the data directory that was passed to riven run")
     .option(
       "--partitions <n>",
-      "partitions of every partitioned component; those that rewritten/ says unless said",
+      "new partition count of every partitioned component (default: as in rewritten/)",
       wholeNumber(1, MAX_PARTITIONS),
     )
-    .option("--component <name>", "only the components of this name")
-    .option("--dry-run", "read and check everything, and change nothing")
+    .option("--component <name>", "repartition only the components with this name")
+    .option("--dry-run", "read and check the data without writing it")
     .addHelpText(
       "after",
       "\nExamples:\n  riven repartition samples/twopc --data /tmp/twopc --partitions 5\n" +

@@ -34,30 +34,28 @@ const GENERATED_NOTE =
 
 export function declareRun(program: Command, run: Run): void {
   withSharedOptions(program.command("run"))
-    .summary("run a protocol under load, and measure it")
+    .summary("run a protocol under load and measure it")
     .description(
-      "Runs the system that run.ts describes, rewritten as rewritten/ says, under closed-loop clients, for some seconds. " +
-        "Without a run.ts, nodes have defaults and clients are generated from the payload types. " +
-        "Over TCP each instance is a process of its own; all of them end with the command.",
+      "Runs the system that run.ts describes under closed-loop clients, and reports throughput, latency and CPU " +
+        "time. Uses the code in rewritten/, or the original protocol if there is no plan. Without a run.ts, Riven " +
+        "generates clients from the payload types. Over TCP, each instance is a separate process that exits with " +
+        "the command.",
     )
-    .argument("[folder]", "the folder of the protocol", ".")
-    .addOption(new Option("--transport <kind>", "how messages travel").choices(["memory", "tcp"]).default("memory"))
-    .option("--base", "run the protocol as written instead")
-    .option("--partitions <n>", "partitions of every partitioned component", wholeNumber(1, MAX_PARTITIONS))
-    .option("--clients <n>", "clients", wholeNumber(1, 10_000))
-    .option("--inflight <n>", "operations that each client has in flight", wholeNumber(1, 10_000))
-    .option("--seconds <s>", "how long to measure", seconds, 5)
-    .option("--warm-up <s>", "how long to run before measuring, while the code gets compiled", seconds, 2)
+    .argument("[folder]", "the protocol's folder", ".")
+    .addOption(new Option("--transport <kind>", "message transport").choices(["memory", "tcp"]).default("memory"))
+    .option("--base", "run the original protocol instead of the rewritten one")
     .option(
-      "--base-port <port>",
-      "the first of the TCP ports to listen on; any free ones unless said",
-      wholeNumber(1, 65_000),
+      "--partitions <n>",
+      "override the partition count of every partitioned component",
+      wholeNumber(1, MAX_PARTITIONS),
     )
-    .option(
-      "--data <dir>",
-      "where durable state is kept, to be there in the next run; a directory of its own, removed at the end, unless said",
-    )
-    .option("--give-up <s>", "when a client gives an operation up: a node that crashes forgets some", seconds)
+    .option("--clients <n>", "number of clients", wholeNumber(1, 10_000))
+    .option("--inflight <n>", "concurrent operations per client", wholeNumber(1, 10_000))
+    .option("--seconds <s>", "time to measure", seconds, 5)
+    .option("--warm-up <s>", "time to run before measuring, for JIT compilation", seconds, 2)
+    .option("--base-port <port>", "first TCP port to listen on (default: free ports)", wholeNumber(1, 65_000))
+    .option("--data <dir>", "directory that stores durable state across runs (default: a temporary directory)")
+    .option("--give-up <s>", "client timeout for an operation, such as one lost in a crash", seconds)
     .addHelpText(
       "after",
       "\nExamples:\n  riven run samples/voting\n  riven run samples/voting --transport tcp --partitions 3\n" +

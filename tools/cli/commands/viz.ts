@@ -30,34 +30,35 @@ interface VizOptions extends RunOptions {
 
 export function declareViz(program: Command, run: Run): void {
   withSharedOptions(program.command("viz"))
-    .summary("show a protocol before and after its rewrite, as a page or a picture")
+    .summary("visualize a protocol before and after its rewrite")
     .description(
-      "Makes one HTML file that shows the roles, their components and partitions, who sends what to whom, which rule moved " +
-        "what and why that is safe, and what was refused. It works offline. For documents there are SVG and Mermaid.",
+      "Writes a self-contained HTML page that shows the roles, their components and partitions, the messages " +
+        "between them, the justification for each rewrite, and any refused steps. SVG and Mermaid output are " +
+        "available for documents.",
     )
     .argument(
       "[folder]",
-      "the folder of the protocol; unless said, the working directory, or what the --replay file says",
+      "the protocol's folder (default: the folder named in the --replay file, or the working directory)",
     )
-    .option("--out <file>", "where to write; unless said, a page goes to <folder>.html here, anything else is printed")
+    .option("--out <file>", "output file (default: <folder>.html for html, otherwise standard output)")
     .option("--open", "open the page in the browser")
-    .addOption(new Option("--format <format>", "what to make").choices(FORMATS).default("html"))
+    .addOption(new Option("--format <format>", "output format").choices(FORMATS).default("html"))
     .addOption(
-      new Option("--view <view>", "of which an SVG or Mermaid picture is")
+      new Option("--view <view>", "the view to draw in SVG or Mermaid output")
         .choices(["before", "after"])
         .default("after"),
     )
-    .option("--run", "with a simulated run of the rewritten protocol, to step through")
-    .addOption(
-      new Option("--replay <file>", "with the run of a counterexample that riven verify --save has kept").conflicts(
-        "run",
-      ),
+    .option("--run", "include a simulated run of the rewritten protocol")
+    .addOption(new Option("--replay <file>", "include a counterexample saved by riven verify --save").conflicts("run"))
+    .option("--seed <n>", "seed for --run", wholeNumber(0), 1)
+    .option("--clients <n>", "number of clients for --run", wholeNumber(1, 16), 2)
+    .option("--operations <n>", "operations per client for --run", wholeNumber(1, 16), 1)
+    .option(
+      "--partitions <n>",
+      "partition count of every partitioned component for --run",
+      wholeNumber(1, MAX_PARTITIONS),
     )
-    .option("--seed <n>", "of the run", wholeNumber(0), 1)
-    .option("--clients <n>", "in the run", wholeNumber(1, 16), 2)
-    .option("--operations <n>", "of each client in the run", wholeNumber(1, 16), 1)
-    .option("--partitions <n>", "of every partitioned component in the run", wholeNumber(1, MAX_PARTITIONS))
-    .option("--faults", "messages are lost in the run, and nodes crash and come back")
+    .option("--faults", "inject message loss, crashes and restarts into --run")
     .addHelpText("after", EXAMPLES)
     .action((folder: string | undefined, options: VizOptions, command: Command) =>
       run(command, (context) => {
@@ -71,9 +72,9 @@ export function declareViz(program: Command, run: Run): void {
 function checkRunOptions(command: Command, { run, replay, format, json }: VizOptions): void {
   for (const option of ["seed", "clients", "operations", "partitions", "faults"])
     if (run !== true && command.getOptionValueSource(option) === "cli")
-      throw new UsageError(`--${option} is for --run.`);
+      throw new UsageError(`--${option} requires --run.`);
   if ((run === true || replay !== undefined) && format !== "html" && json !== true)
-    throw new UsageError("Only the page has runs.", `Leave out --format ${format}.`);
+    throw new UsageError("Only the HTML page can show a run.", `Remove --format ${format}.`);
 }
 
 const EXAMPLES = `
@@ -91,7 +92,7 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   // Who asks for JSON has no use for a page beside it.
   const file = options.out ?? (options.format === "html" && options.json !== true ? `${name}.html` : undefined);
   if (file !== undefined) checkTarget(file, io.cwd);
-  progress("reading the protocol, and asking what could be rewritten ...");
+  progress("analyzing the protocol ...");
   // Pictures have no room for what a page says.
   const whole = options.format === "html" || options.json === true;
   const compiled = compile(path, { explore: whole, emit: whole });
@@ -106,7 +107,7 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));
   const said = [
     `wrote ${shown(resolve(io.cwd, file), io.cwd)}`,
-    ...(opened ? [] : ["Nothing here opens files; open it in a browser."]),
+    ...(opened ? [] : ["Could not launch a browser. Open the file manually."]),
     // What is wrong belongs to `check`; the page has the errors too.
     ...(diagnostics.length === 0
       ? []

@@ -5,26 +5,30 @@ import type { PlannedComponent, PlannedRole } from "../../../plugin/internal.ts"
 export function renderPlan(roles: readonly PlannedRole[], colours: Colours): string {
   return roles
     .map(({ role, components }) =>
-      [`${colours.bold(role)} becomes`, ...components.map((component) => renderComponent(component, colours))].join(
+      [`Plan for ${colours.bold(role)}`, ...components.map((component) => renderComponent(component, colours))].join(
         "\n",
       ),
     )
     .join("\n\n");
 }
 
+function renderEntry(title: string, items: readonly string[]): readonly string[] {
+  return items.length === 0 ? [] : [wrap(`${title}: ${items.join("; ")}`, "    ", "      ")];
+}
+
 function renderComponent(component: PlannedComponent, colours: Colours): string {
-  const { name, handlers, forwards, partitions, keys, partitionedFields: fields, replicatedFields: copies, replicatedHandlers: together, proofs } = component;
+  const { name, handlers, forwards, partitions, keys, proofs } = component;
   const runs = [...handlers, ...forwards];
-  const spread = partitions > 1 ? `  ${colours.dim(count(partitions, "partition"))}` : "";
+  const suffix = partitions > 1 ? ` (${count(partitions, "partition")})` : "";
   return [
-    `  ${colours.cyan(name)}${spread}`,
-    wrap(`runs ${runs.length === 0 ? "nothing" : runs.join("; ")}`, "    "),
-    ...(keys.length === 0 ? [] : [wrap(`routes ${keys.join("; ")}`, "    ")]),
-    ...(fields.length === 0 ? [] : [wrap(`spreads ${fields.join("; ")}`, "    ")]),
-    ...(copies.length === 0 ? [] : [wrap(`copies ${copies.join("; ")}`, "    ")]),
-    ...(together.length === 0 ? [] : [wrap(`on all partitions ${together.join("; ")}`, "    ")]),
+    `  component ${colours.cyan(name)}${suffix}`,
+    ...renderEntry("runs", runs.length === 0 ? ["nothing"] : runs),
+    ...renderEntry("routes", keys),
+    ...renderEntry("partitioned state", component.partitionedFields),
+    ...renderEntry("replicated state", component.replicatedFields),
+    ...renderEntry("runs on all partitions", component.replicatedHandlers),
     ...proofs.flatMap(({ rule, statement, facts }) => [
-      wrap(`${rule}: ${statement}`, "    "),
+      wrap(`safe by ${rule}: ${statement}`, "    ", "      "),
       ...facts.map((fact) => wrap(`- ${fact}`, "      ", "        ")),
     ]),
   ].join("\n");

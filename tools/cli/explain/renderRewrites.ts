@@ -15,33 +15,37 @@ function renderRole(
   const known = new Set(apart ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
   return [
-    `${colours.bold(role)} could be rewritten`,
+    `Possible rewrites of ${colours.bold(role)}`,
     ...groups.flatMap(({ handlers, fields, rule, keys: groupKeys, inseparable }) => [
       ...(apart && rule !== null
-        ? [possible(`${listed(handlers, fields)} in a component of its own`, rule, colours)]
+        ? [possible(`move ${listed(handlers, fields)} to a separate component`, rule, colours)]
         : []),
-      ...refusals(`${handlers.join(", ")} independent of each other`, inseparable, colours),
+      ...refusals(`split ${handlers.join(", ")} into independent components`, inseparable, colours),
       ...(apart ? renderKeys(handlers.join(", "), groupKeys, colours) : []),
     ]),
     ...forwarding.map(({ name, split, returned, rule }) => {
-      const along = split.length === 0 ? "" : `, with a part of ${split.join(", ")}`;
-      const back = returned.length === 0 ? "" : `, and what it does to ${returned.join(", ")} goes back`;
-      return possible(`${name} in a component of its own${along}${back}`, rule, colours);
+      const along = split.length === 0 ? "" : `, with a fragment of ${split.join(", ")}`;
+      const back = returned.length === 0 ? "" : `, forwarding its effects on ${returned.join(", ")} back`;
+      return possible(`move ${name} to a separate component${along}${back}`, rule, colours);
     }),
     ...sends.flatMap(({ name, rule, refused }) =>
-      rule === null ? refusals(name, refused, colours) : [possible(`${name} in a component of its own`, rule, colours)],
+      rule === null
+        ? refusals(`move the send ${name} to a separate component`, refused, colours)
+        : [possible(`move the send ${name} to a separate component`, rule, colours)],
     ),
     ...fields.flatMap(({ name, split, rule, refused }) =>
       rule === null
-        ? refusals(`${name} in a component of its own`, refused, colours)
-        : [possible(`${name} in a component of its own, with a part of ${split.join(", ")}`, rule, colours)],
+        ? refusals(`move ${name} to a separate component`, refused, colours)
+        : [possible(`move ${name} to a separate component, with a fragment of ${split.join(", ")}`, rule, colours)],
     ),
-    ...renderKeys(`all of ${role}`, whole, colours),
+    ...renderKeys(role, whole, colours),
   ].join("\n");
 }
 
 function listed(handlers: readonly string[], fields: readonly string[]): string {
-  return fields.length === 0 ? handlers.join(", ") : `${handlers.join(", ")} with ${fields.join(", ")}`;
+  return fields.length === 0
+    ? handlers.join(", ")
+    : `${handlers.join(", ")} (with ${fields.length === 1 ? "field" : "fields"} ${fields.join(", ")})`;
 }
 
 function renderKeys(what: string, { legal, refused }: RoutingOptions, colours: Colours): readonly string[] {
@@ -49,13 +53,13 @@ function renderKeys(what: string, { legal, refused }: RoutingOptions, colours: C
     ...legal.map(({ by, rule, chosen, replicatedFields: copies, replicatedHandlers: together }) => {
       const why = [
         rule,
-        ...(copies.length === 0 ? [] : [`a copy of ${copies.join(", ")} everywhere`]),
-        ...(together.length === 0 ? [] : [`${together.join(", ")} on all partitions together`]),
-        ...(chosen && legal.length > 1 ? ["taken when a plan names none: the coarsest of those that spread best"] : []),
+        ...(copies.length === 0 ? [] : [`replicates ${copies.join(", ")}`]),
+        ...(together.length === 0 ? [] : [`runs ${together.join(", ")} on all partitions`]),
+        ...(chosen && legal.length > 1 ? ["default key"] : []),
       ].join("; ");
-      return possible(`${what} partitioned by ${by}`, why, colours);
+      return possible(`partition ${what} by ${by}`, why, colours);
     }),
-    ...sameReasons(refused).flatMap(({ by, why }) => refusals(`${what} partitioned by ${by}`, why, colours)),
+    ...sameReasons(refused).flatMap(({ by, why }) => refusals(`partition ${what} by ${by}`, why, colours)),
   ];
 }
 
@@ -95,6 +99,6 @@ function refusals(what: string, why: readonly Refusal[], { red, dim }: Colours):
     ...reasons
       .slice(0, REASONS_SHOWN)
       .flatMap(({ message, code, place }) => [wrap(message, "         "), `         ${dim(`${place}, ${code}`)}`]),
-    ...(others > 0 ? [`         and for ${count(others, "other reason")}, which --json lists`] : []),
+    ...(others > 0 ? [`         and ${count(others, "more reason")}; use --json to list all`] : []),
   ];
 }

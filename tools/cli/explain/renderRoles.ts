@@ -12,7 +12,7 @@ export function renderRoles(roles: readonly RoleDescription[], detail: Detail, c
 }
 
 function renderRole(role: RoleDescription, detail: Detail, colours: Colours): string {
-  const outside = role.external ? colours.dim(" (outside the system)") : "";
+  const outside = role.external ? colours.dim(" (external)") : "";
   return [
     `${colours.bold(role.name)}${outside}  ${colours.dim(role.place)}`,
     ...renderFields("state", role.state),
@@ -35,7 +35,7 @@ function renderHandler(handler: HandlerDescription, detail: Detail, colours: Col
     `  ${colours.cyan(handler.signature)}`,
     ...(detail.effects ? list("effects", handler.effects) : footprint),
     ...list("may throw", handler.mayThrow),
-    ...list("unclear", handler.opaque),
+    ...list("opaque", handler.opaque),
   ];
 }
 

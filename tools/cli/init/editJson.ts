@@ -27,10 +27,10 @@ export function parseObject(text: string, name: string): { readonly [key: string
   if (error !== undefined) {
     const line = text.slice(0, error.offset).split("\n").length;
     throw new UsageError(
-      `${name}:${String(line)} is no JSON (${printParseErrorCode(error.error)}). Nothing was changed.`,
+      `${name}:${String(line)} is not valid JSON (${printParseErrorCode(error.error)}). Nothing was changed.`,
     );
   }
-  if (!isObject(value)) throw new UsageError(`${name} holds no object. Nothing was changed.`);
+  if (!isObject(value)) throw new UsageError(`${name} does not contain a JSON object. Nothing was changed.`);
   return value;
 }
 

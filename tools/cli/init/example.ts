@@ -12,15 +12,17 @@ export interface ExampleFile {
 export function exampleFiles(ending: ImportEnding, extension: ".ts" | ".mts" = ".ts"): readonly ExampleFile[] {
   const protocol = JSON.stringify(specifierOf(`protocol${extension}`, ".", ending));
   return [
-    { name: `protocol${extension}`, text: PROTOCOL, what: "an example" },
-    { name: `riven.plan${extension}`, text: PLAN.replace("PROTOCOL", protocol), what: "what runs where" },
-    { name: `run${extension}`, text: RUN.replace("PROTOCOL", protocol), what: "a system to try it with" },
+    { name: `protocol${extension}`, text: PROTOCOL, what: "an example protocol" },
+    { name: `riven.plan${extension}`, text: PLAN.replace("PROTOCOL", protocol), what: "its scaling plan" },
+    { name: `run${extension}`, text: RUN.replace("PROTOCOL", protocol), what: "its nodes and clients" },
   ];
 }
 
 const PROTOCOL = `/**
- * Voting: a client proposes, the leader asks every participant, and decides when all of them have voted. Each class is a
- * node; what it calls on another one is a message. The leader handles every message, so it is what fills up first.
+ * Voting: a client proposes a ballot, and the leader decides once every participant has voted.
+ *
+ * Each class is a role, and a method call on another role sends a message. The leader takes part in every exchange,
+ * so it is the bottleneck.
  */
 import { On, peers, Role, type Ref } from "riven";
 
@@ -31,7 +33,7 @@ export abstract class Client {
 
 @Role()
 export class Leader {
-  /** Who has voted, for each ballot that is not decided. */
+  /** The ids of the participants that have voted, for each undecided ballot. */
   private readonly votes = new Map<string, Set<string>>();
   private readonly clients = peers(() => Client);
   private readonly participants = peers(() => Participant);
@@ -58,18 +60,18 @@ export class Participant {
 }
 `;
 
-const PLAN = `/** What should run where. Riven finds out whether that is safe, and refuses what is not. */
+const PLAN = `/** The plan describes how to scale out each role. Riven refuses a plan that it cannot show to be safe. */
 import { plan } from "riven";
 import { Leader, Participant } from PROTOCOL;
 
 export default [
-  // Votes are counted apart from proposals, and spread over three processes by ballot.
+  // Count votes in a separate component, partitioned three ways by ballot id.
   plan(Leader, { collector: { moves: ["voted"], by: "id", into: 3 } }),
   plan(Participant, { main: { by: "id", into: 3 } }),
 ];
 `;
 
-const RUN = `/** A system to run and to verify: which nodes there are, and clients that use them. */
+const RUN = `/** The nodes and clients that riven run and riven verify use. */
 import { peer, self } from "riven";
 import { instances, system } from "riven/runtime";
 import { Client, Leader, Participant } from PROTOCOL;
@@ -78,7 +80,7 @@ class Proposer extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
 
-  /** The n-th operation of this client. It is complete when a handler returns its id. */
+  /** Starts this client's n-th operation and returns its id. The operation completes when a handler returns that id. */
   request(n: number): string {
     const id = \`\${this.self.id}:\${String(n)}\`;
     this.leader.propose({ id });

@@ -59,7 +59,7 @@ function addDependency(text: string, version: string): readonly Change[] {
   const manifest = parseObject(text, "package.json");
   if (manifest["name"] === "riven" || dependencyIn(manifest, "riven") !== undefined) return [];
   const changed = withValue(text, ["dependencies", "riven"], `^${version}`);
-  return [{ path: "package.json", text: changed, what: "riven is a dependency" }];
+  return [{ path: "package.json", text: changed, what: "adds riven as a dependency" }];
 }
 
 function dependencyIn(manifest: { readonly [key: string]: unknown }, name: string): unknown {
@@ -97,12 +97,12 @@ function configureTypeScript(folder: string, sources: string, hasPlugins: boolea
   const listed = (isObject(own) ? own["plugins"] : undefined) ?? compilerOptionsIn(sources)["plugins"];
   const plugins: readonly unknown[] = Array.isArray(listed) ? listed : [];
   const isListed = plugins.some((plugin) => isObject(plugin) && plugin["name"] === "riven");
-  const what = "lists the editor plugin";
+  const what = "enables the editor plugin";
   if (hasPlugins && !isListed) {
     const changed = withValue(text, ["compilerOptions", "plugins"], [...plugins, { name: "riven" }]);
     return [{ path, text: changed, what }];
   }
-  return present === undefined ? [{ path, text, what: "how TypeScript reads the protocols" }] : [];
+  return present === undefined ? [{ path, text, what: "sets the compiler options" }] : [];
 }
 
 /** The server only finds plugins beside the TypeScript of the project, and VS Code has one of its own. */
@@ -120,7 +120,7 @@ function chooseTypeScript(folder: string): readonly Change[] {
     `${shown(owner, folder)}/node_modules/typescript/lib`.replace(/^\.\//, ""),
   );
   const text = withValue(located, ["typescript.enablePromptUseWorkspaceTsdk"], true);
-  return [{ path, text, what: "VS Code offers to use the project's TypeScript, which loads the plugin" }];
+  return [{ path, text, what: "lets VS Code use the project's TypeScript, which loads the plugin" }];
 }
 
 function addExample(folder: string, example: string, isEsm: boolean): readonly Change[] {

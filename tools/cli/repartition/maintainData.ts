@@ -17,7 +17,7 @@ export async function maintainData<Result extends ExchangeResult>(
     const earlier =
       finished === undefined
         ? ""
-        : `An earlier command was interrupted, and is finished now. What was there is in ${finished}.\n`;
+        : `Completed an earlier command that was interrupted. The old data is in ${finished}.\n`;
     return {
       diagnostics: [],
       root: io.cwd,

@@ -16,11 +16,11 @@ export function renderRepartition({ moves, backup }: RepartitionResult, dryRun: 
   ].join("\n");
 }
 
-const COLUMNS = ["component", "from", "to partitions", "entries of each", "journal records"];
+const COLUMNS = ["component", "from", "to partitions", "entries per partition", "journal records"];
 
 function conclusion(moves: number, backup: string | undefined, dryRun: boolean, colours: Colours): string {
   if (dryRun) return moves === 0 ? "There is nothing to move." : "Nothing was changed: this was a dry run.";
-  if (backup === undefined) return "There is nothing to move: all state lies where it belongs.";
-  const what = `${count(moves, "component")} moved. What was there is in ${backup}; remove it when all is well.`;
+  if (backup === undefined) return "There is nothing to move: every entry is already in the right partition.";
+  const what = `${count(moves, "component")} moved. The old data is in ${backup}; delete it once the system runs correctly.`;
   return colours.green(what);
 }

@@ -27,7 +27,7 @@ function complaints(processes: readonly ProcessResult[]): readonly string[] {
   return processes.flatMap(({ name, failures, deadLetters, dropped, rejected = 0 }) => [
     ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed and had no effect`] : []),
     ...(rejected > 0 ? [`${name}: ${count(rejected, "message")} rejected`] : []),
-    ...(deadLetters > 0 ? [`${name}: ${count(deadLetters, "message")} to nobody`] : []),
+    ...(deadLetters > 0 ? [`${name}: ${count(deadLetters, "message")} had no recipient`] : []),
     ...(dropped > 0 ? [`${name}: ${count(dropped, "message")} dropped`] : []),
   ]);
 }

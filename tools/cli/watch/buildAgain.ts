@@ -32,7 +32,7 @@ export async function buildAgain(
   };
   try {
     show(build());
-    io.err(`Watching ${shown(folder, io.cwd)} and what it imports; Ctrl-C ends.\n`);
+    io.err(`Watching ${shown(folder, io.cwd)} and its imports; press Ctrl-C to stop.\n`);
     for (;;) {
       const burst = await Promise.race([changes.next(), interrupted]);
       if (burst === undefined) break;

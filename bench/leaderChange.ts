@@ -42,7 +42,7 @@ async function measure(kind: Sample["kind"], killed: boolean): Promise<Sample> {
       rewrittenPath: pathOf("../samples/paxos/rewritten/index.ts"),
       partitions: PARTITIONS,
     }),
-    ...(killed && { disturb: killLeader }),
+    ...(killed && { injectFaults: killLeader }),
     log: () => undefined, // lost connections are the point
   });
   return { kind, killed, commandsPerSecond, longestPauseSeconds };

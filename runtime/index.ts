@@ -77,11 +77,11 @@ export {
   system,
 } from "./system/system.ts";
 export { BackPressure } from "./transport/backPressure.ts";
-export { FIRST_LIFE, type Life } from "./transport/handshake.ts";
+export { INITIAL_EPOCH, type ProcessEpoch } from "./transport/handshake.ts";
 export { MemoryTransport } from "./transport/memoryTransport.ts";
 export { type ProcessAddress, TcpTransport } from "./transport/tcpTransport.ts";
 export type { Log } from "./transport/transport.ts";
-export { UnreachableError } from "./transport/unreachableError.ts";
+export { UnreachableError } from "./transport/dialer.ts";
 export {
   type DeployedInstance,
   type DeployedNode,

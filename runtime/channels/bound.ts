@@ -20,11 +20,11 @@ function compare(bound: Bound, other: Bound): Comparison {
 
 function compareTuples(bound: Bound, other: Bound): Comparison {
   if (!isTuple(bound) || !isTuple(other) || bound.length !== other.length) return "incomparable";
-  for (const [index, part] of bound.entries()) {
+  for (const [index, element] of bound.entries()) {
     const counterpart = other[index];
     if (counterpart === undefined) return "incomparable";
     const comparison =
-      isTuple(part) || isTuple(counterpart) ? compareTuples(part, counterpart) : compareScalars(part, counterpart);
+      isTuple(element) || isTuple(counterpart) ? compareTuples(element, counterpart) : compareScalars(element, counterpart);
     if (comparison !== "equal") return comparison;
   }
   return "equal";

@@ -4,7 +4,7 @@
  */
 import { describeMessage, type Description } from "../wire/description.ts";
 import type { Incoming } from "../wire/message.ts";
-import { Contiguous } from "./contiguous.ts";
+import { SequenceSet } from "./sequenceSet.ts";
 import type { Acknowledgement, Stamp } from "../wire/stamp.ts";
 
 /**
@@ -18,9 +18,9 @@ export type Stamped<M extends Incoming> = M & { readonly stamp: Stamp };
 interface ReceivingStream<M extends Incoming> {
   readonly stamp: Stamp;
   /** The forwards that were given out to be applied. */
-  readonly accepted: Contiguous;
+  readonly accepted: SequenceSet;
   /** Those that were applied, and stay so. */
-  readonly applied: Contiguous;
+  readonly applied: SequenceSet;
   readonly stash: Map<number, M>;
   /** Whether an acknowledgement is due. */
   due: boolean;
@@ -148,8 +148,8 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
     }
     const created: ReceivingStream<M> = {
       stamp,
-      accepted: new Contiguous(),
-      applied: new Contiguous(),
+      accepted: new SequenceSet(),
+      applied: new SequenceSet(),
       stash: new Map(),
       due: false,
     };

@@ -82,7 +82,7 @@ export class ChannelSender {
     const bound = above === undefined ? undefined : copyBound(above(payload as never));
     if (bound !== undefined && stream.isCovered(message.handler, bound)) return undefined;
     const stamped = { ...message, stamp: { channel, sender: this.#sender, sequence: stream.next } };
-    const forward: Unacknowledged = { message: stamped, bound, activation: 0, left: false };
+    const forward: Unacknowledged = { message: stamped, bound, activation: 0, isSent: false };
     stream.add(forward);
     this.#unacknowledged++;
     this.#pending.push({ stream, forward });
@@ -157,9 +157,9 @@ export class ChannelSender {
   }
 
   /** What has been sent to an instance (or to any) and not been acknowledged: to be sent again over a new connection. */
-  underway(receiver?: number): readonly Outgoing[] {
+  inFlight(receiver?: number): readonly Outgoing[] {
     return this.#streams.flatMap((stream) =>
-      receiver === undefined || stream.receiver === receiver ? stream.underway : [],
+      receiver === undefined || stream.receiver === receiver ? stream.inFlight : [],
     );
   }
 
@@ -190,7 +190,7 @@ export class ChannelSender {
 
   #leave(messages: readonly Outgoing[], activation: number): void {
     for (const { stamp, destination } of messages) {
-      if (stamp !== undefined) this.#streamTo(destination.number, stamp.channel).markLeft(stamp.sequence);
+      if (stamp !== undefined) this.#streamTo(destination.number, stamp.channel).markSent(stamp.sequence);
     }
     this.#emit(messages, activation);
   }

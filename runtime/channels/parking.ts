@@ -28,18 +28,18 @@ export class Parking<M> {
 
   /** Has a message wait for an entry. Gives one that has to go, when there are too many. */
   park(field: string, key: KeyValue, message: M): M | undefined {
-    const name = nameOf(field, key);
+    const name = entryId(field, key);
     this.#messages.set(message, name);
-    const place = this.#places.get(name);
-    if (place === undefined) this.#places.set(name, [message]);
-    else place.push(message);
+    const queue = this.#places.get(name);
+    if (queue === undefined) this.#places.set(name, [message]);
+    else queue.push(message);
     return this.#messages.size > this.#limit ? this.#dropOldest() : undefined;
   }
 
   /** The entry is there: gives what waited for it, in the order in which it came. */
   wake(field: string, key: KeyValue): readonly M[] {
     if (this.#messages.size === 0) return [];
-    const name = nameOf(field, key);
+    const name = entryId(field, key);
     const woken = this.#places.get(name) ?? [];
     this.#places.delete(name);
     for (const message of woken) this.#messages.delete(message);
@@ -47,16 +47,16 @@ export class Parking<M> {
   }
 
   describe(describeMessage: (message: M) => string): Description {
-    return [...this.#messages].map(([message, place]) => [place, describeMessage(message)]);
+    return [...this.#messages].map(([message, queue]) => [queue, describeMessage(message)]);
   }
 
   /** The oldest message of all is the oldest of its place. */
   #dropOldest(): M | undefined {
     for (const [oldest, name] of this.#messages) {
       this.#messages.delete(oldest);
-      const place = this.#places.get(name);
-      place?.shift();
-      if (place?.length === 0) this.#places.delete(name);
+      const queue = this.#places.get(name);
+      queue?.shift();
+      if (queue?.length === 0) this.#places.delete(name);
       return oldest;
     }
     return undefined;
@@ -64,7 +64,7 @@ export class Parking<M> {
 }
 
 /** Keys of different types are different, and -0 is 0, as in a Map. */
-function nameOf(field: string, key: KeyValue): string {
+function entryId(field: string, key: KeyValue): string {
   return `${field} ${textOf(key)}`;
 }
 

@@ -10,7 +10,7 @@ export interface Unacknowledged {
   /** The ordinal of the activation that forwarded it. */
   activation: number;
   /** Whether it has been given to the transport: what waits for stable storage must not be sent, nor sent again. */
-  left: boolean;
+  isSent: boolean;
 }
 
 /** A stream of which nothing has been acknowledged for a while. */
@@ -73,9 +73,9 @@ export class SendingStream {
     this.#unacknowledged.pop();
   }
 
-  markLeft(sequence: number): void {
+  markSent(sequence: number): void {
     const forward = this.#unacknowledged[sequence - this.#acknowledged - 1];
-    if (forward !== undefined) forward.left = true;
+    if (forward !== undefined) forward.isSent = true;
   }
 
   /**
@@ -99,8 +99,8 @@ export class SendingStream {
   }
 
   /** The forwards that have left and are not acknowledged, oldest first. */
-  get underway(): readonly Outgoing[] {
-    return this.#unacknowledged.filter(({ left }) => left).map(({ message }) => message);
+  get inFlight(): readonly Outgoing[] {
+    return this.#unacknowledged.filter(({ isSent: left }) => left).map(({ message }) => message);
   }
 
   /** The activations that forwarded what nobody has acknowledged, where it matters which came first. */
@@ -120,7 +120,7 @@ export class SendingStream {
         describeMessage(forward.message),
         forward.bound,
         place(forward),
-        forward.left,
+        forward.isSent,
       ]),
       [...this.#bounds].sort(([a], [b]) => (a < b ? -1 : 1)),
     ];
@@ -129,10 +129,10 @@ export class SendingStream {
   /** Undefined unless there was something to acknowledge at the last call, and nothing has been acknowledged since. */
   takeOverdue(): Overdue | undefined {
     const before = this.#oldestBefore;
-    this.#oldestBefore = this.#unacknowledged[0]?.left === true ? this.#acknowledged + 1 : 0;
+    this.#oldestBefore = this.#unacknowledged[0]?.isSent === true ? this.#acknowledged + 1 : 0;
     const isOverdue = before !== 0 && before === this.#oldestBefore;
     this.#overdueTimes = isOverdue ? this.#overdueTimes + 1 : 0;
     if (!isOverdue) return undefined;
-    return { channel: this.channel, receiver: this.receiver, times: this.#overdueTimes, messages: this.underway };
+    return { channel: this.channel, receiver: this.receiver, times: this.#overdueTimes, messages: this.inFlight };
   }
 }

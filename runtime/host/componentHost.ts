@@ -61,7 +61,7 @@ function unwatched(instance: object): StateMembrane {
     rollback: nothing,
     conclude: nothing,
     peek: nothing,
-    look: () => instance,
+    inspect: () => instance,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
 }
@@ -251,8 +251,8 @@ export class ComponentHost {
   }
 
   /** The node as it is between two activations, to be looked at only. Whatever is done with that, nobody notices. */
-  look(): object {
-    return this.#membrane.look(this.instance.id);
+  inspect(): object {
+    return this.#membrane.inspect(this.instance.id);
   }
 
   /**

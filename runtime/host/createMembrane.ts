@@ -63,7 +63,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       if (forgets.size > 0) forgetEntries(forgets, instance, tracker);
     },
     peek: (field) => containerOf(tracker.slots.get(field)?.value),
-    look: (id) => inspectState(instance, tracker.slots, id),
+    inspect: (id) => inspectState(instance, tracker.slots, id),
     fields: () => tracker.slots.values(),
   };
 }

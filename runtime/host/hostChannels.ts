@@ -1,17 +1,16 @@
 /** Both sides of the stateful channels of one instance, and the messages that wait in it: what a host needs of them. */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { FragmentIntake, type FragmentCounters } from "../coordination/fragmentIntake.ts";
+import { FragmentIntake,type FragmentCounters } from "../coordination/fragmentIntake.ts";
 import type { PartitionGate } from "../coordination/partitionGate.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
-import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
-import { describeMessage, type Description, type Rank } from "../wire/description.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { DeployedHandler,DeployedRole } from "../system/deployment.ts";
+import { describeMessage,type Description,type Rank } from "../wire/description.ts";
+import type { Incoming,Outgoing } from "../wire/message.ts";
 import type { Emit } from "../durability/outputGate.ts";
-import { printInstance, type DeployedInstance } from "../wire/address.ts";
-import type { KeyFunction, KeyValue } from "../routing/routingTable.ts";
+import { printInstance,type DeployedInstance } from "../wire/address.ts";
+import type { KeyFunction,KeyValue } from "../routing/routingTable.ts";
 import { ChannelReceiver } from "../channels/channelReceiver.ts";
 import { ChannelSender } from "../channels/channelSender.ts";
-import { hasEntry } from "../channels/hasEntry.ts";
 import { Parking } from "../channels/parking.ts";
 import type { Overdue } from "../channels/sendingStream.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
@@ -25,7 +24,7 @@ export interface ChannelCounters extends FragmentCounters {
   /** That waited for an entry, and had to go because too many did: an omission. */
   parkedDropped: number;
   /** That were not taken, because too many forwards are not acknowledged: an omission, unless they come again. */
-  turnedAway: number;
+  shed: number;
   /** That had to wait because their partition stood still. */
   stopped: number;
   /** Of these, messages that had to go because too many waited: an omission. */
@@ -161,7 +160,7 @@ export class HostChannels {
   /** A forward that is not taken comes again; any other message is lost. */
   #turnAway({ handler }: Incoming): readonly Incoming[] {
     const { instance, counters, onDrop } = this.#options;
-    counters.turnedAway++;
+    counters.shed++;
     onDrop(
       `${printInstance(instance)}: a message ${handler} is not taken, because ${String(this.#sender.unacknowledged)} forwards have not been acknowledged.`,
     );
@@ -192,8 +191,8 @@ export class HostChannels {
   }
 
   /** What has been sent to an instance (or to any) and not been acknowledged: to be sent again over a new connection. */
-  underway(receiver?: number): readonly Outgoing[] {
-    return this.#sender.underway(receiver);
+  inFlight(receiver?: number): readonly Outgoing[] {
+    return this.#sender.inFlight(receiver);
   }
 
   /** The streams of which nothing has been acknowledged since the last call. */
@@ -307,4 +306,15 @@ function tryKeyOf(key: KeyFunction, message: Incoming): { readonly key: KeyValue
   } catch {
     return undefined;
   }
+}
+
+
+/** Whether what a field holds (a Map, a Set, a container of the lattice library, a plain record) has an entry for a key. */
+export function hasEntry(container: unknown, key: KeyValue): boolean {
+  if (typeof container !== "object" || container === null) return false;
+  return hasMethod(container) ? container.has(key) : Object.hasOwn(container, String(key));
+}
+
+function hasMethod(container: object): container is { has(key: unknown): boolean } {
+  return typeof (container as { readonly has?: unknown }).has === "function";
 }

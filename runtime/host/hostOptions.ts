@@ -82,7 +82,7 @@ export function createCounters(): HostCounters {
     held: 0,
     parked: 0,
     parkedDropped: 0,
-    turnedAway: 0,
+    shed: 0,
     stopped: 0,
     stoppedDropped: 0,
     fragments: 0,

@@ -4,11 +4,11 @@ import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 /** After so much CPU a turn may end: enough that its writes are a small part of it. */
 const TURN_MILLISECONDS = 5;
 /** Input is read between turns. Were there no bound on those of a batch, senders would never be made to wait. */
-const MOST_TURNS = 8;
+const MAX_TURNS_PER_BATCH = 8;
 /** When more messages than these wait, no turn ends early: reading still more would help nobody. */
-const FLOOD = 16_384;
+const OVERLOAD_DEPTH = 16_384;
 /** So many messages at least are handled between two looks at the clock. */
-const FEWEST_MESSAGES = 8;
+const MIN_MESSAGES_PER_CHECK = 8;
 
 /**
  * The messages that wait for the instances of one process, and the turn in which they are handled.
@@ -89,13 +89,13 @@ export class Mailbox {
 
   /** Handles the rest of the batch, or as much of it as is enough for a turn. */
   #work(): void {
-    const slice = Math.max(FEWEST_MESSAGES, Math.ceil(this.#batch.length / MOST_TURNS));
-    let look = this.#handled + slice;
-    const isSpent = look < this.#batch.length ? this.#budget(TURN_MILLISECONDS) : undefined;
+    const slice = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(this.#batch.length / MAX_TURNS_PER_BATCH));
+    let nextCheck = this.#handled + slice;
+    const isSpent = nextCheck < this.#batch.length ? this.#budget(TURN_MILLISECONDS) : undefined;
     for (let next = this.#batch[this.#handled]; next !== undefined; next = this.#batch[this.#handled]) {
-      if (this.#handled === look) {
-        if (this.depth <= FLOOD && isSpent?.() === true) return;
-        look += slice;
+      if (this.#handled === nextCheck) {
+        if (this.depth <= OVERLOAD_DEPTH && isSpent?.() === true) return;
+        nextCheck += slice;
       }
       this.#handled++;
       this.#handle(next);

@@ -106,10 +106,10 @@ export class NodeRuntime {
             coordination.settle(resolve);
           }),
     );
-    const patience = new AbortController();
-    const deadline = elapse(SETTLE_MILLISECONDS, undefined, patience).catch(() => undefined);
+    const timeout = new AbortController();
+    const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
     await Promise.race([Promise.all(settled), deadline]);
-    patience.abort();
+    timeout.abort();
   }
 
   /** Stops the timers, the transport and the storage. Messages that wait are not handled any more. */
@@ -144,7 +144,7 @@ export class NodeRuntime {
   #createHost(instance: DeployedInstance): ComponentHost {
     const clock = new ProcessClock((handler, key) => {
       if (host.coordination?.isStopped === true) return false;
-      if (host.channels?.isFull === true) clock.set(handler, key, LATER_MILLISECONDS);
+      if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
       else host.expire(handler, key);
       return true;
     });
@@ -224,17 +224,17 @@ export class NodeRuntime {
   /** Loud, but not endless: counters keep the number, the log keeps the first ones. */
   #complain(line: string): void {
     this.#complaints++;
-    if (this.#complaints <= MAX_COMPLAINTS) this.#options.log(line);
-    if (this.#complaints === MAX_COMPLAINTS)
+    if (this.#complaints <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
+    if (this.#complaints === MAX_LOGGED_PROBLEMS)
       this.#options.log("Further failures, dead letters and dropped messages are counted, not logged.");
   }
 }
 
-const MAX_COMPLAINTS = 20;
+const MAX_LOGGED_PROBLEMS = 20;
 /** How long the end of a run may be put off. */
 const SETTLE_MILLISECONDS = 1_000;
 /** When a timer is tried again that came while its instance takes nothing: a timer may be slow. */
-const LATER_MILLISECONDS = 1_000;
+const TIMER_RETRY_MILLISECONDS = 1_000;
 
 /** Where nobody can catch it. */
 function throwLater(error: Error): void {

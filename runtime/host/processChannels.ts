@@ -7,13 +7,13 @@ import type { HostChannels } from "./hostChannels.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 
 /** How often it is looked whether something has to be sent again. */
-const RESEND_MILLISECONDS = 1_000;
+const RETRANSMIT_MILLISECONDS = 1_000;
 /** How many of the forwards of a stream are sent again at once; the rest follows when these have been acknowledged. */
-const RESEND_LIMIT = 1_024;
-/** For so long nothing has been acknowledged when a line is logged, in {@link RESEND_MILLISECONDS}. */
+const RETRANSMIT_LIMIT = 1_024;
+/** For so long nothing has been acknowledged when a line is logged, in {@link RETRANSMIT_MILLISECONDS}. */
 const STALLED_TIMES = 5;
 
-interface Part {
+interface Endpoint {
   readonly host: ComponentHost;
   readonly channels: HostChannels;
 }
@@ -27,7 +27,7 @@ export interface ProcessChannelsOptions {
 
 export class ProcessChannels implements ChannelEvents {
   readonly #options: ProcessChannelsOptions;
-  readonly #parts: Part[] = [];
+  readonly #parts: Endpoint[] = [];
   readonly #byNumber = new Map<number, HostChannels>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -44,7 +44,7 @@ export class ProcessChannels implements ChannelEvents {
   }
 
   start(): void {
-    if (this.#parts.length > 0) this.#timer = setInterval(() => this.resend(), RESEND_MILLISECONDS);
+    if (this.#parts.length > 0) this.#timer = setInterval(() => this.retransmit(), RETRANSMIT_MILLISECONDS);
   }
 
   stop(): void {
@@ -67,7 +67,7 @@ export class ProcessChannels implements ChannelEvents {
   /** What went over an earlier connection may not have arrived. */
   onConnected(instances: readonly number[]): void {
     for (const { channels } of this.#parts) {
-      const lost = instances.flatMap((instance) => channels.underway(instance));
+      const lost = instances.flatMap((instance) => channels.inFlight(instance));
       if (lost.length === 0) continue;
       this.#options.transport().send(lost);
       this.#options.wake();
@@ -75,18 +75,18 @@ export class ProcessChannels implements ChannelEvents {
   }
 
   /** Sends again what should have been acknowledged by now. */
-  resend(): void {
+  retransmit(): void {
     for (const { host, channels } of this.#parts) {
       for (const { times, messages } of channels.takeOverdue()) {
         if (times === STALLED_TIMES) this.#complain(host, messages.length, nameOf(messages[0]));
-        this.#options.transport().send(messages.slice(0, RESEND_LIMIT));
+        this.#options.transport().send(messages.slice(0, RETRANSMIT_LIMIT));
         this.#options.wake();
       }
     }
   }
 
   #complain({ instance, channels }: ComponentHost, forwards: number, to: string): void {
-    const seconds = (STALLED_TIMES * RESEND_MILLISECONDS) / 1000;
+    const seconds = (STALLED_TIMES * RETRANSMIT_MILLISECONDS) / 1000;
     this.#options.log(
       `${printInstance(instance)}: ${to} has not acknowledged ${String(forwards)} forwards for ${String(seconds)} seconds; ` +
         `${String(channels?.held ?? 0)} messages wait for that. They are sent again until it does.`,

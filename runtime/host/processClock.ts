@@ -28,7 +28,7 @@ interface Pending {
 }
 
 /** An alarm may go off so much early, in milliseconds: it counts whole ones. */
-const EARLY = 1;
+const TOLERANCE_MILLISECONDS = 1;
 /** Node turns a longer timeout into one of 1 ms. A longer wait is therefore made of several. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
@@ -86,7 +86,7 @@ export class ProcessClock implements TimerClock {
   }
 
   #ring(handler: string, lane: Lane): void {
-    const now = performance.now() + EARLY;
+    const now = performance.now() + TOLERANCE_MILLISECONDS;
     const expired: Timer[] = [];
     for (let timer = lane.first; timer !== undefined && timer.due <= now; timer = timer.later) expired.push(timer);
     for (const timer of expired) {

@@ -2,7 +2,7 @@
 export interface LineEvents {
   readonly onLine: (line: string) => void;
   /** A line that is none. Reading goes on with the next. */
-  readonly onBadLine: (problem: string) => void;
+  readonly onInvalidLine: (problem: string) => void;
 }
 
 const NEWLINE = 0x0a;
@@ -16,9 +16,9 @@ export class LineReader {
   /** The line under way is too long, and its rest is thrown away. */
   #skipping = false;
 
-  /** @param longest in bytes */
-  constructor(longest: number, events: LineEvents) {
-    this.#longest = longest;
+  /** @param maxBytes in bytes */
+  constructor(maxBytes: number, events: LineEvents) {
+    this.#longest = maxBytes;
     this.#events = events;
   }
 
@@ -32,11 +32,11 @@ export class LineReader {
     this.#hold(bytes.subarray(start));
   }
 
-  #hold(part: Uint8Array): void {
-    if (this.#skipping || part.length === 0) return;
-    if (this.#held + part.length <= this.#longest) {
-      this.#held += part.length;
-      this.#parts.push(part);
+  #hold(chunk: Uint8Array): void {
+    if (this.#skipping || chunk.length === 0) return;
+    if (this.#held + chunk.length <= this.#longest) {
+      this.#held += chunk.length;
+      this.#parts.push(chunk);
       return;
     }
     this.#skipping = true;
@@ -51,14 +51,14 @@ export class LineReader {
     this.#held = 0;
     this.#skipping = false;
     if (isTooLong) {
-      this.#events.onBadLine(`the line is longer than ${String(this.#longest)} bytes`);
+      this.#events.onInvalidLine(`the line is longer than ${String(this.#longest)} bytes`);
       return;
     }
     let text: string;
     try {
       text = utf8.decode(line);
     } catch {
-      this.#events.onBadLine("the line is not UTF-8");
+      this.#events.onInvalidLine("the line is not UTF-8");
       return;
     }
     if (text.trim() !== "") this.#events.onLine(text);

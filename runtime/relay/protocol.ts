@@ -8,27 +8,27 @@ import { fromTaggedJson, TaggedJsonError } from "../wire/codec/taggedJson.ts";
 export const RELAY_VERSION = 1;
 
 /** What is wrong with a line. The client is told, and nothing else happens. */
-export class BadLine extends Error {
+export class InvalidLineError extends Error {
   override readonly name = "BadLine";
 }
 
 /** Who a client wants to be: `{"hello": {"role": "Client", "id": "client-1"}, "riven": 1}`. @throws BadLine */
 export function readHello(deployment: Deployment, line: string): LogicalAddress {
   const json = readObject(line);
-  if (!("hello" in json)) throw new BadLine("the first line has to be a hello");
+  if (!("hello" in json)) throw new InvalidLineError("the first line has to be a hello");
   const version = json["riven"];
   if (version !== undefined && version !== RELAY_VERSION) {
-    throw new BadLine(`this relay speaks version ${String(RELAY_VERSION)}, and you ask for ${quote(version)}`);
+    throw new InvalidLineError(`this relay speaks version ${String(RELAY_VERSION)}, and you ask for ${quote(version)}`);
   }
   const address = readAddress(json["hello"], "hello");
   const role = deployment.roles.get(address.role);
   if (role?.external !== true) {
     const externals = [...deployment.roles.values()].filter(({ external }) => external).map(({ name }) => name);
-    throw new BadLine(`${JSON.stringify(address.role)} is no external role; use ${externals.join(" or ")}`);
+    throw new InvalidLineError(`${JSON.stringify(address.role)} is no external role; use ${externals.join(" or ")}`);
   }
   if (!role.nodes.some(({ id }) => id === address.id)) {
     const ids = role.nodes.map(({ id }) => id);
-    throw new BadLine(
+    throw new InvalidLineError(
       `there is no ${address.role} ${JSON.stringify(address.id)}; there are ${String(ids.length)}, the first is ${String(ids[0])}`,
     );
   }
@@ -40,18 +40,18 @@ export function readMessage(deployment: Deployment, line: string): ClientMessage
   const json = readObject(line);
   const to = readAddress(json["to"], "to");
   const role = deployment.roles.get(to.role);
-  if (role === undefined || role.external) throw new BadLine(`there is no role ${JSON.stringify(to.role)} to send to`);
+  if (role === undefined || role.external) throw new InvalidLineError(`there is no role ${JSON.stringify(to.role)} to send to`);
   if (!role.nodes.some(({ id }) => id === to.id)) {
-    throw new BadLine(`there is no ${to.role} ${JSON.stringify(to.id)}`);
+    throw new InvalidLineError(`there is no ${to.role} ${JSON.stringify(to.id)}`);
   }
   const handler = json["handler"];
   if (typeof handler !== "string" || role.handlers.get(handler)?.internal !== false) {
-    throw new BadLine(`${to.role} takes no message ${quote(handler)}`);
+    throw new InvalidLineError(`${to.role} takes no message ${quote(handler)}`);
   }
   try {
     return { to, handler, payload: fromTaggedJson(json["payload"]) };
   } catch (error) {
-    if (error instanceof TaggedJsonError) throw new BadLine(`the payload has ${error.message}`);
+    if (error instanceof TaggedJsonError) throw new InvalidLineError(`the payload has ${error.message}`);
     throw error;
   }
 }
@@ -66,7 +66,7 @@ function readAddress(json: unknown, name: string): LogicalAddress {
     const { role, id } = json;
     if (typeof role === "string" && typeof id === "string") return { role, id };
   }
-  throw new BadLine(`"${name}" has to be {"role": "...", "id": "..."}`);
+  throw new InvalidLineError(`"${name}" has to be {"role": "...", "id": "..."}`);
 }
 
 function readObject(line: string): Readonly<Record<string, unknown>> {
@@ -74,10 +74,10 @@ function readObject(line: string): Readonly<Record<string, unknown>> {
   try {
     json = JSON.parse(line);
   } catch (error) {
-    throw new BadLine(`the line is not JSON: ${error instanceof Error ? error.message : String(error)}`);
+    throw new InvalidLineError(`the line is not JSON: ${error instanceof Error ? error.message : String(error)}`);
   }
   if (isObject(json)) return json;
-  throw new BadLine("the line is not a JSON object");
+  throw new InvalidLineError("the line is not a JSON object");
 }
 
 function isObject(json: unknown): json is Readonly<Record<string, unknown>> {

@@ -8,19 +8,19 @@ import type { Deployment } from "../system/deployment.ts";
 import type { ComponentHost } from "../host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../wire/address.ts";
 import type { BackPressure } from "../transport/backPressure.ts";
-import { BadLine } from "./protocol.ts";
+import { InvalidLineError } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
 import { deployRelay, type ClientMessage } from "./relayDriver.ts";
 import { toTaggedJson } from "../wire/codec/taggedJson.ts";
 
 export interface RelayLimits {
   /** A longer line is not read. Bytes. */
-  readonly longestLine: number;
+  readonly maxLineBytes: number;
   /** Beyond this, messages to a client that does not read them are dropped. Bytes. */
-  readonly longestQueue: number;
+  readonly maxQueueBytes: number;
 }
 
-export const RELAY_LIMITS: RelayLimits = { longestLine: MAX_FRAME_BYTES, longestQueue: 16 * 1024 * 1024 };
+export const RELAY_LIMITS: RelayLimits = { maxLineBytes: MAX_FRAME_BYTES, maxQueueBytes: 16 * 1024 * 1024 };
 
 const HOST = "127.0.0.1";
 
@@ -49,7 +49,7 @@ export class Relay {
         this.#problem = problem;
       },
       onMessage: (to, handler, payload, from) => {
-        this.#connections.get(printLogical(to))?.tell({ from, handler, payload: toTaggedJson(payload) });
+        this.#connections.get(printLogical(to))?.send({ from, handler, payload: toTaggedJson(payload) });
       },
     });
   }
@@ -115,7 +115,7 @@ export class Relay {
     this.#hosts.get(printLogical(client))?.request(0);
     this.#message = undefined;
     const problem = this.#takeProblem();
-    if (problem !== undefined) throw new BadLine(problem);
+    if (problem !== undefined) throw new InvalidLineError(problem);
   }
 
   #takeProblem(): string | undefined {

@@ -3,14 +3,14 @@ import type { Socket } from "node:net";
 import type { Deployment } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import { LineReader } from "./lineReader.ts";
-import { BadLine, readHello, readMessage, RELAY_VERSION } from "./protocol.ts";
+import { InvalidLineError, readHello, readMessage, RELAY_VERSION } from "./protocol.ts";
 import type { ClientMessage } from "./relayDriver.ts";
 
 export interface RelayConnectionOptions {
   readonly deployment: Deployment;
-  readonly longestLine: number;
+  readonly maxLineBytes: number;
   /** What may wait for a client that does not read. Beyond this, messages to it are dropped. Bytes. */
-  readonly longestQueue: number;
+  readonly maxQueueBytes: number;
   /** The client has said who it is. */
   readonly onHello: (client: LogicalAddress) => void;
   /** @throws BadLine when the message cannot be sent. */
@@ -28,14 +28,14 @@ export class RelayConnection {
   constructor(socket: Socket, options: RelayConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
-    const reader = new LineReader(options.longestLine, {
+    const reader = new LineReader(options.maxLineBytes, {
       onLine: (line) => {
         this.#lines++;
         this.#answering(() => {
           this.#read(line);
         });
       },
-      onBadLine: (problem) => {
+      onInvalidLine: (problem) => {
         this.#lines++;
         this.#complain(problem);
       },
@@ -49,8 +49,8 @@ export class RelayConnection {
   }
 
   /** Hands a message over, as a line. */
-  tell(line: object): void {
-    if (this.#socket.writableLength > this.#options.longestQueue) this.dropped++;
+  send(line: object): void {
+    if (this.#socket.writableLength > this.#options.maxQueueBytes) this.dropped++;
     else this.#write(line);
   }
 
@@ -83,13 +83,13 @@ export class RelayConnection {
     try {
       work();
     } catch (error) {
-      if (!(error instanceof BadLine)) throw error;
+      if (!(error instanceof InvalidLineError)) throw error;
       this.#complain(error.message);
     }
   }
 
   #complain(problem: string): void {
-    this.tell({ error: problem, line: this.#lines });
+    this.send({ error: problem, line: this.#lines });
   }
 
   #write(line: object): void {

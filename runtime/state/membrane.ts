@@ -18,7 +18,7 @@ export interface StateMembrane extends Membrane {
   /** What a field holds, not to be changed. Nobody observes that, and nothing comes to depend on it. */
   peek(field: string): unknown;
   /** The instance as it is between two activations, to be looked at only; unobserved as well. */
-  look(id: string): object;
+  inspect(id: string): object;
   /** The fields that are state, with what they hold; not to be changed. */
   readonly fields: () => Iterable<FieldSlot>;
 }

@@ -7,7 +7,7 @@ const SHORTEST_PAUSE_MILLISECONDS = 20;
 const LONGEST_PAUSE_MILLISECONDS = 1_000;
 
 /** A process that this one connects with, and again whenever the connection is lost. */
-export class Dialling {
+export class Dialer {
   readonly #dial: (connection: number) => Promise<void>;
   #connections = 0;
   #attempt: Promise<void> | undefined;
@@ -52,4 +52,8 @@ export class Dialling {
       if (!(error instanceof RefusedError)) this.reconnect();
     }
   }
+}
+/** Another process of the run does not answer. That it has ended is then the reason, and this is what follows. */
+export class UnreachableError extends Error {
+  override readonly name = "UnreachableError";
 }

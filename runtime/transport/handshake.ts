@@ -11,17 +11,17 @@ import { printInstance, type DeployedInstance } from "../wire/address.ts";
 export const PROTOCOL_VERSION = 5;
 
 /** Which start of itself a process is. */
-export interface Life {
+export interface ProcessEpoch {
   /** How often the process has been started before in this run. */
-  readonly life: number;
+  readonly generation: number;
   /** How often its node has lost its volatile state in this run: its components must not talk across that. */
   readonly incarnation: number;
 }
 
-export const FIRST_LIFE: Life = { life: 0, incarnation: 0 };
+export const INITIAL_EPOCH: ProcessEpoch = { generation: 0, incarnation: 0 };
 
 /** Who is at the other end. */
-export interface Peer extends Life {
+export interface Peer extends ProcessEpoch {
   /** For people: `Leader/leader#main.0`, or `Client/client-1#main.0 and 3 more`. */
   readonly name: string;
   readonly instances: readonly DeployedInstance[];
@@ -44,15 +44,15 @@ export type HandshakeResult =
 export function encodeHello(
   deployment: Deployment,
   instances: readonly DeployedInstance[],
-  life: Life,
+  generation: ProcessEpoch,
   connection = 0,
 ): Uint8Array {
   return encodePayload({
     riven: PROTOCOL_VERSION,
     version: deployment.version,
     instances: instances.map(printInstance),
-    life: life.life,
-    incarnation: life.incarnation,
+    generation: generation.generation,
+    incarnation: generation.incarnation,
     connection,
   });
 }
@@ -85,11 +85,11 @@ export function readHello(deployment: Deployment, body: Uint8Array): HandshakeRe
     instances.length === 1 ? printInstance(first) : `${printInstance(first)} and ${String(instances.length - 1)} more`;
   const external = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
   const nodes = new Set(instances.map(({ node }) => node.number));
-  const { life, incarnation, connection } = hello;
-  if (typeof life !== "number" || typeof incarnation !== "number" || typeof connection !== "number") {
+  const { generation, incarnation, connection } = hello;
+  if (typeof generation !== "number" || typeof incarnation !== "number" || typeof connection !== "number") {
     return refuse("it does not say which life it leads");
   }
-  return { accepted: true, peer: { name, instances, nodes, external, life, incarnation, connection } };
+  return { accepted: true, peer: { name, instances, nodes, external, generation, incarnation, connection } };
 }
 
 /** The first frame as it came: nothing about it is certain yet. */
@@ -97,7 +97,7 @@ interface UncheckedHello {
   readonly riven: unknown;
   readonly version?: unknown;
   readonly instances?: unknown;
-  readonly life?: unknown;
+  readonly generation?: unknown;
   readonly incarnation?: unknown;
   readonly connection?: unknown;
   readonly refused?: unknown;
@@ -115,9 +115,9 @@ function decodeHello(body: Uint8Array): UncheckedHello | undefined {
 /** The instances of these names; none when one of them is unknown. */
 function findInstances(deployment: Deployment, names: unknown): readonly DeployedInstance[] {
   if (!Array.isArray(names)) return [];
-  const wanted = new Set<unknown>(names);
-  const found = deployment.instances.filter((instance) => wanted.has(printInstance(instance)));
-  return found.length === wanted.size ? found : [];
+  const requested = new Set<unknown>(names);
+  const found = deployment.instances.filter((instance) => requested.has(printInstance(instance)));
+  return found.length === requested.size ? found : [];
 }
 
 function refuse(reason: string): HandshakeResult {

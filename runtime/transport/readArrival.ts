@@ -21,7 +21,7 @@ import type { Delivery } from "./transport.ts";
  */
 export function readDelivery(
   deployment: Deployment,
-  here: ReadonlySet<number>,
+  localInstances: ReadonlySet<number>,
   peer: Peer,
   frame: MessageFrame,
 ): Delivery {
@@ -30,9 +30,9 @@ export function readDelivery(
   const from = deployment.nodes[frame.from];
   if (handler === undefined) throw new FrameError(`the number ${String(frame.handler)}, which names no handler`);
   if (from === undefined) throw new FrameError(`the number ${String(frame.from)}, which names no node`);
-  if (!here.has(to)) throw new FrameError(`a message for instance ${String(to)}, which is not here`);
+  if (!localInstances.has(to)) throw new FrameError(`a message for instance ${String(to)}, which is not here`);
   if (payload.length > MAX_PAYLOAD_BYTES) throw new FrameError(`a payload of ${String(payload.length)} bytes`);
-  if (peer.external) distrust(deployment, peer, to, frame.from, handler);
+  if (peer.external) checkExternalMessage(deployment, peer, to, frame.from, handler);
   if (stamp !== undefined && !mayForward(deployment, peer, stamp.sender, to)) {
     throw new FrameError("a forward in somebody else's name");
   }
@@ -51,12 +51,12 @@ function readFragment({ handlers }: Deployment, { external }: Peer, { by, ...fra
 /** The acknowledgement that a frame carries. @throws FrameError when it is not the peer's to give. */
 export function readAcknowledgement(
   deployment: Deployment,
-  here: ReadonlySet<number>,
+  localInstances: ReadonlySet<number>,
   peer: Peer,
   { acknowledgement }: Extract<Frame, { readonly kind: "acknowledgement" }>,
 ): Acknowledgement {
   const { sender, receiver } = acknowledgement;
-  if (!here.has(sender)) {
+  if (!localInstances.has(sender)) {
     throw new FrameError(`an acknowledgement for instance ${String(sender)}, which is not here`);
   }
   if (!mayForward(deployment, peer, receiver, sender)) {
@@ -66,7 +66,7 @@ export function readAcknowledgement(
 }
 
 /** Clients may speak for themselves only, and may not use the channels inside a node. */
-function distrust(deployment: Deployment, peer: Peer, to: number, from: number, handler: string): void {
+function checkExternalMessage(deployment: Deployment, peer: Peer, to: number, from: number, handler: string): void {
   if (!peer.nodes.has(from)) throw new FrameError("a message in somebody else's name");
   const role = deployment.instances[to]?.role ?? "";
   if (deployment.roles.get(role)?.handlers.get(handler)?.internal === true) {

@@ -25,9 +25,9 @@ export interface TcpLinkOptions {
 
 const BUFFER_BYTES = 64 * 1024;
 /** A buffer that a burst has blown up beyond this is not kept. */
-const LARGEST_KEPT_BYTES = 1024 * 1024;
+const MAX_REUSED_BYTES = 1024 * 1024;
 /** How much may be with the operating system and the socket before we hold back, so that the queue is ours to see. */
-const WRITE_AHEAD_BYTES = 256 * 1024;
+const MAX_UNCONFIRMED_BYTES = 256 * 1024;
 
 /** The sending half of a connection whose two ends have agreed to talk. */
 export class TcpLink {
@@ -150,7 +150,7 @@ export class TcpLink {
   flush(): void {
     const buffer = this.#buffer;
     const { length } = buffer;
-    if (length === 0 || this.#unconfirmed >= WRITE_AHEAD_BYTES || this.#closing) return;
+    if (length === 0 || this.#unconfirmed >= MAX_UNCONFIRMED_BYTES || this.#closing) return;
     this.#buffer = this.#spare ?? new FrameBuffer(BUFFER_BYTES);
     this.#spare = undefined;
     this.#unconfirmed += length;
@@ -179,7 +179,7 @@ export class TcpLink {
     this.#unconfirmed -= length;
     this.#options.counters.queuedBytes -= length;
     buffer.clear();
-    if (buffer.capacity <= LARGEST_KEPT_BYTES) this.#spare = buffer;
+    if (buffer.capacity <= MAX_REUSED_BYTES) this.#spare = buffer;
     if (this.queuedBytes <= this.#options.limits.softQueueBytes / 2) this.#relieve();
     this.flush();
   }

@@ -15,20 +15,19 @@ import type { Deployment } from "../system/deployment.ts";
 import type { Outgoing } from "../wire/message.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import { BackPressure } from "./backPressure.ts";
-import { Dialling, RefusedError } from "./dialer.ts";
+import { Dialer, RefusedError, UnreachableError } from "./dialer.ts";
 import {
   encodeHello,
   encodeRefusal,
-  FIRST_LIFE,
+  INITIAL_EPOCH,
   readHello,
   type HandshakeResult,
-  type Life,
+  type ProcessEpoch,
   type Peer,
 } from "./handshake.ts";
 import { HOST, listenOn } from "./listen.ts";
 import { readAcknowledgement, readDelivery } from "./readArrival.ts";
 import { TcpLink, type TcpLimits } from "./tcpLink.ts";
-import { UnreachableError } from "./unreachableError.ts";
 import {
   deliveryOf,
   type ChannelEvents,
@@ -50,7 +49,7 @@ export interface ProcessAddress {
   readonly instances: readonly number[];
   readonly port: number | undefined;
   /** How often it has been started before in this run; 0 unless said. */
-  readonly life?: number;
+  readonly generation?: number;
 }
 
 export interface TcpTransportOptions {
@@ -61,7 +60,7 @@ export interface TcpTransportOptions {
   readonly log: Log;
   readonly limits?: Partial<TcpLimits>;
   /** The first life unless said. */
-  readonly life?: Life;
+  readonly generation?: ProcessEpoch;
   /** Hears of channels; needed when there are any. */
   readonly events?: ChannelEvents | undefined;
   /** Shared with whoever else takes messages from outside. */
@@ -69,15 +68,15 @@ export interface TcpTransportOptions {
 }
 
 /** A process that this one dials. */
-interface Dialled {
-  readonly life: number;
-  readonly dialling: Dialling;
+interface DialTarget {
+  readonly generation: number;
+  readonly dialer: Dialer;
 }
 
 /** A connection that has not introduced itself by then is closed. */
 const HANDSHAKE_MILLISECONDS = 10_000;
 /** How long a peer may take to hang up when we do. */
-const GOODBYE_MILLISECONDS = 1_000;
+const CLOSE_MILLISECONDS = 1_000;
 
 export class TcpTransport implements Transport {
   readonly counters: TransportCounters = { queuedBytes: 0, dropped: 0, messages: 0, writes: 0 };
@@ -87,14 +86,14 @@ export class TcpTransport implements Transport {
   readonly #handlerNumbers: ReadonlyMap<string, number>;
   readonly #here: ReadonlySet<number>;
   readonly #nodes: ReadonlySet<number>;
-  readonly #life: Life;
+  readonly #life: ProcessEpoch;
   /** By instance number. */
   readonly #links: (TcpLink | undefined)[] = [];
   /** Links with something to send in this turn. */
   readonly #waiting: TcpLink[] = [];
   readonly #sockets = new Set<Socket>();
   /** By the number of the first instance of each process. */
-  readonly #dialled = new Map<number, Dialled>();
+  readonly #dialled = new Map<number, DialTarget>();
   #server: Server | undefined;
   #onLinked: () => void = () => undefined;
   #closing = false;
@@ -106,7 +105,7 @@ export class TcpTransport implements Transport {
     this.#handlerNumbers = new Map(options.deployment.handlers.map((name, number) => [name, number]));
     this.#here = new Set(options.instances.map(({ number }) => number));
     this.#nodes = new Set(options.instances.map(({ node }) => node.number));
-    this.#life = options.life ?? FIRST_LIFE;
+    this.#life = options.generation ?? INITIAL_EPOCH;
     this.#backPressure = options.backPressure ?? new BackPressure();
   }
 
@@ -209,13 +208,13 @@ export class TcpTransport implements Transport {
 
   async close(): Promise<void> {
     this.#closing = true;
-    for (const { dialling } of this.#dialled.values()) dialling.stop();
+    for (const { dialer } of this.#dialled.values()) dialer.stop();
     for (const link of new Set(this.#links)) link?.end();
     const server = this.#server;
     if (server === undefined) return;
     const reaper = setTimeout(() => {
       for (const socket of this.#sockets) socket.destroy();
-    }, GOODBYE_MILLISECONDS);
+    }, CLOSE_MILLISECONDS);
     await new Promise<void>((resolve) => {
       server.close(() => {
         resolve();
@@ -225,15 +224,15 @@ export class TcpTransport implements Transport {
   }
 
   /** The messages that wait for a process which has been replaced are lost. */
-  #abandonEarlierLife({ instances, life = 0 }: ProcessAddress): void {
+  #abandonEarlierLife({ instances, generation = 0 }: ProcessAddress): void {
     const dialled = this.#dialled.get(instances[0] ?? 0);
-    if (dialled !== undefined && dialled.life < life) {
-      dialled.dialling.stop();
+    if (dialled !== undefined && dialled.generation < generation) {
+      dialled.dialer.stop();
       this.#dialled.delete(instances[0] ?? 0);
     }
     for (const number of instances) {
       const link = this.#links[number];
-      if (link !== undefined && link.peer.life < life) this.#unlink(link);
+      if (link !== undefined && link.peer.generation < generation) this.#unlink(link);
     }
   }
 
@@ -251,13 +250,13 @@ export class TcpTransport implements Transport {
     return other.port !== undefined && Math.min(...this.#here) < Math.min(...other.instances);
   }
 
-  #dialledAs({ instances, port = 0, life = 0 }: ProcessAddress): Dialling {
+  #dialledAs({ instances, port = 0, generation = 0 }: ProcessAddress): Dialer {
     const [first = 0] = instances;
     const known = this.#dialled.get(first);
-    if (known !== undefined) return known.dialling;
-    const dialling = new Dialling((connection) => this.#dial(port, connection));
-    this.#dialled.set(first, { life, dialling });
-    return dialling;
+    if (known !== undefined) return known.dialer;
+    const dialer = new Dialer((connection) => this.#dial(port, connection));
+    this.#dialled.set(first, { generation, dialer });
+    return dialer;
   }
 
   #dial(port: number, connection: number): Promise<void> {
@@ -366,7 +365,7 @@ export class TcpTransport implements Transport {
       onClose: () => {
         const isLost = peer.instances.some(({ number }) => this.#links[number] === link);
         for (const { number } of peer.instances) if (this.#links[number] === link) this.#links[number] = undefined;
-        if (isLost) this.#dialled.get(peer.instances[0]?.number ?? 0)?.dialling.reconnect();
+        if (isLost) this.#dialled.get(peer.instances[0]?.number ?? 0)?.dialer.reconnect();
       },
     });
     for (const { number } of peer.instances) this.#links[number] = link;
@@ -392,7 +391,7 @@ export class TcpTransport implements Transport {
 }
 
 function isLater(one: Peer, other: Peer): boolean {
-  return one.life === other.life ? one.connection > other.connection : one.life > other.life;
+  return one.generation === other.generation ? one.connection > other.connection : one.generation > other.generation;
 }
 
 function writeFrame(socket: Socket, body: Uint8Array): void {

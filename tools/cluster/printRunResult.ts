@@ -6,11 +6,11 @@ export function printRunResult(result: RunResult): string {
   const components = result.topology
     .map(({ component, instances }) => `${component} x ${String(instances)}`)
     .join(", ");
-  const troubles = result.processes.reduce(
+  const errors = result.processes.reduce(
     (
       sum,
-      { failures, deadLetters, dropped, parkedDropped = 0, turnedAway = 0, stoppedDropped = 0, fragmentsDropped = 0 },
-    ) => sum + failures + deadLetters + dropped + parkedDropped + turnedAway + stoppedDropped + fragmentsDropped,
+      { failures, deadLetters, dropped, parkedDropped = 0, shed = 0, stoppedDropped = 0, fragmentsDropped = 0 },
+    ) => sum + failures + deadLetters + dropped + parkedDropped + shed + stoppedDropped + fragmentsDropped,
     0,
   );
   const total = (name: "held" | "parked" | "rounds" | "stopped" | "fragments" | "rejected"): number =>
@@ -30,7 +30,7 @@ export function printRunResult(result: RunResult): string {
       : [
           `rounds     ${String(rounds)} by all partitions, ${String(total("stopped"))} messages waited for these, ${String(total("fragments"))} came in parts`,
         ]),
-    ...(troubles === 0 ? [] : [`trouble    ${String(troubles)} failures, dead letters and dropped messages`]),
+    ...(errors === 0 ? [] : [`trouble    ${String(errors)} failures, dead letters and dropped messages`]),
     ...(total("rejected") === 0
       ? []
       : [`rejected   ${String(total("rejected"))} messages had a wrong payload or sender`]),

@@ -40,7 +40,7 @@ export class ProcessMeter {
       ...(now.held > 0 && { held: now.held }),
       ...(now.parked > 0 && { parked: now.parked }),
       ...(now.parkedDropped > 0 && { parkedDropped: now.parkedDropped }),
-      ...(now.turnedAway > 0 && { turnedAway: now.turnedAway }),
+      ...(now.shed > 0 && { shed: now.shed }),
       ...(now.rounds > 0 && { rounds: now.rounds }),
       ...(now.stopped > 0 && { stopped: now.stopped }),
       ...(now.stoppedDropped > 0 && { stoppedDropped: now.stoppedDropped }),

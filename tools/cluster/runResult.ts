@@ -56,7 +56,7 @@ export interface ProcessMeasurement {
   /** Of these, messages that were dropped because too many waited; left out when there were none. */
   readonly parkedDropped?: number;
   /** Messages that were not taken because too many forwards were not acknowledged; left out when there were none. */
-  readonly turnedAway?: number;
+  readonly shed?: number;
   /** Messages that were decided for all partitions of a component; left out when there were none. */
   readonly rounds?: number;
   /** Messages that waited because their partition stood still; left out when there were none. */

@@ -212,7 +212,7 @@ export class SimulatedCluster<Owner> {
 
   /** Returns a read-only view of an instance between two steps. */
   inspect(instance: DeployedInstance): object {
-    return this.#slotOf(instance).current.host.look();
+    return this.#slotOf(instance).current.host.inspect();
   }
 
   /** Returns the start or recovery handlers that must run before any other handler. */

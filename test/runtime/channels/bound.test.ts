@@ -51,9 +51,9 @@ describe("bounds", () => {
 
   it("stay as they are when what they were made of changes", () => {
     const state = [1, [2, "x"]] as [number, (number | string)[]];
-    const kept = copyBound(state);
+    const copy = copyBound(state);
     state[1].push(3);
     state[0] = 9;
-    expect(kept).toEqual([1, [2, "x"]]);
+    expect(copy).toEqual([1, [2, "x"]]);
   });
 });

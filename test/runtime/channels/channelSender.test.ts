@@ -16,15 +16,15 @@ function forwardOf(handler: string): Outgoing {
 describe("what an instance acknowledges itself", () => {
   it("waits for the forwards of the activation that applied it, and of earlier ones, as its messages do", () => {
     const sender = new ChannelSender(7, () => undefined);
-    const said: string[] = [];
+    const calls: string[] = [];
     sender.stamp(forwardOf("keep"), { channel: "acknowledged" }, null);
     sender.commit(1);
-    sender.whenApplied(1, () => said.push("first"));
-    sender.whenApplied(2, () => said.push("second"));
-    expect([said, sender.held]).toEqual([[], 0]);
+    sender.whenApplied(1, () => calls.push("first"));
+    sender.whenApplied(2, () => calls.push("second"));
+    expect([calls, sender.held]).toEqual([[], 0]);
     sender.acknowledge({ channel: "acknowledged", sender: 7, receiver: shelf?.number ?? -1, sequence: 1 });
-    expect(said).toEqual(["first", "second"]);
-    sender.whenApplied(3, () => said.push("third"));
-    expect(said).toEqual(["first", "second", "third"]);
+    expect(calls).toEqual(["first", "second"]);
+    sender.whenApplied(3, () => calls.push("third"));
+    expect(calls).toEqual(["first", "second", "third"]);
   });
 });

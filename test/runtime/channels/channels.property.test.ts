@@ -183,7 +183,7 @@ describe("whatever the network does", () => {
   it("nothing is sent again that has not left: it may wait for stable storage", () => {
     whatever((ends) => {
       const left = new Set(ends.left.map(({ message }) => message));
-      expect(ends.sender.underway().filter((message) => !left.has(message))).toEqual([]);
+      expect(ends.sender.inFlight().filter((message) => !left.has(message))).toEqual([]);
     });
   });
 
@@ -223,11 +223,11 @@ describe("whatever the network does", () => {
           const before = [...ends.acknowledgements];
           happen(ends, event);
           if (event.kind !== "acknowledge" || before.length === 0) continue;
-          const heard = before[event.index % before.length];
-          if (heard?.channel !== "acknowledged") continue;
-          for (const sequence of upTo(heard.sequence)) {
-            const bound = bounds.get(`${String(heard.receiver)} ${String(sequence)}`);
-            if (bound !== undefined) applied.set(heard.receiver, Math.max(bound, applied.get(heard.receiver) ?? -1));
+          const acknowledgement = before[event.index % before.length];
+          if (acknowledgement?.channel !== "acknowledged") continue;
+          for (const sequence of upTo(acknowledgement.sequence)) {
+            const bound = bounds.get(`${String(acknowledgement.receiver)} ${String(sequence)}`);
+            if (bound !== undefined) applied.set(acknowledgement.receiver, Math.max(bound, applied.get(acknowledgement.receiver) ?? -1));
           }
         }
       }),

@@ -9,7 +9,7 @@ import type { InternalChannel } from "../../../runtime/routing/routingTable.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 
-export class Part {
+export class HubComponent {
   readonly host: ComponentHost;
   readonly storage = new SimulatedStorage<undefined>(undefined);
   readonly sent: Outgoing[] = [];
@@ -64,15 +64,15 @@ export class Part {
 }
 
 export interface Halves {
-  readonly main: Part;
-  readonly shelf: Part;
+  readonly main: HubComponent;
+  readonly shelf: HubComponent;
   /** Ends a turn of the shelf: what it has to say is heard. */
   readonly acknowledge: () => void;
 }
 
-export function halves(channel: InternalChannel | undefined, durable: readonly string[] = []): Halves {
+export function createHub(channel: InternalChannel | undefined, durable: readonly string[] = []): Halves {
   const deployment = deploy(hub, { rewritten: rewrittenHub(channel, durable) });
-  const [main, shelf] = [new Part(deployment, "main"), new Part(deployment, "shelf")];
+  const [main, shelf] = [new HubComponent(deployment, "main"), new HubComponent(deployment, "shelf")];
   return {
     main,
     shelf,

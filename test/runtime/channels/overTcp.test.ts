@@ -3,7 +3,7 @@ import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import { printInstance } from "../../../runtime/wire/address.ts";
-import { FIRST_LIFE, encodeHello } from "../../../runtime/transport/handshake.ts";
+import { INITIAL_EPOCH, encodeHello } from "../../../runtime/transport/handshake.ts";
 import { TcpTransport } from "../../../runtime/transport/tcpTransport.ts";
 import { frame, Network, until } from "../transport/network.ts";
 import { hub, rewrittenHub } from "./hub.ts";
@@ -15,12 +15,12 @@ interface Process {
   readonly numbers: readonly number[];
   readonly log: string[];
   /** What clients were told. */
-  readonly told: string[];
+  readonly replies: string[];
 }
 
-function start(deployment: Deployment, part: string): Process {
-  const instances = deployment.instances.filter((one) => one.role === part || printInstance(one) === part);
-  const [log, told]: [string[], string[]] = [[], []];
+function start(deployment: Deployment, selector: string): Process {
+  const instances = deployment.instances.filter((one) => one.role === selector || printInstance(one) === selector);
+  const [log, replies]: [string[], string[]] = [[], []];
   const transports: TcpTransport[] = [];
   const runtime = new NodeRuntime({
     deployment,
@@ -32,8 +32,8 @@ function start(deployment: Deployment, part: string): Process {
         events,
         log: (line) => log.push(line),
         receive: (delivery) => {
-          if (delivery.from.role === "Hub" && part === "Writer")
-            told.push(JSON.stringify(decodePayload(delivery.payload)));
+          if (delivery.from.role === "Hub" && selector === "Writer")
+            replies.push(JSON.stringify(decodePayload(delivery.payload)));
           receive(delivery);
         },
       });
@@ -44,7 +44,7 @@ function start(deployment: Deployment, part: string): Process {
   });
   const [transport] = transports;
   if (transport === undefined) throw new Error("The runtime made no transport.");
-  return { runtime, transport, numbers: instances.map(({ number }) => number), log, told };
+  return { runtime, transport, numbers: instances.map(({ number }) => number), log, replies };
 }
 
 describe("over TCP", () => {
@@ -109,8 +109,8 @@ describe("over TCP", () => {
       relay.cut(silently);
       await until(() => relay.connections === round + 2);
     }
-    await until(() => writers.told.length === 500);
-    expect(writers.told).toEqual(Array.from({ length: 500 }, (_, n) => JSON.stringify({ id: String(n) })));
+    await until(() => writers.replies.length === 500);
+    expect(writers.replies).toEqual(Array.from({ length: 500 }, (_, n) => JSON.stringify({ id: String(n) })));
     expect(shelf.runtime.counters.activations).toBe(500);
     expect(main.runtime.hosts[0]?.channels).toMatchObject({ held: 0, unacknowledged: 0 });
     expect(main.transport.counters.dropped).toBe(0);
@@ -119,7 +119,7 @@ describe("over TCP", () => {
   it("one write carries the acknowledgements of a turn", async () => {
     const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("ordered") }));
     put(writers, main, 300, 0);
-    await until(() => writers.told.length === 300);
+    await until(() => writers.replies.length === 300);
     await until(() => main.runtime.hosts[0]?.channels?.unacknowledged === 0);
     expect(shelf.runtime.counters.activations).toBe(300);
     expect(shelf.transport.counters.writes).toBeLessThan(100);
@@ -135,7 +135,7 @@ describe("over TCP", () => {
       number,
     ];
     const hello = (instance: number, incarnation = 0): Uint8Array =>
-      encodeHello(deployment, deployment.instances.slice(instance, instance + 1), { ...FIRST_LIFE, incarnation });
+      encodeHello(deployment, deployment.instances.slice(instance, instance + 1), { ...INITIAL_EPOCH, incarnation });
     const store = deployment.handlers.indexOf("store");
     const payload = encodePayload({ id: "a", n: 1 });
 

@@ -102,7 +102,7 @@ export class TwoEnds {
   reconnect(): void {
     this.forwards = [];
     this.acknowledgements = [];
-    this.forwards.push(...this.sender.underway());
+    this.forwards.push(...this.sender.inFlight());
   }
 
   /** From now on everything works. */

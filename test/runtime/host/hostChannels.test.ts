@@ -2,12 +2,12 @@ import { WINDOW_LIMIT } from "../../../runtime/channels/channelSender.ts";
 import { PARKING_LIMIT } from "../../../runtime/channels/parking.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import type { HandlerRoute } from "../../../runtime/routing/routingTable.ts";
-import { halves } from "../channels/hosts.ts";
+import { createHub } from "../channels/hosts.ts";
 import { hub, rewrittenHub } from "../channels/hub.ts";
 
 describe("an acknowledged channel", () => {
   it("holds answers back until the other half has applied what was forwarded", () => {
-    const { main, shelf, acknowledge } = halves("acknowledged");
+    const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("put", { id: "a", n: 1 });
     const { forwards, answers } = main.take();
     expect([forwards.length, answers, main.channels.held]).toEqual([1, [], 1]);
@@ -19,7 +19,7 @@ describe("an acknowledged channel", () => {
   });
 
   it("holds back what later activations send, whoever it goes to, and lets it go in order", () => {
-    const { main, shelf, acknowledge } = halves("acknowledged");
+    const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("put", { id: "a", n: 1 });
     main.ask("greet", { id: "b" });
     main.ask("put", { id: "c", n: 1 });
@@ -35,13 +35,13 @@ describe("an acknowledged channel", () => {
   });
 
   it("costs nothing while nothing is forwarded", () => {
-    const { main } = halves("acknowledged");
+    const { main } = createHub("acknowledged");
     main.ask("greet", { id: "a" });
     expect([main.take().answers, main.host.counters.held]).toEqual([['done {"id":"a"}'], 0]);
   });
 
   it("does not carry what cannot matter, once it is known that it does not", () => {
-    const { main, shelf, acknowledge } = halves("acknowledged");
+    const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("raise", { id: "a", n: 5 });
     main.ask("raise", { id: "b", n: 5 });
     const { forwards } = main.take();
@@ -57,7 +57,7 @@ describe("an acknowledged channel", () => {
   });
 
   it("is acknowledged when what applying wrote is on stable storage", () => {
-    const { main, shelf, acknowledge } = halves("acknowledged", ["shelf"]);
+    const { main, shelf, acknowledge } = createHub("acknowledged", ["shelf"]);
     main.ask("put", { id: "a", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
     acknowledge();
@@ -71,13 +71,13 @@ describe("an acknowledged channel", () => {
 
 describe("a receiver that says nothing", () => {
   it("makes the sender take nothing more, loudly, until it does: no forward is given up", () => {
-    const { main, shelf, acknowledge } = halves("ordered");
+    const { main, shelf, acknowledge } = createHub("ordered");
     for (let n = 0; n < WINDOW_LIMIT; n++) main.ask("put", { id: "a", n });
     expect([main.take().forwards.length, main.channels.isFull, main.log]).toEqual([WINDOW_LIMIT, true, []]);
     main.ask("put", { id: "b", n: 1 });
-    expect([main.take(), main.host.counters.turnedAway]).toEqual([{ forwards: [], answers: [] }, 1]);
+    expect([main.take(), main.host.counters.shed]).toEqual([{ forwards: [], answers: [] }, 1]);
     expect(main.log).toEqual([expect.stringMatching(/put is not taken, because 65536 forwards have not been/)]);
-    for (const forward of main.channels.underway().slice(0, 10)) shelf.receive(forward);
+    for (const forward of main.channels.inFlight().slice(0, 10)) shelf.receive(forward);
     acknowledge();
     main.ask("put", { id: "c", n: 1 });
     expect([main.take().forwards.length, main.channels.unacknowledged]).toEqual([1, WINDOW_LIMIT - 9]);
@@ -86,7 +86,7 @@ describe("a receiver that says nothing", () => {
 
 describe("an ordered channel", () => {
   it("is applied in order, whatever arrives first, and holds nothing back", () => {
-    const { main, shelf, acknowledge } = halves("ordered");
+    const { main, shelf, acknowledge } = createHub("ordered");
     for (const id of ["a", "b", "c"]) main.ask("put", { id, n: 1 });
     const { forwards, answers } = main.take();
     expect(answers).toHaveLength(3);
@@ -99,7 +99,7 @@ describe("an ordered channel", () => {
   });
 
   it("has no gap where an activation failed, and goes on where applying failed", () => {
-    const { main, shelf, acknowledge } = halves("ordered");
+    const { main, shelf, acknowledge } = createHub("ordered");
     main.ask("put", { id: "a", n: -1 });
     main.ask("put", { id: "evil", n: 1 });
     main.ask("put", { id: "c", n: 1 });
@@ -111,7 +111,7 @@ describe("an ordered channel", () => {
   });
 
   it("is sent again when nothing was acknowledged for a while, and only then", () => {
-    const { main, shelf, acknowledge } = halves("ordered");
+    const { main, shelf, acknowledge } = createHub("ordered");
     main.ask("put", { id: "a", n: 1 });
     main.ask("put", { id: "b", n: 1 });
     expect(main.channels.takeOverdue()).toEqual([]);
@@ -131,7 +131,7 @@ describe("an ordered channel", () => {
 
 describe("a repeatable channel", () => {
   it("is applied when it comes, also twice", () => {
-    const { main, shelf, acknowledge } = halves("repeatable");
+    const { main, shelf, acknowledge } = createHub("repeatable");
     for (const id of ["a", "b"]) main.ask("put", { id, n: 1 });
     const [first, second] = main.take().forwards;
     if (first === undefined || second === undefined) throw new Error("There were two forwards.");
@@ -149,7 +149,7 @@ describe("a repeatable channel", () => {
 
 describe("a message that needs an entry", () => {
   it("waits until a forward has made it", () => {
-    const { main, shelf } = halves("repeatable");
+    const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "a" });
     shelf.ask("fetch", { id: "b" });
     shelf.ask("fetch", { id: "a" });
@@ -163,7 +163,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("waits on when the forward has failed", () => {
-    const { main, shelf } = halves("repeatable");
+    const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "evil" });
     main.ask("put", { id: "evil", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
@@ -171,7 +171,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("waits on when the forward has not made the entry", () => {
-    const { main, shelf } = halves("repeatable");
+    const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "late" });
     const rounds = [1, 2].map((n) => {
       main.ask("put", { id: "late", n });
@@ -182,7 +182,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("is dropped, loudly, when too many wait: the oldest goes", () => {
-    const { main, shelf } = halves("repeatable");
+    const { main, shelf } = createHub("repeatable");
     for (let n = 0; n <= PARKING_LIMIT; n++) shelf.ask("fetch", { id: `key ${String(n)}` });
     expect(shelf.host.counters).toMatchObject({ parked: PARKING_LIMIT + 1, parkedDropped: 1 });
     expect(shelf.log).toEqual([expect.stringMatching(/fetch has waited for an entry of shelf, and is dropped/)]);
@@ -192,7 +192,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("is not parked when it makes no sense: it fails", () => {
-    const { shelf } = halves("repeatable");
+    const { shelf } = createHub("repeatable");
     shelf.receive({ handler: "fetch", from: { role: "Writer", id: "writer-1" }, payload: Uint8Array.of(0xff) });
     expect([shelf.host.counters.failures, shelf.host.counters.parked]).toEqual([1, 0]);
   });
@@ -203,12 +203,12 @@ describe("a crash", () => {
     ["takes the node along at both ends of a stateful channel", "ordered", true],
     ["does not at an end without state of one that remembers nothing", undefined, false],
   ] as const)("%s", (_, channel, expected) => {
-    const { main, shelf } = halves(channel);
+    const { main, shelf } = createHub(channel);
     expect([main.host.hasVolatileState, shelf.host.hasVolatileState]).toEqual([expected, true]);
   });
 
   it("does not concern channels where there are none", () => {
-    expect(halves(undefined).main.host.channels).toBeUndefined();
+    expect(createHub(undefined).main.host.channels).toBeUndefined();
   });
 });
 

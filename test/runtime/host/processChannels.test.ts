@@ -1,7 +1,7 @@
 import { ProcessChannels } from "../../../runtime/host/processChannels.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
 import type { Transport } from "../../../runtime/transport/transport.ts";
-import { halves, type Part } from "../channels/hosts.ts";
+import { createHub, type HubComponent } from "../channels/hosts.ts";
 
 interface Process {
   readonly channels: ProcessChannels;
@@ -10,7 +10,7 @@ interface Process {
   turns: number;
 }
 
-function processOf(part: Part): Process {
+function processOf(part: HubComponent): Process {
   const [sent, log]: [Outgoing[], string[]] = [[], []];
   const transport: Transport = {
     counters: { queuedBytes: 0, dropped: 0, messages: 0, writes: 0 },
@@ -31,15 +31,15 @@ function processOf(part: Part): Process {
 
 describe("a process", () => {
   it("sends again what has not been acknowledged for a while, and says once that it waits", () => {
-    const { main } = halves("acknowledged");
+    const { main } = createHub("acknowledged");
     const { channels, sent, log } = processOf(main);
     for (let n = 0; n < 1500; n++) main.ask("put", { id: String(n), n });
-    channels.resend();
+    channels.retransmit();
     expect(sent).toEqual([]);
-    channels.resend();
+    channels.retransmit();
     expect(sent.map(({ stamp }) => stamp?.sequence)).toEqual(Array.from({ length: 1024 }, (_, n) => n + 1));
     expect(log).toEqual([]);
-    for (let n = 0; n < 20; n++) channels.resend();
+    for (let n = 0; n < 20; n++) channels.retransmit();
     expect(log).toEqual([
       "Hub/hub#main.0: Hub/hub#shelf.0 has not acknowledged 1500 forwards for 5 seconds; " +
         "1500 messages wait for that. They are sent again until it does.",
@@ -47,20 +47,20 @@ describe("a process", () => {
   });
 
   it("says so again when it waits again", () => {
-    const { main, shelf, acknowledge } = halves("ordered");
+    const { main, shelf, acknowledge } = createHub("ordered");
     const { channels, log, sent } = processOf(main);
     main.ask("put", { id: "a", n: 1 });
-    for (let n = 0; n < 10; n++) channels.resend();
+    for (let n = 0; n < 10; n++) channels.retransmit();
     for (const forward of sent.splice(0)) shelf.receive(forward);
     acknowledge();
     expect([log.length, main.channels.unacknowledged]).toEqual([1, 0]);
     main.ask("put", { id: "b", n: 1 });
-    for (let n = 0; n < 10; n++) channels.resend();
+    for (let n = 0; n < 10; n++) channels.retransmit();
     expect(log).toHaveLength(2);
   });
 
   it("sends over a new connection what may have been lost with the last one, and a turn follows", () => {
-    const { main, shelf } = halves("ordered");
+    const { main, shelf } = createHub("ordered");
     const process = processOf(main);
     main.ask("put", { id: "a", n: 1 });
     process.channels.onConnected([77]);

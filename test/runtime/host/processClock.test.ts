@@ -113,8 +113,8 @@ describe("timers of a busy instance", () => {
             const times = fired.splice(0).map((text) => text.split(" "));
             expect(times.map(([one]) => one).sort()).toEqual(expected.map(([one]) => one).sort());
             for (const [one, time] of times) {
-              const wanted = expected.find(([other]) => other === one)?.[1] ?? NaN;
-              expect(Math.abs(Number(time) - wanted)).toBeLessThanOrEqual(1);
+              const dueTime = expected.find(([other]) => other === one)?.[1] ?? NaN;
+              expect(Math.abs(Number(time) - dueTime)).toBeLessThanOrEqual(1);
             }
           }
         }

@@ -11,7 +11,7 @@ import voting from "../../../samples/voting/run.ts";
 /** Voting as written and its relay, all in this process. */
 describe("a relay whose messages are not taken", () => {
   const backPressure = new BackPressure();
-  const relay = new Relay(deploy(voting, { clients: 1 }), { longestQueue: -1 });
+  const relay = new Relay(deploy(voting, { clients: 1 }), { maxQueueBytes: -1 });
   const runtime = new NodeRuntime({
     deployment: relay.deployment,
     instances: relay.deployment.instances,

@@ -76,7 +76,7 @@ describe("a reader of lines", () => {
         const read: string[] = [];
         const reader = new LineReader(1000, {
           onLine: (text) => read.push(text),
-          onBadLine: (problem) => read.push(problem),
+          onInvalidLine: (problem) => read.push(problem),
         });
         const bytes = Buffer.from(lines.map((text) => `${text}\n`).join(""));
         for (let start = 0; start < bytes.length; start += step) reader.push(bytes.subarray(start, start + step));
@@ -89,7 +89,7 @@ describe("a reader of lines", () => {
     const read: string[] = [];
     const reader = new LineReader(4, {
       onLine: (text) => read.push(text),
-      onBadLine: (problem) => read.push(`! ${problem}`),
+      onInvalidLine: (problem) => read.push(`! ${problem}`),
     });
     for (const part of ["one\ntoo", " long", " by far\ntwo\n", "\n"]) reader.push(Buffer.from(part));
     reader.push(Buffer.from([0xff, 0x0a]));

@@ -79,7 +79,7 @@ it("keeps what came in a message as it came, and as unchangeable, in a crash too
   const tell = (host: ComponentHost, handler: string, payload: object): unknown =>
     host.deliver({ handler, from: client, payload: encodePayload(payload) });
   const lettersOf = (host: ComponentHost): unknown => [
-    ...(host.look() as { readonly letters: ReadonlyMap<string, unknown> }).letters,
+    ...(host.inspect() as { readonly letters: ReadonlyMap<string, unknown> }).letters,
   ];
 
   const first = start();

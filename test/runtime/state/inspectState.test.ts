@@ -73,7 +73,7 @@ function createKeeper(): { readonly host: ComponentHost; readonly look: () => Ke
     onFailure: nothing,
     onDeadLetter: nothing,
   });
-  return { host, look: () => host.look() as Keeper, noticed };
+  return { host, look: () => host.inspect() as Keeper, noticed };
 }
 
 function keep(host: ComponentHost, name: string, n: number): void {

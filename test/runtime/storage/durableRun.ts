@@ -17,7 +17,7 @@ const run =
     : launch(saving, {
         ...options,
         modulePath,
-        disturb: (running) => {
+        injectFaults: (running) => {
           vaultPid = running.pids.get("Vault/vault#main.0") ?? 0;
           return Promise.resolve();
         },

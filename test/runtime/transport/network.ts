@@ -4,33 +4,33 @@ import type { Deployment } from "../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { printInstance, type DeployedInstance } from "../../../runtime/wire/address.ts";
-import { FIRST_LIFE, type Life } from "../../../runtime/transport/handshake.ts";
+import { INITIAL_EPOCH, type ProcessEpoch } from "../../../runtime/transport/handshake.ts";
 import { TcpTransport, type ProcessAddress } from "../../../runtime/transport/tcpTransport.ts";
 import type { TcpLimits } from "../../../runtime/transport/tcpLink.ts";
 import type { Delivery } from "../../../runtime/transport/transport.ts";
 
-export interface Station {
+export interface TestProcess {
   readonly transport: TcpTransport;
   readonly instances: readonly DeployedInstance[];
   readonly received: Delivery[];
   readonly log: string[];
   readonly port: number | undefined;
-  readonly life: number;
+  readonly generation: number;
 }
 
 /** Stations of one test, all closed when it is over. */
 export class Network {
-  readonly #stations: Station[] = [];
+  readonly #stations: TestProcess[] = [];
   readonly #sockets: Socket[] = [];
 
   async station(
     deployment: Deployment,
-    part: string,
+    selector: string,
     limits?: Partial<TcpLimits>,
-    life: Life = FIRST_LIFE,
-  ): Promise<Station> {
+    generation: ProcessEpoch = INITIAL_EPOCH,
+  ): Promise<TestProcess> {
     const instances = deployment.instances.filter(
-      (instance) => instance.role === part || printInstance(instance) === part,
+      (instance) => instance.role === selector || printInstance(instance) === selector,
     );
     const received: Delivery[] = [];
     const log: string[] = [];
@@ -40,7 +40,7 @@ export class Network {
       receive: (delivery) => received.push({ ...delivery, payload: new Uint8Array(delivery.payload) }),
       log: (line) => log.push(line),
       ...(limits !== undefined && { limits }),
-      life,
+      generation,
     });
     const external = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
     const station = {
@@ -48,7 +48,7 @@ export class Network {
       instances,
       received,
       log,
-      life: life.life,
+      generation: generation.generation,
       port: external ? undefined : await transport.listen(0),
     };
     this.#stations.push(station);
@@ -62,7 +62,7 @@ export class Network {
   }
 
   /** A connection by somebody who need not keep to the protocol. */
-  async intruder(station: Station): Promise<Socket> {
+  async intruder(station: TestProcess): Promise<Socket> {
     const socket = connect({ host: "127.0.0.1", port: station.port ?? 0 });
     this.#sockets.push(socket);
     socket.on("error", () => undefined);
@@ -76,12 +76,12 @@ export class Network {
   }
 }
 
-export function addressOf({ instances, port, life }: Station): ProcessAddress {
-  return { instances: instances.map(({ number }) => number), port, life };
+export function addressOf({ instances, port, generation }: TestProcess): ProcessAddress {
+  return { instances: instances.map(({ number }) => number), port, generation };
 }
 
 /** A message between the first instances of two stations. */
-export function outgoing(from: Station, to: Station, handler: string, payload: unknown): Outgoing {
+export function outgoing(from: TestProcess, to: TestProcess, handler: string, payload: unknown): Outgoing {
   const [sender] = from.instances;
   const [destination] = to.instances;
   if (sender === undefined || destination === undefined) throw new Error("A station has an instance.");

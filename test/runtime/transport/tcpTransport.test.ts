@@ -2,14 +2,14 @@ import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { encodeHello, FIRST_LIFE, PROTOCOL_VERSION } from "../../../runtime/transport/handshake.ts";
+import { encodeHello, INITIAL_EPOCH, PROTOCOL_VERSION } from "../../../runtime/transport/handshake.ts";
 import { banking, rewrittenBanking } from "../host/banking.ts";
-import { addressOf, frame, Network, outgoing, until, type Station } from "./network.ts";
+import { addressOf, frame, Network, outgoing, until, type TestProcess } from "./network.ts";
 
 const deployment = deploy(banking);
 
-function payloadsOf(station: Station): readonly unknown[] {
-  return station.received.map(({ payload }) => decodePayload(payload));
+function payloadsOf(startProcess: TestProcess): readonly unknown[] {
+  return startProcess.received.map(({ payload }) => decodePayload(payload));
 }
 
 describe("TCP", () => {
@@ -20,10 +20,10 @@ describe("TCP", () => {
   afterEach(() => network.close());
 
   /** A bank, auditors and customers, connected. */
-  async function connected(limits = {}): Promise<{ bank: Station; auditors: Station; customers: Station }> {
-    const bank = await network.station(deployment, "Bank", limits);
-    const auditors = await network.station(deployment, "Auditor", limits);
-    const customers = await network.station(deployment, "Customer", limits);
+  async function connected(limits = {}): Promise<{ bank: TestProcess; auditors: TestProcess; customers: TestProcess }> {
+    const bank = await network.startProcess(deployment, "Bank", limits);
+    const auditors = await network.startProcess(deployment, "Auditor", limits);
+    const customers = await network.startProcess(deployment, "Customer", limits);
     await network.join();
     return { bank, auditors, customers };
   }
@@ -68,8 +68,8 @@ describe("TCP", () => {
   });
 
   it("does not serve two routing tables: both ends say why", async () => {
-    const bank = await network.station(deployment, "Bank");
-    const customers = await network.station(deploy(banking, { rewritten: rewrittenBanking }), "Customer");
+    const bank = await network.startProcess(deployment, "Bank");
+    const customers = await network.startProcess(deploy(banking, { rewritten: rewrittenBanking }), "Customer");
     const reason =
       /routing table and membership are [0-9a-f]{16}, and ours are [0-9a-f]{16}; build and deploy both ends together/;
     await expect(customers.transport.join([addressOf(bank), addressOf(customers)])).rejects.toThrow(reason);
@@ -78,8 +78,8 @@ describe("TCP", () => {
   });
 
   it("says so when a process cannot be reached", async () => {
-    const bank = await network.station(deployment, "Bank");
-    const customers = await network.station(deployment, "Customer");
+    const bank = await network.startProcess(deployment, "Bank");
+    const customers = await network.startProcess(deployment, "Customer");
     await bank.transport.close();
     await expect(customers.transport.join([addressOf(bank), addressOf(customers)])).rejects.toThrow(
       /Cannot join the process at 127\.0\.0\.1:\d+: .*ECONNREFUSED/,
@@ -87,8 +87,8 @@ describe("TCP", () => {
   });
 
   it("says which port is in use, and what to do", async () => {
-    const bank = await network.station(deployment, "Bank");
-    const { transport } = await network.station(deployment, "Customer");
+    const bank = await network.startProcess(deployment, "Bank");
+    const { transport } = await network.startProcess(deployment, "Customer");
     await expect(transport.listen(bank.port ?? 0)).rejects.toThrow(
       new RegExp(`port 127\\.0\\.0\\.1:${String(bank.port)} is in use.*another base port`),
     );
@@ -99,7 +99,7 @@ describe("TCP", () => {
       encodeHello(
         deployment,
         deployment.instances.filter((instance) => instance.role === role),
-        FIRST_LIFE,
+        INITIAL_EPOCH,
       );
     const handler = (name: string): number => deployment.handlers.indexOf(name);
     const payload = encodePayload(null);
@@ -138,8 +138,8 @@ describe("TCP", () => {
       ["to somebody who is not there", introduced(frame(0, 1, customer, ...payload)), /instance 1, which is not here/],
       ["in another name", introduced(frame(handler("deposit"), 0, 0, ...payload)), /in somebody else's name/],
     ])("%s", async (_, bytes, reason) => {
-      const bank = await network.station(deployment, "Bank", { frameBytes: 1000 });
-      const auditors = await network.station(deployment, "Auditor");
+      const bank = await network.startProcess(deployment, "Bank", { frameBytes: 1000 });
+      const auditors = await network.startProcess(deployment, "Auditor");
       await network.join();
       const intruder = await network.intruder(bank);
       const closed = new Promise((resolve) => intruder.once("close", resolve));
@@ -157,7 +157,7 @@ describe("TCP", () => {
     });
 
     it("a payload that could not be passed on within a node", async () => {
-      const bank = await network.station(deployment, "Bank");
+      const bank = await network.startProcess(deployment, "Bank");
       const intruder = await network.intruder(bank);
       const closed = new Promise((resolve) => intruder.once("close", resolve));
       intruder.on("data", () => undefined);
@@ -173,7 +173,7 @@ describe("TCP", () => {
 
     it("an internal message from outside", async () => {
       const split = deploy(banking, { rewritten: rewrittenBanking });
-      const bank = await network.station(split, "Bank");
+      const bank = await network.startProcess(split, "Bank");
       const client = split.instances.filter(({ role }) => role === "Customer");
       const [{ node, number } = { node: undefined, number: 0 }] = client;
       const intruder = await network.intruder(bank);
@@ -183,7 +183,7 @@ describe("TCP", () => {
       expect(number).toBeGreaterThan(0);
       intruder.write(
         Buffer.concat([
-          frame(...encodeHello(split, client, FIRST_LIFE)),
+          frame(...encodeHello(split, client, INITIAL_EPOCH)),
           frame(confirm, 1, node?.number ?? 0, ...payload),
         ]),
       );
@@ -198,10 +198,10 @@ describe("TCP", () => {
       ["is dialled", "Auditor"],
     ])(
       "connects with its next life, which %s, even if the end of the last one has not been noticed",
-      async (_, part) => {
+      async (_, selector) => {
         const { bank, auditors, customers } = await connected();
-        const again = await network.station(deployment, part, {}, { life: 1, incarnation: 1 });
-        const others = [bank, auditors, customers].filter(({ instances }) => instances[0]?.role !== part);
+        const again = await network.startProcess(deployment, selector, {}, { generation: 1, incarnation: 1 });
+        const others = [bank, auditors, customers].filter(({ instances }) => instances[0]?.role !== selector);
         const addresses = [...others, again].map(addressOf);
         await Promise.all([...others, again].map(({ transport }) => transport.join(addresses)));
         for (const other of others) {
@@ -217,8 +217,8 @@ describe("TCP", () => {
 
     it("does not let components of different incarnations of a node talk", async () => {
       const split = deploy(banking, { rewritten: rewrittenBanking });
-      const main = await network.station(split, "Bank/bank#main.0", {}, { life: 1, incarnation: 1 });
-      const clerk = await network.station(split, "Bank/bank#clerk.0");
+      const main = await network.startProcess(split, "Bank/bank#main.0", {}, { generation: 1, incarnation: 1 });
+      const clerk = await network.startProcess(split, "Bank/bank#clerk.0");
       await expect(main.transport.join([main, clerk].map(addressOf))).rejects.toThrow(/Cannot join the process/);
       expect(clerk.log).toEqual([
         expect.stringMatching(/Bank\/bank#main\.0 belongs to another incarnation of this node/),

@@ -72,7 +72,7 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
         if (!view.hear(line)) said.push(line);
       },
       data: run.data,
-      disturb: (running) => havoc(running, run, view, killed),
+      injectFaults: (running) => havoc(running, run, view, killed),
     });
     const failing = processes.filter(({ failures }) => failures > 0).map(({ name }) => name);
     if (failing.length > 0) throw new Error(`handlers failed in ${failing.join(", ")}.`);

@@ -1,7 +1,7 @@
 import type { ComponentHost } from "../../../runtime/index.ts";
 import { LoadClient } from "./loadClient.ts";
 import { LoadMeter } from "./loadMeter.ts";
-import { Pace } from "./pace.ts";
+import { Pacer } from "./pacer.ts";
 
 /** What the clients of one process do together. */
 export type ClientLoad =
@@ -16,7 +16,7 @@ export class ClientPool {
   readonly #clients = new Map<ComponentHost, LoadClient>();
   readonly #giveUpMilliseconds: number | undefined;
   #reaper: NodeJS.Timeout | undefined;
-  #pace: Pace | undefined;
+  #pace: Pacer | undefined;
 
   /**
    * Makes a client of each driver among `hosts` that issues operations.
@@ -43,10 +43,10 @@ export class ClientPool {
     this.#pace = undefined;
     this.#watch();
     const total = load.kind === "closed" ? load.inflight : 0;
-    for (const [index, client] of clients.entries()) client.keep(shareOf(total, clients.length, index));
+    for (const [index, client] of clients.entries()) client.setConcurrency(shareOf(total, clients.length, index));
     if (load.kind === "closed") return;
     let next = 0;
-    this.#pace = new Pace(load.perSecond, (due) => {
+    this.#pace = new Pacer(load.perSecond, (due) => {
       clients[next++ % clients.length]?.issue(due);
     });
   }

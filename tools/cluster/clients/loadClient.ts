@@ -24,7 +24,7 @@ export class LoadClient {
   }
 
   /** Keeps so many operations in flight from now on. Those that are more are not replaced when they complete. */
-  keep(inflight: number): void {
+  setConcurrency(inflight: number): void {
     this.#inflight = inflight;
     for (let missing = inflight - this.waiting; missing > 0; missing--) this.issue(performance.now());
   }

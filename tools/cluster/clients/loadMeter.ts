@@ -62,18 +62,18 @@ export class LoadMeter {
 }
 
 /** What several client processes measured at the same time, as one. */
-export function mergeMeasurements(parts: readonly LoadMeasurement[]): {
+export function mergeMeasurements(measurements: readonly LoadMeasurement[]): {
   readonly commands: number;
   readonly commandsPerSecond: number;
   readonly latency: LatencySummary;
   readonly longestPauseSeconds: number;
 } {
   const merged = createHistogram();
-  for (const { latencies } of parts) merged.add(decodeFromCompressedBase64(latencies));
+  for (const { latencies } of measurements) merged.add(decodeFromCompressedBase64(latencies));
   return {
     commands: merged.totalCount,
-    commandsPerSecond: parts.reduce((rate, { commands, seconds }) => rate + commands / seconds, 0),
-    longestPauseSeconds: Math.max(0, ...parts.map((part) => part.longestPauseSeconds)),
+    commandsPerSecond: measurements.reduce((rate, { commands, seconds }) => rate + commands / seconds, 0),
+    longestPauseSeconds: Math.max(0, ...measurements.map((measurement) => measurement.longestPauseSeconds)),
     latency: {
       p50Microseconds: merged.getValueAtPercentile(50),
       p99Microseconds: merged.getValueAtPercentile(99),

@@ -48,7 +48,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       sourcesContent: false,
       logLevel: "silent",
       write: false,
-      define: { "import.meta": PLACE, __dirname: `${PLACE}.dirname`, __filename: `${PLACE}.filename` },
+      define: { "import.meta": IMPORT_META, __dirname: `${IMPORT_META}.dirname`, __filename: `${IMPORT_META}.filename` },
       banner: { js: REQUIRE },
       plugins: [overlaid(overlay), installedPackages(inputs, options.withPackages === true), sources(options, inputs)],
       ...(tsconfig !== undefined && { tsconfig }),
@@ -71,7 +71,7 @@ const NAMES_ALL = "var __name = (target, value) => ";
 const NAMES_CLASSES = `${NAMES_ALL}target.prototype === undefined ? target : `;
 
 /** What `import.meta` becomes: a module knows where it was before it was put into one file with others. */
-const PLACE = "importMeta";
+const IMPORT_META = "importMeta";
 
 function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   return {
@@ -104,7 +104,7 @@ function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plug
         const text = (await rewrite?.(path, written)) ?? written;
         const place = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path };
         const prelude = /import\.meta|__dirname|__filename/.test(text)
-          ? `const ${PLACE} = ${JSON.stringify(place)}; `
+          ? `const ${IMPORT_META} = ${JSON.stringify(place)}; `
           : "";
         // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));

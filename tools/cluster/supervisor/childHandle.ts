@@ -22,7 +22,7 @@ export interface ChildOptions {
   /** The child ended although it was not told to, or says that it cannot go on. Called at most once. */
   readonly onFailure: (error: Error) => void;
   /** The child cannot go on because it cannot reach another one. Called instead, at most once. */
-  readonly onComplaint: (error: Error) => void;
+  readonly onPeerUnreachable: (error: Error) => void;
 }
 
 /** One forked process, from its start to its certain end. */
@@ -71,12 +71,12 @@ export class ChildHandle {
     return this.#child.pid;
   }
 
-  tell(message: ToChild): void {
+  send(message: ToChild): void {
     if (this.#child.connected) this.#child.send(message);
   }
 
   /** The next message of a kind. Never settles when the child fails first; that is what `onFailure` is for. */
-  hear<K extends FromChild["kind"]>(kind: K): Promise<Extract<FromChild, { readonly kind: K }>> {
+  receive<K extends FromChild["kind"]>(kind: K): Promise<Extract<FromChild, { readonly kind: K }>> {
     return new Promise((resolve) => {
       this.#waiting.set(kind, (message) => {
         if (message.kind === kind) resolve(message as Extract<FromChild, { readonly kind: K }>);
@@ -86,18 +86,18 @@ export class ChildHandle {
 
   /** Has the child end what it has begun together with others, if it can. Nothing stops before all have. */
   async settle(): Promise<void> {
-    const patience = new AbortController();
-    const deadline = elapse(SETTLE_MILLISECONDS, undefined, patience).catch(() => undefined);
-    const settled = this.hear("settled");
-    this.tell({ kind: "settle" });
+    const timeout = new AbortController();
+    const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
+    const settled = this.receive("settled");
+    this.send({ kind: "settle" });
     await Promise.race([settled, this.#ended, deadline]);
-    patience.abort();
+    timeout.abort();
   }
 
   /** Has the child stop, and makes sure that it did. What it said on standard error is not lost. */
   async stop(): Promise<void> {
     this.#stopping = true;
-    this.tell({ kind: "stop" });
+    this.send({ kind: "stop" });
     const killer = setTimeout(() => {
       void this.kill();
     }, STOP_MILLISECONDS);
@@ -122,7 +122,7 @@ export class ChildHandle {
         this.#options.onSignal?.(message.signal);
         return;
       case "failed":
-        this.#fail(message.message, [], message.isOfAnother === true);
+        this.#fail(message.message, [], message.isPeerUnreachable === true);
         return;
       default: {
         const resolve = this.#waiting.get(message.kind);
@@ -132,14 +132,14 @@ export class ChildHandle {
     }
   }
 
-  #fail(what: string, lastLines: readonly string[] = [], isOfAnother = false): void {
+  #fail(what: string, lastLines: readonly string[] = [], isPeerUnreachable = false): void {
     if (this.#failed || this.#stopping) return;
     this.#failed = true;
     const process = this.pid === undefined ? "" : ` (process ${String(this.pid)})`;
     const error = new Error(
       [`${this.plan.name}${process}: ${what}`, ...lastLines.map((line) => `  ${line}`)].join("\n"),
     );
-    if (isOfAnother) this.#options.onComplaint(error);
+    if (isPeerUnreachable) this.#options.onPeerUnreachable(error);
     else this.#options.onFailure(error);
   }
 }

@@ -5,28 +5,28 @@ import { holdLock, UnreachableError } from "../../../runtime/index.ts";
 import { ChildProgram, type ImportModule } from "./childProgram.ts";
 import type { FromChild, ToChild } from "./ipc.ts";
 
-function tell(message: FromChild): void {
+function send(message: FromChild): void {
   if (process.connected) process.send?.(message);
 }
 
 /** Does what the supervisor says, until it says stop. */
 export function runChild(importModule: ImportModule): void {
-  const program = new ChildProgram(tell, importModule);
+  const program = new ChildProgram(send, importModule);
   let doneSoFar = Promise.resolve();
   process.on("disconnect", () => process.exit());
   // A signal may go to one process or to all at once. Either way the supervisor stops the run cleanly.
-  for (const signal of SIGNALS) process.on(signal, () => tell({ kind: "signalled", signal }));
+  for (const signal of SIGNALS) process.on(signal, () => send({ kind: "signalled", signal }));
   process.on("message", (message: ToChild, handle) => {
     if (message.kind === "lock") holdLock(handle as Server);
-    else doneSoFar = doneSoFar.then(() => obey(program, message));
+    else doneSoFar = doneSoFar.then(() => execute(program, message));
   });
 }
 
-async function obey(program: ChildProgram, message: Exclude<ToChild, { kind: "lock" }>): Promise<void> {
+async function execute(program: ChildProgram, message: Exclude<ToChild, { kind: "lock" }>): Promise<void> {
   try {
-    if (!(await program.obey(message))) process.disconnect();
+    if (!(await program.execute(message))) process.disconnect();
   } catch (error) {
-    tell({ kind: "failed", message: explain(error), isOfAnother: error instanceof UnreachableError });
+    send({ kind: "failed", message: explain(error), isPeerUnreachable: error instanceof UnreachableError });
     process.exitCode = 1;
     process.disconnect();
   }

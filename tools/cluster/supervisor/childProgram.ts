@@ -20,24 +20,24 @@ export type ImportModule = (path: string) => Promise<{ readonly default?: unknow
 export class ChildProgram {
   readonly #tell: (message: FromChild) => void;
   readonly #import: ImportModule;
-  #part: Part | undefined;
+  #part: ProcessState | undefined;
 
-  constructor(tell: (message: FromChild) => void, importModule: ImportModule) {
-    this.#tell = tell;
+  constructor(send: (message: FromChild) => void, importModule: ImportModule) {
+    this.#tell = send;
     this.#import = importModule;
   }
 
   /** Does what the supervisor says. @returns whether to go on. */
-  async obey(message: Exclude<ToChild, { kind: "lock" }>): Promise<boolean> {
+  async execute(message: Exclude<ToChild, { kind: "lock" }>): Promise<boolean> {
     switch (message.kind) {
-      case "become": {
-        const part = await createPart(message.run, message.process, this.#tell, this.#import);
-        this.#part = part;
+      case "initialize": {
+        const state = await createProcessState(message.run, message.process, this.#tell, this.#import);
+        this.#part = state;
         const { port } = message.process;
         this.#tell({
           kind: "listening",
-          ...(port !== undefined && { port: await part.transport.listen(port) }),
-          hasVolatileState: part.runtime.hosts.some((host) => host.hasVolatileState),
+          ...(port !== undefined && { port: await state.transport.listen(port) }),
+          hasVolatileState: state.runtime.hosts.some((host) => host.hasVolatileState),
         });
         return true;
       }
@@ -91,13 +91,13 @@ export class ChildProgram {
     return { kind: "measured", process: meter.end(), ...(kind === "clients" && { load: pool.meter.end() }) };
   }
 
-  #require(): Part {
+  #require(): ProcessState {
     if (this.#part === undefined) throw new Error("A process of a run was told to act before it was told what it is.");
     return this.#part;
   }
 }
 
-interface Part {
+interface ProcessState {
   readonly kind: ProcessPlan["kind"];
   readonly runtime: NodeRuntime;
   readonly transport: TcpTransport;
@@ -111,14 +111,14 @@ interface Part {
   readonly relayPort: number | undefined;
 }
 
-async function createPart(
+async function createProcessState(
   run: RunPlan,
   plan: ProcessPlan,
-  tell: (message: FromChild) => void,
+  send: (message: FromChild) => void,
   importModule: ImportModule,
-): Promise<Part> {
+): Promise<ProcessState> {
   const log = (line: string): void => {
-    tell({ kind: "log", line });
+    send({ kind: "log", line });
   };
   const system = await loadSystem(run, importModule);
   const rewritten =
@@ -132,7 +132,7 @@ async function createPart(
     deployment: relay?.deployment ?? deployment,
     instances,
     transport: (receive, events) => {
-      const transport = new TcpTransport({ deployment, instances, receive, events, log, life: plan, backPressure });
+      const transport = new TcpTransport({ deployment, instances, receive, events, log, generation: plan, backPressure });
       transports.push(transport);
       return transport;
     },
@@ -140,7 +140,7 @@ async function createPart(
     data: run.data,
     incarnation: plan.incarnation,
     onStorageFailure: ({ message }) => {
-      tell({ kind: "failed", message });
+      send({ kind: "failed", message });
     },
     onResult: (host, result) => {
       pool.complete(host, result);

@@ -3,11 +3,11 @@ import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import type { ClientLoad } from "../clients/clientPool.ts";
 import type { LoadMeasurement } from "../clients/loadMeter.ts";
 import type { ProcessMeasurement } from "../runResult.ts";
-import type { Life, ProcessAddress, SystemDefinition } from "../../../runtime/index.ts";
+import type { ProcessEpoch, ProcessAddress, SystemDefinition } from "../../../runtime/index.ts";
 import type { ProfileEntry } from "./profile.ts";
 
 /** Everything a process needs to know to become its part of the run. */
-export interface ProcessPlan extends Life {
+export interface ProcessPlan extends ProcessEpoch {
   /** `Leader/leader#main.0`, or `clients.1`, or `relay`. */
   readonly name: string;
   readonly kind: "protocol" | "clients" | "relay";
@@ -41,7 +41,7 @@ export interface RunPlan {
 export type ToChild =
   /** Comes with the server that locks the data directory. */
   | { readonly kind: "lock" }
-  | { readonly kind: "become"; readonly run: RunPlan; readonly process: ProcessPlan }
+  | { readonly kind: "initialize"; readonly run: RunPlan; readonly process: ProcessPlan }
   | { readonly kind: "join"; readonly processes: readonly ProcessAddress[] }
   | { readonly kind: "start" }
   /** From now on clients do this. */
@@ -71,5 +71,5 @@ export type FromChild =
       readonly kind: "failed";
       readonly message: string;
       /** Whether it is another process that could not be reached. */
-      readonly isOfAnother?: boolean;
+      readonly isPeerUnreachable?: boolean;
     };

@@ -18,7 +18,7 @@ export interface LaunchOptions extends RunOptions {
   /** Where a relay takes all clients, instead of clients of our own; 0 for any free port. See docs/reference/relay.md. */
   readonly relayPort?: number | undefined;
   /** Disturbs the run while it is measured: kills and restarts processes. The window lasts at least as long. */
-  readonly disturb?: ((running: RunningSystem) => Promise<void>) | undefined;
+  readonly injectFaults?: ((running: RunningSystem) => Promise<void>) | undefined;
 }
 
 /**
@@ -36,7 +36,7 @@ export async function launch(system: SystemDefinition, options: LaunchOptions): 
     running.beginWindow();
     await Promise.all([
       running.elapse(options.seconds ?? RUN_DEFAULTS.seconds),
-      running.unlessFailed(options.disturb?.(running) ?? Promise.resolve()),
+      running.unlessFailed(options.injectFaults?.(running) ?? Promise.resolve()),
     ]);
     return await running.endWindow();
   } finally {

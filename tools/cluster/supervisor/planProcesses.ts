@@ -1,4 +1,4 @@
-import { type Deployment, FIRST_LIFE, issuingInstances, printInstance } from "../../../runtime/index.ts";
+import { type Deployment, INITIAL_EPOCH, issuingInstances, printInstance } from "../../../runtime/index.ts";
 import type { ProcessPlan } from "./ipc.ts";
 
 /**
@@ -21,7 +21,7 @@ export function planProcesses(
       kind: "protocol",
       instances: [instance.number],
       port: basePort === undefined ? 0 : basePort + index,
-      ...FIRST_LIFE,
+      ...INITIAL_EPOCH,
     }));
   const clients = deployment.instances.filter(({ role }) => isClient(role)).map(({ number }) => number);
   if (relayPort !== undefined) {
@@ -31,7 +31,7 @@ export function planProcesses(
       instances: clients,
       port: undefined,
       relayPort,
-      ...FIRST_LIFE,
+      ...INITIAL_EPOCH,
     };
     return [...protocol, relay];
   }
@@ -46,7 +46,7 @@ export function planProcesses(
       kind: "clients",
       instances: issuingFirst.filter((__, client) => client % processes === index),
       port: undefined,
-      ...FIRST_LIFE,
+      ...INITIAL_EPOCH,
     })),
   ];
 }

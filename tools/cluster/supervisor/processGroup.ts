@@ -52,7 +52,7 @@ export class ProcessGroup {
   }
 
   /** Somebody complains of another process, whose end may be known in a moment: then that is the failure, and not this. */
-  complain(error: Error): void {
+  failAfterGracePeriod(error: Error): void {
     this.#broken = true;
     setTimeout(() => {
       this.#reportFailure(error);
@@ -75,13 +75,13 @@ export class ProcessGroup {
     messageFor: (plan: ProcessPlan) => ToChild,
     members: readonly ChildHandle[] = this.members,
   ): Promise<Extract<FromChild, { readonly kind: K }>[]> {
-    const answers = members.map((member) => member.hear(answer));
-    for (const member of members) member.tell(messageFor(member.plan));
+    const answers = members.map((member) => member.receive(answer));
+    for (const member of members) member.send(messageFor(member.plan));
     return this.unlessFailed(Promise.all(answers));
   }
 
-  tellAll(message: ToChild, members: readonly ChildHandle[] = this.members): void {
-    for (const member of members) member.tell(message);
+  broadcast(message: ToChild, members: readonly ChildHandle[] = this.members): void {
+    for (const member of members) member.send(message);
   }
 
   /** What `work` gives, or the failure of the run. */

@@ -138,10 +138,10 @@ export class RunningSystem {
   restart(name: string): Promise<readonly string[]> {
     this.#require(name);
     return this.#inTurn(async () => {
-      const takesNodeAlong = this.#volatile.has(name);
-      const affected = takesNodeAlong ? this.#processesOfNode(name) : [name];
+      const restartsNode = this.#volatile.has(name);
+      const affected = restartsNode ? this.#processesOfNode(name) : [name];
       await this.#kill(affected);
-      const plans = affected.map((process) => this.#nextLife(process, takesNodeAlong));
+      const plans = affected.map((process) => this.#nextLife(process, restartsNode));
       await this.#begin(plans);
       return affected;
     });
@@ -166,14 +166,14 @@ export class RunningSystem {
   load(load: ClientLoad): void {
     const clients = this.#group.members.filter(({ plan }) => plan.kind === "clients");
     for (const [index, client] of clients.entries()) {
-      client.tell({ kind: "load", load: partOf(load, clients.length, index) });
+      client.send({ kind: "load", load: splitLoad(load, clients.length, index) });
     }
   }
 
   /** Begins the measured window. */
   beginWindow(): void {
     this.#measuring = true;
-    this.#group.tellAll({ kind: "begin" });
+    this.#group.broadcast({ kind: "begin" });
   }
 
   /** Ends it. Of processes that were started meanwhile their last life counts; those that are dead are left out. */
@@ -194,8 +194,8 @@ export class RunningSystem {
    */
   async profile(name: string, seconds: number): Promise<readonly ProfileEntry[]> {
     this.#require(name);
-    const asked = this.#group.members.filter(({ plan }) => plan.name === name);
-    const answers = await this.#group.exchange("profiled", () => ({ kind: "profile", seconds }), asked);
+    const targets = this.#group.members.filter(({ plan }) => plan.name === name);
+    const answers = await this.#group.exchange("profiled", () => ({ kind: "profile", seconds }), targets);
     return answers.flatMap(({ entries }) => entries);
   }
 
@@ -220,7 +220,7 @@ export class RunningSystem {
     }
     const listening = await this.#group.exchange(
       "listening",
-      (process) => ({ kind: "become", run: this.#run, process }),
+      (process) => ({ kind: "initialize", run: this.#run, process }),
       started,
     );
     for (const [index, { port, hasVolatileState }] of listening.entries()) {
@@ -233,7 +233,7 @@ export class RunningSystem {
     await this.#group.exchange("joined", () => ({ kind: "join", processes }));
     const begun = await this.#group.exchange("started", () => ({ kind: "start" }), started);
     this.#relayPort ??= begun.find(({ relayPort }) => relayPort !== undefined)?.relayPort;
-    if (this.#measuring) this.#group.tellAll({ kind: "begin" }, started);
+    if (this.#measuring) this.#group.broadcast({ kind: "begin" }, started);
   }
 
   async #kill(names: readonly string[]): Promise<void> {
@@ -242,14 +242,14 @@ export class RunningSystem {
   }
 
   #addresses(): readonly ProcessAddress[] {
-    return [...this.#plans.values()].flatMap(({ name, instances, life }) =>
-      this.#ports.has(name) ? [{ instances, life, port: this.#ports.get(name) }] : [],
+    return [...this.#plans.values()].flatMap(({ name, instances, generation }) =>
+      this.#ports.has(name) ? [{ instances, generation, port: this.#ports.get(name) }] : [],
     );
   }
 
   #nextLife(name: string, newIncarnation: boolean): ProcessPlan {
     const plan = this.#require(name);
-    return { ...plan, life: plan.life + 1, incarnation: plan.incarnation + (newIncarnation ? 1 : 0) };
+    return { ...plan, generation: plan.generation + 1, incarnation: plan.incarnation + (newIncarnation ? 1 : 0) };
   }
 
   #processesOfNode(name: string): readonly string[] {
@@ -264,8 +264,8 @@ export class RunningSystem {
     throw new Error(`There is no process ${name} in this run. There are: ${this.processes.join(", ")}.`);
   }
 
-  #inTurn<T>(disturb: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(() => this.#group.unlessFailed(disturb()));
+  #inTurn<T>(operation: () => Promise<T>): Promise<T> {
+    const turn = this.#last.then(() => this.#group.unlessFailed(operation()));
     this.#last = turn.catch(() => undefined); // whoever disturbed is told
     return turn;
   }
@@ -282,14 +282,14 @@ export class RunningSystem {
       onFailure: (error) => {
         this.#group.fail(error);
       },
-      onComplaint: (error) => {
-        this.#group.complain(error);
+      onPeerUnreachable: (error) => {
+        this.#group.failAfterGracePeriod(error);
       },
     };
   }
 }
 
-function partOf(load: ClientLoad, processes: number, index: number): ClientLoad {
+function splitLoad(load: ClientLoad, processes: number, index: number): ClientLoad {
   switch (load.kind) {
     case "closed":
       return { kind: "closed", inflight: shareOf(load.inflight, processes, index) };

@@ -162,7 +162,7 @@ export class LocalHost {
 
   /** Returns a view for invariants. Reading every field now prevents the lazy view from showing later changes. */
   inspect(): object {
-    const view = this.#host.look();
+    const view = this.#host.inspect();
     for (const name of Object.keys(view)) Reflect.get(view, name);
     return view;
   }

@@ -22,7 +22,7 @@ function write(files: Readonly<Record<string, string>>): void {
 }
 
 /** What a process of the program says when the module that it imports throws. */
-async function complaintOf(modulePath: string): Promise<string> {
+async function failureOf(modulePath: string): Promise<string> {
   const program = await writeProgram([modulePath], join(project, "tsconfig.json"));
   const child = fork(program.file, [], {
     execArgv: ["--enable-source-maps"],
@@ -38,13 +38,13 @@ async function complaintOf(modulePath: string): Promise<string> {
     data: project,
     giveUpSeconds: undefined,
   };
-  const plan = { name: "a", kind: "protocol", instances: [], port: 0, life: 0, incarnation: 0 } as const;
-  child.send({ kind: "become", run, process: plan } satisfies ToChild);
-  const said = await new Promise<FromChild>((resolve) => child.once("message", resolve));
+  const plan = { name: "a", kind: "protocol", instances: [], port: 0, generation: 0, incarnation: 0 } as const;
+  child.send({ kind: "initialize", run, process: plan } satisfies ToChild);
+  const message = await new Promise<FromChild>((resolve) => child.once("message", resolve));
   await new Promise((resolve) => child.once("close", resolve));
   program.release();
   expect(existsSync(program.file)).toBe(false);
-  return said.kind === "failed" ? said.message : said.kind;
+  return message.kind === "failed" ? message.message : message.kind;
 }
 
 describe("the program of a run", () => {
@@ -62,7 +62,7 @@ describe("the program of a run", () => {
         throw new Error([place, import.meta.filename, Twin.name, Other.name, text].join(" "));`,
     });
     const system = join(project, "system.ts");
-    expect(await complaintOf(system)).toBe(
+    expect(await failureOf(system)).toBe(
       `${pathToFileURL(join(project, "lib/twin.ts")).href} ${system} Twin Twin Dear reader`,
     );
   });
@@ -76,7 +76,7 @@ describe("the program of a run", () => {
         import { age as aliased } from "#lib/age.js";
         throw new Error(age + " " + aliased);`,
     });
-    expect(await complaintOf(join(project, "system.ts"))).toBe("fresh fresh");
+    expect(await failureOf(join(project, "system.ts"))).toBe("fresh fresh");
   });
 
   it("says what to do about a module that is found too late to be compiled", async () => {
@@ -85,7 +85,7 @@ describe("the program of a run", () => {
       "late.tsx": "export {};\n",
       "system.ts": 'await import(new URL("late.tsx", import.meta.url).href);\nexport {};\n',
     });
-    expect(await complaintOf(join(project, "system.ts"))).toMatch(/late\.tsx.*a path that is written out/);
+    expect(await failureOf(join(project, "system.ts"))).toMatch(/late\.tsx.*a path that is written out/);
   });
 
   it("names the place of what cannot be compiled, and leaves nothing behind", async () => {

@@ -50,7 +50,7 @@ describe("a system with durable state", () => {
     const result = await launch(saving, {
       ...quick,
       data,
-      disturb: async (running) => {
+      injectFaults: async (running) => {
         for (; restarts < 5; restarts++) {
           await running.elapse(0.05 + 0.03 * restarts);
           await running.restart("Vault/vault#main.0");
@@ -72,7 +72,7 @@ describe("a system with durable state", () => {
     let data = "";
     const result = await launch(saving, {
       ...quick,
-      disturb: (running) => {
+      injectFaults: (running) => {
         data = running.data;
         expect(existsSync(data)).toBe(true);
         return Promise.resolve();

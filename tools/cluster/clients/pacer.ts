@@ -5,7 +5,7 @@ const TICK_MILLISECONDS = 1;
  * Calls for something so often in a second, evenly. What is late is made up for, and told when it was due: a load that
  * waited with the system would leave out of its latencies those who would have come meanwhile (coordinated omission).
  */
-export class Pace {
+export class Pacer {
   readonly #timer: NodeJS.Timeout;
 
   constructor(perSecond: number, onDue: (due: number) => void) {

@@ -1,7 +1,7 @@
 import type { Description } from "../wire/description.ts";
 
 /** Numbers from 1 on that come in some order, and how far they are complete. */
-export class Contiguous {
+export class SequenceSet {
   #upTo = 0;
   /** Those beyond the first gap. */
   readonly #beyond = new Set<number>();

@@ -1,35 +1,32 @@
 /**
- * How a class finds the node that it runs in.
+ * Connects a role's class to the node that runs it.
  *
- * `peers(() => Other)` and its relatives are called by field initialisers, while the runtime constructs a role. The
- * runtime surrounds that construction with {@link withBinding}; the functions below read the binding that is current.
- * It lives on `globalThis`, under a registered symbol, so that two copies of this package in one process agree.
+ * Field initialisers call `peers()`, `self()` and similar functions while the runtime constructs a role. The runtime
+ * wraps that construction in {@link withBinding}, and those functions read the current binding. The binding is stored
+ * on `globalThis` under a registered symbol, so that two copies of this package in one process share it.
  */
 
-/** A class that is (or extends) a role; abstract ones are external roles. */
+/** A class that is a role or extends one. It may be abstract, as external roles are. */
 export type RoleClass<R = object> = abstract new (...args: never[]) => R;
 
-/** What a node offers to the class that it constructs. Implemented by the runtime. */
+/** The services that the runtime provides to a role under construction. */
 export interface NodeBinding {
-  /** The logical id of this node; the same in every component and partition of it. */
+  /** The node's logical id, which all of its components and partitions share. */
   readonly selfId: string;
-  /** The configured membership of a role, as a `Peers` object. */
+  /** Returns the configured membership of a role as a `Peers` object. */
   peers(role: RoleClass): unknown;
-  /** The sender to another component of the same logical node (generated code only). */
+  /** Returns a sender to another component of the same node. Only generated code uses it. */
   component(name: string): unknown;
-  /** A sink of durable records, as a `Journal`. */
+  /** Returns a new `Journal`. */
   journal(): unknown;
-  /** The one-shot timers of the role, a `Timer` under each name. */
+  /** Returns the role's one-shot timers as a `Timers` object. */
   timers(): unknown;
 }
 
-/**
- * Marks what the topology gives to a node (memberships, references, senders): configuration, hence not state. A
- * registered symbol, for the same reason as below.
- */
+/** Marks values that come from the topology: memberships, references and senders. They are configuration, not state. */
 export const BOUND = Symbol.for("riven.bound");
 
-/** Whether a value came from the topology. */
+/** Tests whether a value came from the topology. */
 export function isBound(value: object): boolean {
   return (value as { readonly [BOUND]?: unknown })[BOUND] === true;
 }
@@ -38,7 +35,7 @@ const CURRENT = Symbol.for("riven.binding");
 type Holder = { [CURRENT]?: NodeBinding | undefined };
 const holder = globalThis as Holder;
 
-/** Runs `construct` with `binding` current, and restores whatever was current before. */
+/** Runs `construct` with `binding` as the current binding, then restores the previous one. */
 export function withBinding<T>(binding: NodeBinding, construct: () => T): T {
   const before = holder[CURRENT];
   holder[CURRENT] = binding;
@@ -50,9 +47,9 @@ export function withBinding<T>(binding: NodeBinding, construct: () => T): T {
 }
 
 /**
- * The binding under which the calling field initialiser runs.
+ * Returns the binding under which the calling field initialiser runs.
  *
- * @throws Error when the class is constructed outside a Riven runtime, with `new Leader()` for instance.
+ * @throws Error when the class is constructed outside a Riven runtime, for example with `new Leader()`.
  */
 export function currentBinding(caller: string): NodeBinding {
   const binding = holder[CURRENT];

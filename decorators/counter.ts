@@ -1,39 +1,47 @@
 import { CONTENT, Lattice, type LatticeKey } from "./lattice.ts";
 
 /**
- * A count to which each source contributes by itself, so that a message which arrives twice counts once.
+ * A grow-only counter that stores one total per source, so that a duplicate message counts once.
  *
- *     private readonly votes = new Counter();
+ * A source reports its running total, not an increment. The counter retains the largest total of each source.
  *
- *     @On() voted(m: { weight: number }, from: Ref<Voter>): void { this.votes.add(from.id, m.weight); }
+ * @typeParam S The type that identifies a source.
+ * @example
+ * ```ts
+ * private readonly votes = new Counter();
  *
- * What a source has contributed only rises: of several contributions the largest one counts, they are not added up.
+ * @On() voted(m: { weight: number }, from: Ref<Voter>): void {
+ *   this.votes.add(from.id, m.weight);
+ * }
+ * ```
  */
 export class Counter<S extends LatticeKey = string> extends Lattice<Map<unknown, unknown>> {
   constructor() {
     super(new Map());
   }
 
-  /** Says that the source has contributed `amount` in total. Less than before, or than 0, changes nothing; nor does NaN. */
+  /**
+   * Raises the total of `source` to `amount`, which defaults to 1. Ignores smaller amounts, negative amounts and NaN.
+   */
   add(source: S, amount = 1): void {
     if (amount > this.of(source)) this[CONTENT].set(source, amount);
   }
 
-  /** What one source has contributed; 0 when it has not. */
+  /** Returns the total of one source, or 0 if the source is unknown. */
   of(source: S): number {
     return (this[CONTENT].get(source) as number | undefined) ?? 0;
   }
 
   /**
-   * The contributions of all sources together. They are added in ascending order, because floating-point addition is not
-   * associative: this sum does not depend on the order of arrival, and it never falls when a contribution rises.
+   * The sum over all sources. Floating-point addition is not associative, so the totals are added in ascending order.
+   * The sum is therefore independent of arrival order, and never falls when a total rises.
    */
   get value(): number {
     const amounts = [...this[CONTENT].values()] as number[];
     return amounts.sort((a, b) => a - b).reduce((total, amount) => total + amount, 0);
   }
 
-  /** Of what both know about a source, the larger amount counts. */
+  /** Takes the larger of the two totals for each source. */
   merge(other: Counter<S>): void {
     for (const [source, amount] of other[CONTENT]) this.add(source as S, amount as number);
   }

@@ -1,37 +1,59 @@
-/** What a handler does besides writing state and sending: records that it keeps, and timers that it sets. */
+/** Journals and timers: the effects of a handler other than writes and sends. */
 import { currentBinding } from "./binding.ts";
 
-/** An append-only sink of durable records. No handler reads it. */
+/** An append-only log of durable records, created by {@link journal}. Handlers cannot read it. */
 export interface Journal<T> {
   /**
-   * Appends a record, a plain value, when the handler has returned. It is taken as it is now. No message of the
-   * activation leaves before the record is on stable storage.
+   * Appends `record`, which must be plain data. The record is copied immediately and written when the handler returns.
+   * The activation's messages are held until the record is on stable storage.
    */
   append(record: T): void;
 }
 
-/** A one-shot timer. What a handler does to it takes effect when the handler has returned. */
+/** A one-shot timer, created by {@link timers}. Calls take effect when the handler returns. */
 export interface Timer {
   /**
-   * Has the timer fire once, in about so many milliseconds. A timer that is set already is set anew. With a key there
-   * is a timer for each key.
+   * Schedules the timer to fire once after about `milliseconds`, replacing any pending schedule. Each `key` has an
+   * independent timer.
    */
   set(milliseconds: number, key?: string): void;
-  /** Has the timer (the one with that key) not fire. */
+  /** Cancels the pending timer for `key`, if there is one. */
   clear(key?: string): void;
 }
 
-/** A timer under each of these names. */
+/** One {@link Timer} for each name. */
 export type Timers<Name extends string> = { readonly [N in Name]: Timer };
 
-/** A journal, named after the field. Belongs in a field initialiser: `private readonly log = journal<Decision>();`. */
+/**
+ * Creates a journal, which is named after its field. Call it in a field initialiser.
+ *
+ * @throws Error when it is called outside the construction of a node.
+ * @example
+ * ```ts
+ * private readonly log = journal<{ id: string; commit: boolean }>();
+ *
+ * @On() decided(m: { id: string; commit: boolean }): void {
+ *   this.log.append(m);
+ * }
+ * ```
+ */
 export function journal<T>(): Journal<T> {
   return currentBinding("journal").journal() as Journal<T>;
 }
 
 /**
- * One-shot timers, each with a handler marked `@After`. Belongs in a field initialiser:
- * `private readonly timers = timers<"timeout" | "retry">();`. Pending timers do not survive a crash.
+ * Creates a role's one-shot timers. Call it in a field initialiser, and give each timer an {@link After} handler.
+ * Pending timers do not survive a crash.
+ *
+ * @throws Error when it is called outside the construction of a node.
+ * @example
+ * ```ts
+ * private readonly timers = timers<"timeout" | "retry">();
+ *
+ * @On() finished(m: { id: string }): void {
+ *   this.timers.timeout.clear(m.id);
+ * }
+ * ```
  */
 export function timers<Name extends string>(): Timers<Name> {
   return currentBinding("timers").timers() as Timers<Name>;

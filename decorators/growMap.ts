@@ -1,13 +1,18 @@
 import { CONTENT, contentOf, Lattice, REVIVE, reviveLattice, type LatticeContent, type LatticeKey } from "./lattice.ts";
 
 /**
- * A map from keys to lattices. Entries come into being when they are first asked for, grow, and stay.
- *
- *     private readonly replies = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
- *
- *     @On() replied(m: { id: string }, from: Ref<Replica>): void { this.replies.at(m.id).add(from.id); }
+ * A grow-only map whose values are lattices. An entry is created on its first access through {@link GrowMap.at}.
  *
  * Keys are strings, numbers, bigints or booleans.
+ *
+ * @example
+ * ```ts
+ * private readonly replies = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
+ *
+ * @On() replied(m: { id: string }, from: Ref<Replica>): void {
+ *   this.replies.at(m.id).add(from.id);
+ * }
+ * ```
  */
 export class GrowMap<K extends LatticeKey, L extends Lattice>
   extends Lattice<Map<unknown, unknown>>
@@ -15,13 +20,15 @@ export class GrowMap<K extends LatticeKey, L extends Lattice>
 {
   private readonly make: () => L;
 
-  /** @param make a new lattice for a key that has none: always the same kind, with the same start. */
+  /**
+   * @param make Creates the lattice for a new key. Every call must return the same class with the same initial value.
+   */
   constructor(make: () => L) {
     super(new Map());
     this.make = make;
   }
 
-  /** The lattice of a key, made now if there is none. */
+  /** Returns the lattice for `key`, creating it if necessary. */
   at(key: K): L {
     const known = this[CONTENT].get(key);
     if (known !== undefined) return known as L;
@@ -30,7 +37,7 @@ export class GrowMap<K extends LatticeKey, L extends Lattice>
     return made;
   }
 
-  /** The lattice of a key, or undefined. */
+  /** Returns the lattice for `key`, or `undefined` if there is none. */
   get(key: K): L | undefined {
     return this[CONTENT].get(key) as L | undefined;
   }
@@ -47,12 +54,12 @@ export class GrowMap<K extends LatticeKey, L extends Lattice>
     return this[CONTENT].keys() as IterableIterator<K>;
   }
 
-  /** Merges each entry of the other one into its own. */
+  /** Merges each entry of `other` into the entry with the same key. */
   merge(other: GrowMap<K, L>): void {
     for (const [key, lattice] of other) this.at(key).merge(lattice as never);
   }
 
-  /** The entries, in the order of their arrival, which is something that a rewrite may change. */
+  /** Iterates over the entries in insertion order, which a rewrite may change. */
   [Symbol.iterator](): IterableIterator<[K, L]> {
     return this[CONTENT].entries() as IterableIterator<[K, L]>;
   }

@@ -1,21 +1,25 @@
 import { CONTENT, Lattice, type LatticeKey } from "./lattice.ts";
 
 /**
- * A set that only grows.
+ * A grow-only set of strings, numbers, bigints or booleans.
  *
- *     private readonly seen = new GrowSet<string>();
+ * Members cannot be removed, so `has(x)` and `size >= n` are monotone: once true, they remain true.
  *
- *     @On() heard(m: { id: string }): void { this.seen.add(m.id); }
+ * @example
+ * ```ts
+ * private readonly seen = new GrowSet<string>();
  *
- * Members are strings, numbers, bigints or booleans. How many there are only rises, and a member that is there stays, so
- * `size >= n` and `has(x)` never become false again.
+ * @On() announced(m: { id: string }): void {
+ *   this.seen.add(m.id);
+ * }
+ * ```
  */
 export class GrowSet<T extends LatticeKey> extends Lattice<Set<unknown>> implements Iterable<T> {
   constructor(members: Iterable<T> = []) {
     super(new Set(members));
   }
 
-  /** Adds a member; does nothing when it is there already. */
+  /** Adds `member` unless it is already present. */
   add(member: T): this {
     this[CONTENT].add(member);
     return this;
@@ -29,12 +33,12 @@ export class GrowSet<T extends LatticeKey> extends Lattice<Set<unknown>> impleme
     return this[CONTENT].size;
   }
 
-  /** Adds all of these. */
+  /** Adds all of `members`. */
   merge(members: Iterable<T>): void {
     for (const member of members) this[CONTENT].add(member);
   }
 
-  /** The members, in the order of their arrival, which is something that a rewrite may change. */
+  /** Iterates over the members in insertion order, which a rewrite may change. */
   [Symbol.iterator](): IterableIterator<T> {
     return this[CONTENT].values() as IterableIterator<T>;
   }

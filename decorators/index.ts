@@ -1,4 +1,9 @@
-/** What protocol authors import. Inert: nothing here needs, or imports, the compiler or the runtime. */
+/**
+ * The API for writing protocols: decorators, references, lattices and plans. It imports neither the compiler nor the
+ * runtime.
+ *
+ * @packageDocumentation
+ */
 export {
   Role,
   On,

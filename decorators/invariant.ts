@@ -1,34 +1,38 @@
-/** `@Invariant()`: what must hold of all nodes at every moment, declared beside the protocol. */
+/** Safety properties that are declared beside the protocol. */
 import type { RoleClass } from "./binding.ts";
 import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** What decides whether an invariant holds: false, or an error, says that it does not. */
+/** Tests an invariant. Returning false or throwing reports a violation. */
 export type Holds = (nodes: Snapshot) => boolean;
 
-/** A decorator of static methods that is valid in both decorator modes. */
+/** A static method decorator that works as both a standard and a legacy decorator. */
 export interface InvariantMarker {
   (method: Holds, context: ClassMethodDecoratorContext): void;
   (owner: object, name: string | symbol, descriptor: TypedPropertyDescriptor<Holds>): void;
 }
 
-/** A marked method. */
+/** A method marked with `@Invariant()`. */
 export interface InvariantDescription {
-  /** `LockServer.oneHolder`. */
+  /** The qualified name, such as `LockServer.oneHolder`. */
   readonly name: string;
   readonly holds: Holds;
 }
 
 /**
- * Marks a static method that says what must hold of all nodes at every moment of every run. A method of a role may read the
- * private fields of its nodes; it is no handler, the compiler leaves it out of components, and processes never run it.
+ * Marks a static method as an invariant: a predicate over all nodes that must hold at every moment of every run.
  *
- *     @Invariant() static oneHolder(nodes: Snapshot): boolean {
- *       return nodes.all(Member).filter(({ holds }) => holds).length <= 1;
- *     }
+ * The simulator evaluates it after each step of the original protocol (see `riven verify`). An invariant of a role may
+ * read the private fields of that role's nodes, but an attempt to modify a node throws. The compiler omits invariants
+ * from components, and deployed processes never run them.
  *
- * The simulator asks it after each step of the protocol as written (see `riven verify`). It looks at nodes and changes
- * none: an attempt throws.
+ * @throws TypeError when the member is not a static method.
+ * @example
+ * ```ts
+ * @Invariant() static oneHolder(nodes: Snapshot): boolean {
+ *   return nodes.all(Member).filter(({ holds }) => holds).length <= 1;
+ * }
+ * ```
  */
 export function Invariant(): InvariantMarker {
   return (target: object, context: MemberContext, descriptor?: PropertyDescriptor): void => {
@@ -44,8 +48,8 @@ export function Invariant(): InvariantMarker {
 }
 
 /**
- * The invariants of a class, inherited ones included, those of base classes first. As ever with static methods, `this` is the
- * class that they are asked of: a base class can say of each role that extends it what must hold of that role.
+ * Lists the invariants of a class, with inherited ones first. Each runs with `target` as `this`, so a base class can
+ * declare an invariant for every role that extends it.
  */
 export function describeInvariants(target: RoleClass): readonly InvariantDescription[] {
   const ancestors = ancestorsOf(target);

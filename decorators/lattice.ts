@@ -1,20 +1,22 @@
 /**
- * What the lattices of the library have in common. A lattice is state that only grows: whatever order things are put
- * into it, and however often, it ends up the same. Each consists of one plain container, which is all of its state, so
- * that what keeps, watches, stores and restores state needs to know nothing else of it.
+ * The base of the library's lattices. Each lattice holds all of its state in one plain container, so the code that
+ * tracks, stores and restores state needs no knowledge of individual lattices.
  */
 
-/** Where a lattice keeps its container. Registered symbols, so that two copies of this package in one process agree. */
+/** The key of a lattice's container. The symbol is registered so that two copies of this package share it. */
 export const CONTENT = Symbol.for("riven.lattice.content");
-/** Makes the lattice that belongs around a container which was stored. */
+/** The key of the method that rebuilds a lattice around a stored container. */
 export const REVIVE = Symbol.for("riven.lattice.revive");
 
-/** What a lattice consists of. */
+/** The container that holds a lattice's state. */
 export type LatticeContent = Map<unknown, unknown> | Set<unknown> | Record<string, unknown>;
 
 /**
- * State that only grows. A lattice is made in the initialiser of a field, or by a `GrowMap`, and stays there; it cannot be
- * sent, kept in another container, or assigned.
+ * Monotone state: updates are commutative and idempotent, so neither their order nor their repetition affects the
+ * result.
+ *
+ * Create a lattice in a field initialiser or through a `GrowMap`. It cannot be sent, reassigned or stored in another
+ * container.
  */
 export abstract class Lattice<Content extends LatticeContent = LatticeContent> {
   readonly [CONTENT]: Content;
@@ -23,29 +25,31 @@ export abstract class Lattice<Content extends LatticeContent = LatticeContent> {
     this[CONTENT] = content;
   }
 
-  /** Takes everything that another one of the same kind holds. In any order, and any number of times, the result is the same. */
+  /** Joins another lattice of the same class into this one. The join is commutative, associative and idempotent. */
   abstract merge(other: never): void;
 
-  /** As {@link reviveLattice}; for lattices that hold others. */
+  /** Implements {@link reviveLattice}. Lattices that contain other lattices override it. */
   [REVIVE](content: LatticeContent): Lattice {
     return latticeOver(this, content);
   }
 }
 
-/** What may be a member of a lattice, or a key: a value without identity. */
+/** A member or key of a lattice. Only primitives qualify, because object identity does not survive a message. */
 export type LatticeKey = string | number | bigint | boolean;
 
-/** Whether a value is one of the lattices of the library. */
+/** Tests whether a value is one of the library's lattices. */
 export function isLattice(value: object): value is Lattice {
   return CONTENT in value;
 }
 
-/** The container that is all of the state of a lattice. */
 export function contentOf(lattice: Lattice): LatticeContent {
   return lattice[CONTENT];
 }
 
-/** A lattice that works on another container: how a view of a lattice is made from a view of its container. */
+/**
+ * Clones a lattice around another container. The membrane uses this to build a lattice's view from its container's
+ * view.
+ */
 export function latticeOver(lattice: Lattice, content: LatticeContent): Lattice {
   const made = Object.create(Object.getPrototypeOf(lattice) as object) as Lattice;
   Object.defineProperties(made, Object.getOwnPropertyDescriptors(lattice));
@@ -54,10 +58,10 @@ export function latticeOver(lattice: Lattice, content: LatticeContent): Lattice 
 }
 
 /**
- * The lattice that `content`, which was stored, is the content of.
+ * Rebuilds a lattice from its stored container.
  *
- * @param initial what the field holds before it is restored.
- * @throws TypeError when `content` is not what such a lattice consists of: the class was changed since.
+ * @param initial The field's value before recovery.
+ * @throws TypeError when `content` is the wrong kind of container, because the field's class has changed.
  */
 export function reviveLattice(initial: Lattice, content: unknown): Lattice {
   if (typeof content !== "object" || content === null || kindOfContent(content) !== kindOfContent(initial[CONTENT])) {

@@ -1,22 +1,21 @@
 /**
- * The decorators of the language. They are inert: they record what the runtime needs to wire an unrewritten class and
- * change nothing else, and the compiler reads them from the source, not from here. Each is valid both as a standard
- * (TC39) and as a legacy (`experimentalDecorators`) decorator. Marks are stored by class and member name
- * (`metadata.ts`), so they survive decorators that wrap a member or the class.
+ * The decorators of the language. They only record what the runtime needs to run an unrewritten class; the compiler
+ * reads them from the source. Each works as both a standard (TC39) and a legacy (`experimentalDecorators`) decorator.
+ * Marks are stored by class and member name, so they survive decorators that wrap a member or the class.
  */
 import type { RoleClass } from "./binding.ts";
 import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
 
-/** What starts an activation of a decorated method. */
+/** The event that activates a handler. */
 export type Trigger =
   | { readonly kind: "message"; readonly fifo: boolean }
   | { readonly kind: "every"; readonly milliseconds: number }
-  /** A one-shot timer: fires after `this.timers.<timer>.set(…)`. */
+  /** A one-shot timer, scheduled by `this.timers.<timer>.set(…)`. */
   | { readonly kind: "after"; readonly timer: string }
   | { readonly kind: "start" }
   | { readonly kind: "recover" };
 
-/** What `@Role` recorded about a class. */
+/** The metadata that `@Role` records. */
 export interface RoleDescription {
   readonly name: string;
   readonly external: boolean;
@@ -24,37 +23,62 @@ export interface RoleDescription {
 
 export interface RoleOptions {
   /**
-   * Outside the system: what this role sends and receives is what an observer sees. External roles are abstract, every
-   * abstract method is a handler, and an application (or a benchmark) supplies the class that extends them.
+   * Places the role outside the system. The messages that external roles send and receive form the observable history,
+   * which every rewrite preserves.
+   *
+   * An external role is an abstract class whose abstract methods are its handlers. An application or a benchmark
+   * supplies the subclass.
+   *
+   * @defaultValue false
    */
   readonly external?: boolean;
 }
 
-/** A class decorator that is valid in both decorator modes. */
+/** A class decorator that works as both a standard and a legacy decorator. */
 export type ClassMarker = (target: RoleClass, context?: ClassDecoratorContext) => void;
 
-/** A method decorator that is valid in both decorator modes. */
+/** A method decorator that works as both a standard and a legacy decorator. */
 export interface MethodMarker {
   (method: (...args: never[]) => unknown, context: ClassMethodDecoratorContext): void;
   (prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void;
 }
 
-/** A field decorator that is valid in both decorator modes. */
+/** A field decorator that works as both a standard and a legacy decorator. */
 export interface FieldMarker {
   (value: undefined, context: ClassFieldDecoratorContext): void;
   (prototype: object, name: string | symbol): void;
 }
 
-/** When an entry of a field is forgotten: an arrow function whose parameter, the value of the entry, has its type written out. */
+/**
+ * Tests whether an entry can be deleted. It must be an arrow function whose parameter, the entry's value, has a type
+ * annotation.
+ */
 export type ForgetCondition = (entry: never) => boolean;
 
-/** A functional dependency between columns of a message: equal values of `from` come with equal values of `to`. */
+/** A functional dependency between two columns of a message: equal values of `from` imply equal values of `to`. */
 export interface Dependency {
   readonly from: string;
   readonly to: string;
 }
 
-/** Marks a class as a kind of node. The role is named after the class. */
+/**
+ * Marks a class as a role, which is a kind of node. The role takes the name of the class.
+ *
+ * @example
+ * ```ts
+ * @Role({ external: true })
+ * export abstract class Client {
+ *   abstract pong(m: { id: string }): void;
+ * }
+ *
+ * @Role()
+ * export class Server {
+ *   @On() ping(m: { id: string }, from: Ref<Client>): void {
+ *     from.pong({ id: m.id });
+ *   }
+ * }
+ * ```
+ */
 export function Role(options: RoleOptions = {}): ClassMarker {
   return (target, context) => {
     const name = context?.name ?? declaredName(target);
@@ -63,15 +87,33 @@ export function Role(options: RoleOptions = {}): ClassMarker {
   };
 }
 
-/** Marks a public method as a message handler: one payload, optionally the sender. */
+/**
+ * Marks a public method as a message handler. Its parameters are the payload and, optionally, the sender.
+ *
+ * The payload is plain data and arrives frozen. Each activation is atomic: if the handler throws, its writes are rolled
+ * back and its messages are not sent.
+ *
+ * @example
+ * ```ts
+ * @On() get(m: { key: string }, from: Ref<Client>): void {
+ *   from.got({ key: m.key, value: this.values.get(m.key) ?? null });
+ * }
+ * ```
+ */
 export function On(): MethodMarker {
   return markTrigger("@On", { kind: "message", fifo: false });
 }
 
 /**
- * Marks a public method without parameters as a timer that fires about every `milliseconds`.
+ * Marks a public method without parameters as a periodic timer that fires about every `milliseconds`.
  *
  * @throws RangeError when `milliseconds` is not a positive, finite number.
+ * @example
+ * ```ts
+ * @Every(100) heartbeat(): void {
+ *   for (const follower of this.followers) follower.alive({ term: this.term });
+ * }
+ * ```
  */
 export function Every(milliseconds: number): MethodMarker {
   if (!(milliseconds > 0) || !Number.isFinite(milliseconds)) {
@@ -81,65 +123,107 @@ export function Every(milliseconds: number): MethodMarker {
 }
 
 /**
- * Marks a public method that runs when the one-shot timer of that name fires: once for each time that it was set. Its
- * only parameter, which may be left out, is the key that the timer was set with.
+ * Marks a public method as the handler of a one-shot timer. Its optional parameter receives the key with which the
+ * timer was set.
  *
- *     private readonly timers = timers<"timeout">();
- *     @On() begin(m: { id: string }): void { this.timers.timeout.set(500, m.id); }
- *     @After("timeout") expired(id?: string): void { … }
- *
+ * @param timer One of the names given to {@link timers}.
  * @throws TypeError when the name is empty.
+ * @example
+ * ```ts
+ * private readonly timers = timers<"timeout">();
+ *
+ * @On() begin(m: { id: string }): void {
+ *   this.timers.timeout.set(500, m.id);
+ * }
+ *
+ * @After("timeout") expired(id?: string): void {
+ *   if (id !== undefined) this.pending.delete(id);
+ * }
+ * ```
  */
 export function After(timer: string): MethodMarker {
   if (timer === "") throw new TypeError('@After needs the name of a timer: @After("timeout").');
   return markTrigger("@After", { kind: "after", timer });
 }
 
-/** Marks a public method without parameters that runs once, when the node starts for the first time. */
+/**
+ * Marks a public method without parameters that runs when the node starts for the first time.
+ *
+ * @example
+ * ```ts
+ * @OnStart() register(): void {
+ *   this.leader.join({ id: this.self.id });
+ * }
+ * ```
+ */
 export function OnStart(): MethodMarker {
   return markTrigger("@OnStart", { kind: "start" });
 }
 
 /**
- * Marks a public method without parameters that runs once when the node comes back with its durable state, instead of
- * `@OnStart`. Pending timers are gone by then: this is the place to set them again.
+ * Marks a public method without parameters that runs instead of `@OnStart` when the node restarts with its durable
+ * state. A crash cancels pending timers, so set them again here.
+ *
+ * @example
+ * ```ts
+ * @OnRecover() resume(): void {
+ *   for (const id of this.pending.keys()) this.timers.retry.set(500, id);
+ * }
+ * ```
  */
 export function OnRecover(): MethodMarker {
   return markTrigger("@OnRecover", { kind: "recover" });
 }
 
 /**
- * Marks a field whose value survives a crash. No message of an activation leaves before what the activation wrote to
- * such fields, and what it read from them, is on stable storage.
+ * Marks a field whose value survives a crash. An activation's messages are held until the durable state that it read or
+ * wrote is on stable storage.
+ *
+ * @throws TypeError when the member is static, `#private` or not a plain field.
+ * @example
+ * ```ts
+ * @Durable() private readonly accepted = new Map<number, string>();
+ * ```
  */
 export function Durable(): FieldMarker {
   return markField("@Durable", ({ durable }, name) => durable.add(name));
 }
 
 /**
- * Marks a Map, a record, a `GrowMap` or a `Tally` whose entries may be deleted when they are of no use any more. After each
- * activation the condition is asked about the entries that the activation wrote, and those for which it holds are
- * deleted, as part of the activation.
+ * Deletes finished entries from a `Map`, a record, a `GrowMap` or a `Tally`. At the end of each activation, the runtime
+ * tests the entries that the activation wrote and deletes those that satisfy `condition`. The deletion is part of the
+ * activation.
  *
- *     @Forget((ballot: Ballot) => ballot.decided && ballot.acks.size === 3)
- *     private readonly ballots = new Map<string, Ballot>();
+ * The compiler analyses the condition as if it ended every handler that writes the field. If the condition throws, the
+ * activation fails.
  *
- * The condition is an arrow function over the value of an entry (for a `Tally`, the set of the sources of a key). The
- * compiler reads it as if it stood at the end of each handler that writes the field: it may use the entry, constants and
- * pure functions, and changes nothing. When it throws, so does the handler.
+ * @param condition An arrow function of an entry's value (for a `Tally`, the set of a key's sources). It may use only
+ *   the entry, constants and pure functions, and must not modify anything.
+ * @example
+ * ```ts
+ * @Forget((ballot: Ballot) => ballot.decided && ballot.acks.size === 3)
+ * private readonly ballots = new Map<string, Ballot>();
+ * ```
  */
 export function Forget(condition: ForgetCondition): FieldMarker {
   return markField("@Forget", ({ forget }, name) => forget.set(name, condition));
 }
 
 /**
- * Promises that, of the messages to this handler of one node, those that have the same value in column `from` have the same
- * value in column `to`. Columns are named as in plans: `"slot"`, `"order.sku"`, `"from.id"`. The compiler may route by that;
- * every simulated run checks it. A handler may have several promises.
+ * Declares an assumption about the messages that one node receives at this handler: messages with equal values in
+ * column `from` have equal values in column `to`. The compiler may rely on it to route messages, and every simulated
+ * run checks it. A handler may declare several assumptions.
  *
- *     @Determines("slot", "command") @On() accept(m: { slot: number; command: string }): void { … }
+ * Columns are named as in plans: `"slot"`, `"order.sku"`, `"from.id"`.
  *
- * @throws TypeError when the columns are not two different names.
+ * @throws TypeError when a column name is empty or the two are equal.
+ * @example
+ * ```ts
+ * @Determines("slot", "command")
+ * @On() accept(m: { slot: number; command: string }): void {
+ *   this.log.set(m.slot, m.command);
+ * }
+ * ```
  */
 export function Determines(from: string, to: string): MethodMarker {
   if (from === "" || to === "" || from === to) {
@@ -151,23 +235,28 @@ export function Determines(from: string, to: string): MethodMarker {
 }
 
 /**
- * Marks a message handler that relies on per-sender order: messages of one logical sender reach the `@Fifo` handlers
- * of a class in the order in which they were sent. Handlers without it may see messages in any order.
+ * Marks a message handler that relies on per-sender order. Messages from one node reach the `@Fifo` handlers of a class
+ * in the order in which they were sent. Other handlers may receive messages in any order.
+ *
+ * @example
+ * ```ts
+ * @Fifo() @On() append(m: { line: string }): void {
+ *   this.lines.push(m.line);
+ * }
+ * ```
  */
 export function Fifo(): MethodMarker {
   return markMethod("@Fifo", ({ fifo }, name) => fifo.add(name));
 }
 
-/**
- * What `@Role` recorded about this class or the nearest decorated class that it extends; undefined when there is none.
- */
+/** Returns the `@Role` metadata of a class or of its nearest decorated base class, if there is one. */
 export function describeRole(target: RoleClass): RoleDescription | undefined {
   return ancestorsOf(target).find(({ marks }) => marks.role !== undefined)?.marks.role?.description;
 }
 
 /**
- * Lists the decorated methods of a class by name, inherited ones included. An override of a handler is a handler: the nearest
- * declaration with a trigger decides, also about `@Fifo`.
+ * Lists the handlers of a class by name, including inherited ones. An override of a handler is a handler. The nearest
+ * declaration with a trigger determines both the trigger and `@Fifo`.
  */
 export function describeHandlers(target: RoleClass): ReadonlyMap<string, Trigger> {
   const found = new Map<string, Trigger>();
@@ -180,7 +269,7 @@ export function describeHandlers(target: RoleClass): ReadonlyMap<string, Trigger
   return found;
 }
 
-/** The durable fields of a class, inherited ones included, those of base classes first. */
+/** Lists the durable fields of a class, with inherited ones first. */
 export function describeDurable(target: RoleClass): readonly string[] {
   const fields = ancestorsOf(target)
     .slice()
@@ -189,7 +278,7 @@ export function describeDurable(target: RoleClass): readonly string[] {
   return [...new Set(fields)];
 }
 
-/** The fields of a class whose entries are forgotten, and when; inherited ones included. */
+/** Maps the `@Forget` fields of a class, including inherited ones, to their conditions. */
 export function describeForget(target: RoleClass): ReadonlyMap<string, ForgetCondition> {
   const found = new Map<string, ForgetCondition>();
   for (const { marks } of ancestorsOf(target)) {
@@ -198,7 +287,7 @@ export function describeForget(target: RoleClass): ReadonlyMap<string, ForgetCon
   return found;
 }
 
-/** Lists what `@Determines` states about the messages to a handler. An override does not inherit it. */
+/** Lists the `@Determines` assumptions of a handler. An override does not inherit them. */
 export function describeDependencies(target: RoleClass, handler: string): readonly Dependency[] {
   const marks = declaringMarks(
     target,

@@ -1,9 +1,9 @@
 import { CONTENT, Lattice } from "./lattice.ts";
 
-/** What has an order: numbers, bigints, text by its UTF-16 units, and tuples of these, lexicographically. */
+/** A value that a {@link MaxReg} can compare. Strings are ordered by UTF-16 code unit, and tuples lexicographically. */
 export type Ordered = number | bigint | string | readonly (number | bigint | string)[];
 
-/** `number` for `0`: what a register starts with is not all that it may hold. */
+/** Widens a literal type, so that a register initialised with `0` holds any `number`. */
 export type Widened<T extends Ordered> = T extends number
   ? number
   : T extends bigint
@@ -13,14 +13,19 @@ export type Widened<T extends Ordered> = T extends number
       : T;
 
 /**
- * The greatest value that it was given.
+ * A register that retains the greatest value merged into it.
  *
- *     private readonly ballot = new MaxReg<readonly [round: number, proposer: string]>([0, ""]);
+ * @example
+ * ```ts
+ * private readonly ballot = new MaxReg<readonly [round: number, proposer: string]>([0, ""]);
  *
- *     @On() prepare(m: { ballot: readonly [number, string] }): void { this.ballot.merge(m.ballot); }
+ * @On() prepare(m: { ballot: readonly [number, string] }): void {
+ *   this.ballot.merge(m.ballot);
+ * }
+ * ```
  */
 export class MaxReg<T extends Ordered> extends Lattice<Record<string, unknown>> {
-  /** @param initial less than, or equal to, all that comes. */
+  /** @param initial A lower bound of all values that will be merged. */
   constructor(initial: T) {
     super({ value: keep(initial) });
   }
@@ -29,22 +34,22 @@ export class MaxReg<T extends Ordered> extends Lattice<Record<string, unknown>> 
     return this[CONTENT]["value"] as Widened<T>;
   }
 
-  /** Takes the value (or that of another register) if it is greater. */
+  /** Replaces the current value if `value`, or the value of that register, is greater. */
   merge(value: Widened<T> | MaxReg<T>): void {
     const next: Ordered = value instanceof MaxReg ? value.value : value;
     if (compareOrdered(this.value, next) < 0) this[CONTENT]["value"] = keep(next);
   }
 }
 
-/** Nobody else may change what is kept, and 0 and -0 are one value. */
+/** Copies and freezes tuples so that the caller cannot modify them later, and replaces -0 with 0. */
 function keep(value: Ordered): Ordered {
   if (typeof value === "object") return Object.freeze(value.map((part) => keep(part) as number | bigint | string));
   return value === 0 ? 0 : value;
 }
 
 /**
- * Below 0, 0 or above 0. A total order, so that it has a greatest value whatever it is given: NaN is below all numbers, a
- * tuple above each of its beginnings, and values of different types go by the names of their types.
+ * Returns a negative number, zero or a positive number. The order is total, so any set of values has a maximum: NaN
+ * precedes all numbers, a tuple follows its prefixes, and values of different types are ordered by type name.
  */
 export function compareOrdered(a: Ordered, b: Ordered): number {
   if (typeof a === "object" && typeof b === "object") {

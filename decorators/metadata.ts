@@ -7,16 +7,16 @@ import { defineMetadata, getOwnMetadata } from "reflect-metadata/no-conflict";
 import type { RoleClass } from "./binding.ts";
 import type { Dependency, ForgetCondition, RoleDescription, Trigger } from "./markers.ts";
 
-// Engines do not know `Symbol.metadata` yet. The output of `tsc` looks for it when a decorated class is evaluated, which is
-// after this module; esbuild and swc fall back to the registered symbol.
+// Engines do not define `Symbol.metadata` yet. Code compiled by `tsc` reads it when a decorated class is evaluated,
+// which happens after this module loads. esbuild and swc fall back to the registered symbol.
 const known: unknown = Reflect.get(Symbol, "metadata");
 const metadataSymbol: symbol = typeof known === "symbol" ? known : Symbol.for("Symbol.metadata");
 if (known === undefined) Object.defineProperty(Symbol, "metadata", { value: metadataSymbol, configurable: true });
 
-/** A registered symbol, so that two copies of this package in one process agree. */
+/** The symbol is registered so that two copies of this package in one process share it. */
 const MARKS = Symbol.for("riven.marks");
 
-/** What the decorators of one class declaration recorded. Members are in the order of decoration. */
+/** The marks of one class declaration. Members appear in the order of decoration. */
 export interface Marks {
   /** `prototype` identifies the class that `@Role` received, which a decorator above it may replace by a subclass. */
   role: { readonly description: RoleDescription; readonly prototype: unknown } | undefined;
@@ -39,7 +39,7 @@ export interface Ancestor {
 }
 
 /**
- * Returns the marks of the class that is being decorated, for the decorator to add to.
+ * Returns the mutable marks of the class that is being decorated.
  *
  * @param target The first argument of a legacy decorator: a class or its prototype.
  * @throws TypeError when the class was compiled by a tool that does not support decorator metadata.

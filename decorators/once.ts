@@ -1,14 +1,19 @@
 import { CONTENT, Lattice, type LatticeKey } from "./lattice.ts";
 
 /**
- * Remembers for which keys something was done, and does it the first time only.
+ * Runs an action at most once per key. Combined with a {@link Tally}, it acts exactly when a quorum is first reached.
  *
- *     private readonly decided = new Once<string>();
+ * @example
+ * ```ts
+ * private readonly decided = new Once<string>();
  *
- *     @On() voted(m: { id: string }, from: Ref<Participant>): void {
- *       this.votes.add(m.id, from.id);
- *       if (this.votes.reached(m.id, 3)) this.decided.do(m.id, () => { this.clients.at(m.id).decided({ id: m.id }); });
- *     }
+ * @On() voted(m: { id: string }, from: Ref<Participant>): void {
+ *   this.votes.add(m.id, from.id);
+ *   if (this.votes.reached(m.id, 3)) {
+ *     this.decided.do(m.id, () => this.learner.decided({ id: m.id }));
+ *   }
+ * }
+ * ```
  */
 export class Once<K extends LatticeKey = string> extends Lattice<Set<unknown>> {
   constructor() {
@@ -16,8 +21,8 @@ export class Once<K extends LatticeKey = string> extends Lattice<Set<unknown>> {
   }
 
   /**
-   * Calls `act`, unless that has happened for this key. When it throws, the whole activation is undone, this included.
-   * What it returns is dropped.
+   * Calls `act` unless an action has already run for `key`, and ignores its result. If `act` throws, the activation is
+   * rolled back and the key is unmarked again.
    */
   do(key: K, act: () => void): void {
     if (this[CONTENT].has(key)) return;
@@ -25,12 +30,12 @@ export class Once<K extends LatticeKey = string> extends Lattice<Set<unknown>> {
     act();
   }
 
-  /** Whether it has happened for this key. */
+  /** Tests whether an action has run for `key`. */
   has(key: K): boolean {
     return this[CONTENT].has(key);
   }
 
-  /** What has happened for the other one counts as done here. */
+  /** Marks every key of `other` as done. */
   merge(other: Once<K>): void {
     for (const key of other[CONTENT]) this[CONTENT].add(key);
   }

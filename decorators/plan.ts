@@ -1,28 +1,29 @@
 /**
- * What an author asks for: which code goes to a component of its own, and by what its state is spread. A plan says
- * what, never why it is safe; the compiler finds the rule, proves it or refuses. It reads plans from the source, so
- * the values here are literals, and functions are read, not called.
+ * Plans state which code moves to its own component and how its state is partitioned. The compiler finds a rule that
+ * proves each step safe, or refuses the step. It reads plans from the source without running them, so values must be
+ * literals.
  */
 import type { RoleClass } from "./binding.ts";
 
-/** What the result of a key function consists of. */
+/** One segment of a key. */
 export type KeyColumn = string | number | bigint | boolean | null | undefined;
 
 /**
- * A key as a function of the message, and of its sender: `(m) => hash(m.value)`, `(m) => [m.shop, m.order.sku]`,
- * `(m, from) => from.id`. Senders evaluate it, so it uses nothing but the message, `from.id`, constants, and pure functions
- * that the protocol exports. It is read from the source, and never called.
+ * Computes a key from a message and its sender, as in `(m) => [m.shop, m.order.sku]` or `(m, from) => from.id`.
+ *
+ * Senders evaluate the function, so it may use only the message, `from.id`, constants, and pure functions that the
+ * protocol exports. The compiler copies it from the plan's source.
  */
 export type KeyFunction<Message> = (m: Message, from: { readonly id: string }) => KeyColumn | readonly KeyColumn[];
 
-/** The message of each handler. */
+/** Maps each handler to its payload type. */
 type Messages<R> = {
   readonly [H in keyof R]: R[H] extends (m: infer M, ...rest: never[]) => void ? (M extends object ? M : never) : never;
 };
 
 type ColumnOf<Message> = Message extends unknown ? keyof Message : never;
 
-/** Every column that any of the messages has, with the types that it has there. */
+/** Combines the columns of a union of messages into one object type. */
 type AnyOf<Message> = {
   readonly [C in ColumnOf<Message>]: Message extends { readonly [D in C]?: infer Type } ? Type : never;
 };
@@ -30,8 +31,8 @@ type AnyOf<Message> = {
 type KeyOf<Message> = string | readonly string[] | KeyFunction<Message>;
 
 /**
- * What a message is routed by: a column path (`"slot"`, `"order.sku"`, `"from.id"`), a tuple of them, a function, or, where
- * messages name the key differently, one of these per handler.
+ * The key by which messages are routed: a column path (`"slot"`, `"order.sku"`, `"from.id"`), a tuple of paths, or a
+ * function. If handlers name the key differently, give an object with one of these per handler.
  *
  * @typeParam R The role.
  */
@@ -42,18 +43,31 @@ export type Key<R = object> =
 /** One component of a role. */
 export interface ComponentStep<R = object> {
   /**
-   * Whole handlers (`"voted"`), fields (`"votes"`), or single sends (`"propose -> Participant.vote"`, with `#2` for
-   * the second send of that message in that handler). Left out, this is what stays at the role's address.
+   * The code to move into this component: handlers (`"voted"`), fields (`"votes"`) or single sends (`"propose ->
+   * Participant.vote"`). The suffix `#2` selects the handler's second send of that message.
+   *
+   * When this is omitted, the step describes the code that remains at the role's address.
    */
   readonly moves?: readonly string[];
   /**
-   * What the rest of the role sends waits until this component has applied what it was forwarded, so that nobody can ask
-   * it about something that it has not heard of yet. Costs a round trip between the two for each answer.
+   * Holds the outgoing messages of the rest of the role until this component has applied the preceding forwards, so
+   * that no node can query it about an update that it has not yet received. This costs one internal round trip per
+   * reply.
+   *
+   * @defaultValue false
    */
   readonly hold?: boolean;
-  /** What its messages are routed by. Left out with `into`, the compiler chooses among the legal keys. */
+  /**
+   * The key by which the component's messages are routed.
+   *
+   * @defaultValue A legal key that the compiler chooses, if `into` is set.
+   */
   readonly by?: Key<R>;
-  /** How many partitions, unless the deployment says otherwise. Left out, the component is not partitioned. */
+  /**
+   * The number of partitions, which a deployment may override.
+   *
+   * @defaultValue The component is not partitioned.
+   */
   readonly into?: number;
 }
 
@@ -63,7 +77,18 @@ export interface Plan<R = object> {
   readonly components: { readonly [component: string]: ComponentStep<R> };
 }
 
-/** Plans the components of a role. A plan file exports one plan, or an array of them, as its default. */
+/**
+ * Declares how to decouple and partition a role. The default export of `riven.plan.ts` is one plan or an array of
+ * plans.
+ *
+ * @param components The steps, by component name. `main` is the component that keeps the role's address.
+ * @example
+ * ```ts
+ * export default plan(Leader, {
+ *   collector: { moves: ["voted"], by: "id", into: 3 },
+ * });
+ * ```
+ */
 export function plan<R>(
   role: RoleClass<R>,
   components: { readonly [component: string]: ComponentStep<NoInfer<R>> },

@@ -1,17 +1,28 @@
 /**
- * Promises that `fn` is deterministic, free of effects, and total: it gives a result for every argument of its type.
- * The compiler cannot infer this for code that it does not see. Returns `fn` itself.
+ * Declares the assumption that `fn` is deterministic, free of side effects, and total: it returns a result for every
+ * argument of its type. Use it for code that the compiler cannot analyse, such as a library call.
+ *
+ * @returns `fn` itself.
+ * @example
+ * ```ts
+ * export const checksum = pure((text: string) => createHash("sha256").update(text).digest("hex"));
+ * ```
  */
 export function pure<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
   return fn;
 }
 
 /**
- * Promises what `pure` does, and that distinct arguments give distinct results: `fn(a) === fn(b)` only if `a` and `b` are
- * equal. So an entry that is kept under `fn(slot, name)` belongs to one slot, and may be spread by the slot. Distinct means
- * as keys of a `Map`: `1` and `"1"` are, `0` and `-0` are not. Returns `fn` itself.
+ * Declares the assumption that `fn` is {@link pure} and maps distinct arguments to distinct results. An entry stored
+ * under `fn(slot, name)` then belongs to exactly one slot, so the state can be partitioned by slot.
  *
- *     const entryOf = injective((slot: number, name: string) => encodeEntry(slot, name));
+ * Values are compared like the keys of a `Map`: `1` and `"1"` are distinct, but `0` and `-0` are not.
+ *
+ * @returns `fn` itself.
+ * @example
+ * ```ts
+ * const entryOf = injective((slot: number, name: string) => encodeEntry(slot, name));
+ * ```
  */
 export function injective<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
   return fn;

@@ -1,12 +1,12 @@
-/** Names of nodes and components that a role can send to. Calling a method on one of them *is* sending a message. */
+/** References to nodes and components. Calling a method on a reference sends a message. */
 import { BOUND, currentBinding, type RoleClass } from "./binding.ts";
 import { describeRole } from "./markers.ts";
 
 /**
- * The messages that a class `R` accepts, as calls: one way, asynchronous, without a result.
+ * The handlers of role `R` as methods that send a message. A send is asynchronous and has no result.
  *
- * The condition is on the property types, not on the keys: filtering keys would make roles that name each other in
- * `from` circular (TS2615).
+ * @privateRemarks The condition applies to property types because filtering the keys would make roles that name each
+ *   other in `from` circular (TS2615).
  */
 export type Messages<R> = {
   readonly [K in keyof R]: R[K] extends () => void
@@ -16,36 +16,60 @@ export type Messages<R> = {
       : never;
 };
 
-/** A node of role `R`, by its logical id. Compare ids, never references. */
+/**
+ * A reference to a node of role `R`. Calling one of its methods sends a message. To compare references, compare their
+ * ids.
+ */
 export type Ref<R> = { readonly id: string } & Messages<R>;
 
-/** The configured membership of a role: fixed for a run, in the same order everywhere. */
+/** The configured membership of a role. It is fixed for a run and has the same order on every node. */
 export interface Peers<R> extends Iterable<Ref<R>> {
   readonly size: number;
   readonly ids: readonly string[];
-  /** All members but the node itself; all members when the node has another role. */
+  /** All members except the current node. */
   readonly others: Peers<R>;
   /**
-   * The node of that id. Total: an id that nobody answers to gives a reference whose messages are lost, counted as
-   * dead letters, just like messages to a node that has gone.
+   * Returns a reference to the node with this id, and never throws. Messages to an unknown id are dropped and counted
+   * as dead letters.
    */
   at(id: string): Ref<R>;
 }
 
-/** The node itself. */
+/** The identity of the current node. */
 export interface Self {
   readonly id: string;
 }
 
-/** The configured members of another role (or of one's own). Belongs in a field initialiser. */
+/**
+ * Returns the configured members of a role, which may be the caller's own. Call it in a field initialiser.
+ *
+ * @param role Returns the role's class. The function allows roles to refer to each other.
+ * @throws Error when it is called outside the construction of a node.
+ * @example
+ * ```ts
+ * private readonly acceptors = peers(() => Acceptor);
+ *
+ * @On() propose(m: { value: string }): void {
+ *   for (const acceptor of this.acceptors) acceptor.accept(m);
+ * }
+ * ```
+ */
 export function peers<R extends object>(role: () => RoleClass<R>): Peers<R> {
   return currentBinding("peers").peers(role()) as Peers<R>;
 }
 
 /**
- * The only member of another role.
+ * Returns the only member of a role. Call it in a field initialiser.
  *
- * @throws Error when the topology configures none or several.
+ * @throws Error when the role does not have exactly one node, or when it is called outside the construction of a node.
+ * @example
+ * ```ts
+ * private readonly leader = peer(() => Leader);
+ *
+ * @On() vote(m: { id: string }): void {
+ *   this.leader.voted({ id: m.id });
+ * }
+ * ```
  */
 export function peer<R extends object>(role: () => RoleClass<R>): Ref<R> {
   const target = role();
@@ -64,14 +88,32 @@ export function peer<R extends object>(role: () => RoleClass<R>): Ref<R> {
   return only;
 }
 
-/** The node's own identity. Belongs in a field initialiser: `private readonly self = self();`. */
+/**
+ * Returns the identity of the current node, which all of its components and partitions share. Call it in a field
+ * initialiser.
+ *
+ * @throws Error when it is called outside the construction of a node.
+ * @example
+ * ```ts
+ * private readonly self = self();
+ *
+ * @On() identify(m: { id: string }, from: Ref<Client>): void {
+ *   from.identified({ id: m.id, node: this.self.id });
+ * }
+ * ```
+ */
 export function self(): Self {
   return Object.freeze({ id: currentBinding("self").selfId, [BOUND]: true });
 }
 
 /**
- * Another component of the same logical node. Only generated code calls this: it is the sending end of the forward
- * that a decoupling introduces, and carries the sender of the original message along.
+ * Returns a sender of forwards to another component of the same node. Each forward carries the sender of the original
+ * message. Only generated code calls this function.
+ *
+ * @example
+ * ```ts
+ * private readonly collector = component<LeaderCollector>("collector");
+ * ```
  */
 export function component<C extends object>(name: string): Messages<C> {
   return currentBinding("component").component(name) as Messages<C>;

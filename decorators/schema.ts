@@ -78,7 +78,7 @@ export interface ProtocolSchema {
   readonly definitions: Definitions;
 }
 
-/** Everything that the source says about how to exercise a protocol without a `run.ts`. */
+/** The facts from the source that are needed to generate a workload for a protocol without a `run.ts`. */
 export interface WorkloadSpec {
   /** The name of the generated system. */
   readonly name: string;

@@ -1,7 +1,7 @@
-/** All nodes of a system at one moment, as invariants see them. */
+/** The read-only view of a system that invariants receive. */
 import type { RoleClass } from "./binding.ts";
 
-/** Something that an external node saw or did, in real-time order. */
+/** A message that an external node sent or received. */
 export interface ExternalEvent {
   readonly kind: "sent" | "received";
   /** The external node. */
@@ -13,18 +13,19 @@ export interface ExternalEvent {
 }
 
 /**
- * A node: its fields and methods as the class has them, to be looked at only. `id` is the id of the node, unless its class
- * has a field of that name.
+ * A read-only view of a node's fields and methods. `id` is the node's id, unless the class declares a field of that
+ * name.
  */
 export type NodeSnapshot<Role extends object> = Role & { readonly id: string };
 
 export interface Snapshot {
   /**
-   * The nodes of a role, in the order in which the system names them. They are good for as long as the invariant runs.
+   * Returns the nodes of a role, in the order in which the system lists them. They are valid only until the invariant
+   * returns.
    *
-   * @throws Error when the system has no such role, or it is external.
+   * @throws Error when the role is external or not part of the system.
    */
   all<Role extends object>(role: RoleClass<Role>): readonly NodeSnapshot<Role>[];
-  /** What external nodes have done and seen so far, in real-time order. */
+  /** The messages that external nodes have sent and received so far, in real-time order. */
   readonly history: readonly ExternalEvent[];
 }

@@ -1,36 +1,36 @@
 /**
- * Which partition owns a key. Written down, with test vectors, in docs/reference/routing-hash.md: clients in other
- * languages compute the same, and committed data must stay where it is, so it never changes. Nothing is allocated.
+ * Maps keys to partitions without allocating. The function must never change, because clients in other languages
+ * implement it and stored data is placed by it. docs/reference/routing-hash.md specifies it and gives test vectors.
  */
 import type { KeyValue } from "./routingTable.ts";
 
-/** The name of the function below, part of every routing table's version. */
+/** The name of the hash function. It contributes to the version of every routing table. */
 export const ROUTING_HASH = "riven-hash-1";
 
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
-/** Ends text of unknown length: no byte of UTF-8 has this value. */
+/** Terminates text. UTF-8 never contains this byte. */
 const END = 0xff;
 
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
 
-/** The partition, from 0 to `partitions - 1`, that owns `key`. */
+/** Returns the partition that owns `key`, from 0 to `partitions - 1`. */
 export function partitionOf(key: KeyValue, partitions: number): number {
   return partitions === 1 ? 0 : hashKey(key) % partitions;
 }
 
 /**
- * The 32-bit hash of a key: FNV-1a over its canonical bytes, finished with `fmix32` of MurmurHash3.
+ * Returns the 32-bit hash of a key: FNV-1a over its canonical bytes, finished with MurmurHash3's `fmix32`.
  *
- * @throws TypeError when the key is something else, an object for instance.
+ * @throws TypeError when the value is not a valid key, such as an object.
  */
 export function hashKey(key: KeyValue): number {
   return mix(addKey(FNV_OFFSET, key));
 }
 
 function addKey(hash: number, key: KeyValue): number {
-  // A key may also be what its type excludes, a function for instance; it is refused below.
+  // A value outside the declared type, such as a function, falls through to the error below.
   // oxlint-disable-next-line typescript/switch-exhaustiveness-check
   switch (typeof key) {
     case "string":
@@ -50,7 +50,7 @@ function addKey(hash: number, key: KeyValue): number {
   throw new TypeError("A routing key is a string, number, bigint or boolean, or a tuple of these.");
 }
 
-/** Keys are computed by generated code from messages, whose types nobody checks at run time. */
+/** Tests at run time, because a key comes from a payload that may not match its declared type. */
 function isTuple(key: object): key is readonly KeyValue[] {
   return Array.isArray(key);
 }
@@ -61,7 +61,7 @@ function addTuple(hash: number, parts: readonly KeyValue[]): number {
   return current;
 }
 
-/** IEEE 754, big-endian; -0 is 0, and there is one NaN. */
+/** Hashes a big-endian IEEE 754 double, with -0 and NaN in canonical form. */
 function addNumber(hash: number, value: number): number {
   // A `Map` has one NaN key, but arithmetic yields NaNs of both signs.
   if (Number.isNaN(value)) return addUint32(addUint32(hash, 0x7ff8_0000), 0);
@@ -71,7 +71,7 @@ function addNumber(hash: number, value: number): number {
   return current;
 }
 
-/** UTF-8 (a lone surrogate as its own three bytes), then {@link END}. */
+/** Hashes the WTF-8 bytes of `text`, then {@link END}. */
 function addText(hash: number, text: string): number {
   let current = hash;
   for (let i = 0; i < text.length; i++) {
@@ -109,7 +109,7 @@ function addByte(hash: number, byte: number): number {
   return Math.imul(hash ^ byte, FNV_PRIME);
 }
 
-/** FNV alone spreads short keys badly over small moduli; this avalanches every bit. */
+/** Avalanches all bits. FNV alone distributes short keys poorly over small moduli. */
 function mix(hash: number): number {
   let current = hash ^ (hash >>> 16);
   current = Math.imul(current, 0x85ebca6b);

@@ -1,17 +1,17 @@
-/** The messages that the class of a role takes, and what else runs in it, as its unrewritten form says. */
+/** Finds the handlers of an unrewritten role. */
 import { describeHandlers, describeRole, type RoleDescription, type Trigger } from "../../decorators/markers.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 
 /** A driver whose external role receives a message called `request` issues its operations with this method instead. */
 export const ISSUE_OPERATION = "issueOperation";
 
-/** Names the method of a driver that issues operations; every other public method takes a message. */
+/** Returns the name of the driver method that issues operations. Every other public method is a handler. */
 export function requestMethodOf(driver: RoleClass): string {
   return ISSUE_OPERATION in driver.prototype ? ISSUE_OPERATION : "request";
 }
 
 /**
- * What `@Role` says about a class.
+ * Returns the `@Role` metadata of a class.
  *
  * @throws Error when the class has no `@Role()`.
  */
@@ -21,19 +21,19 @@ export function roleOf(target: RoleClass): RoleDescription {
   throw new Error(`${target.name} is not a role: put @Role() on the class (or on the class that it extends).`);
 }
 
-/** What starts each method of a role. Markers say so; in an external role every method is a handler. */
+/** Maps each handler of a role to its trigger. In an external role, every method is a message handler. */
 export function triggersOf(target: RoleClass): ReadonlyMap<string, Trigger> {
   return roleOf(target).external ? triggersOfDriver(target) : describeHandlers(target);
 }
 
-/** Tells whether the class is a driver that issues operations. A driver without `request` only receives. */
+/** Tests whether the class is a driver that issues operations. A driver without `request` only receives. */
 export function issuesOperations(target: RoleClass): boolean {
   return (
     roleOf(target).external && typeof Reflect.get(target.prototype as object, requestMethodOf(target)) === "function"
   );
 }
 
-/** Abstract methods do not exist at run time, so these are the methods of the class that extends the external role. */
+/** Lists the methods of the subclass, because the abstract methods of an external role do not exist at run time. */
 function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
   const found = new Map<string, Trigger>();
   for (

@@ -1,17 +1,17 @@
-/** What two ends of a connection must agree on before they talk. */
 import { createHash } from "node:crypto";
 import { ROUTING_HASH } from "./partitionOf.ts";
 import type { ReplicatedRoute, RoleRoutes, RoutingTable } from "./routingTable.ts";
 
 /**
- * A digest of everything in a table that decides where a message goes, and what it looks like: names, components, partition
- * counts, handlers and what they are keyed by. Equal tables have equal versions, whatever the order they were written in.
+ * Returns a digest of everything that determines the route and type of a message: names, components, partition counts,
+ * handlers and keys. The order of the table's entries does not affect it. Both ends of a connection must have the same
+ * version.
  */
 export function tableVersion(table: RoutingTable): string {
   return digest([ROUTING_HASH, sorted(table.roles, canonicalRole), table.messages ?? null]);
 }
 
-/** A short, stable name for plain data. */
+/** Returns a short, stable hash of JSON data. */
 export function digest(data: unknown): string {
   return createHash("sha256").update(JSON.stringify(data)).digest("hex").slice(0, 16);
 }

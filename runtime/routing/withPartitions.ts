@@ -1,7 +1,7 @@
 import type { RoutingTable } from "./routingTable.ts";
 
 /**
- * The same table with every partitioned component in `partitions` partitions; the others stay as they are.
+ * Returns a copy of the table in which every partitioned component has `partitions` partitions.
  *
  * @throws RangeError when `partitions` is not a positive integer.
  */

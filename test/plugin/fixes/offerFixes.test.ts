@@ -61,7 +61,7 @@ function changed(name: string, pattern: string | RegExp, replacement: string): F
 
 describe("an offered fix is accepted and passes the verifier", () => {
   it.each([
-    ["locks-released-apart", "Add `hold: true` to `table` in the plan"],
+    ["locks-release-decoupled", "Add `hold: true` to `table` in the plan"],
     ["counter-with-two-writers", "Add `points` to `moves`"],
     ["ballot-not-forwarded", "Move only the sends of `propose`"],
     ["fanout-reads-the-term-in-a-callback", "Compute the value in a local `term` before the statement"],
@@ -163,13 +163,13 @@ describe("does not offer", () => {
   });
 
   it("`hold: true` if it does not remove the error", () => {
-    expect(titles(readFixture("broker-publish-apart-from-subscribe"))).not.toContainEqual(
+    expect(titles(readFixture("broker-publish-decoupled-from-subscribe"))).not.toContainEqual(
       expect.stringMatching(/hold: true/),
     );
   });
 
   it("to move every handler of the role", () => {
-    expect(titles(readFixture("locks-acquire-apart-from-release"))).not.toContain("Add `acquire` to `moves`");
+    expect(titles(readFixture("locks-acquire-decoupled-from-release"))).not.toContain("Add `acquire` to `moves`");
   });
 });
 
@@ -206,7 +206,7 @@ describe("a `@Determines` fix", () => {
 });
 
 test("searches for fixes only on request, and within a budget", () => {
-  const open = openInMemory(sourcesOf(readFixture("balance-asked-apart")));
+  const open = openInMemory(sourcesOf(readFixture("balance-query-decoupled")));
   const result = compileProject(open);
   expect(result.diagnostics.flatMap(({ fixes }) => fixes)).toEqual([]);
   const many = Array.from({ length: 40 }, () => result.diagnostics).flat();

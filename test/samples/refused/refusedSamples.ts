@@ -11,9 +11,9 @@ import type { ExpectedDiagnostic } from "../../support/expectedDiagnostics.ts";
 const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] } = {
   "lock-server/refused/global-tokens": ["RVN301", "this.token += 1"],
   "lock-server/refused/statistics": ["RVN302", "this.holders.size"],
-  "lock-server/refused/release-apart": ["RVN201", "this.holders.delete(m.lock)"],
+  "lock-server/refused/release-decoupled": ["RVN201", "this.holders.delete(m.lock)"],
   "order-pipeline/refused/several-articles": ["RVN303", "this.stock.get(m.second)"],
-  "order-pipeline/refused/check-apart": ["RVN202", "this.stock.get(m.sku)"],
+  "order-pipeline/refused/check-decoupled": ["RVN202", "this.stock.get(m.sku)"],
   "crdt-cart/refused/numbered-orders": ["RVN301", "this.last += 1"],
   "crdt-cart/refused/removal-by-arrival": ["RVN319", ""],
 };

@@ -39,7 +39,7 @@ const json = ({ out }: Ended): unknown => JSON.parse(out);
 const read = (folder: string, file: string): string => readFileSync(join(folder, file), "utf8");
 
 test("check names the fix, and writes nothing", async () => {
-  const cwd = copyOf("locks-released-apart");
+  const cwd = copyOf("locks-release-decoupled");
   const before = read(cwd, "riven.plan.ts");
   const { exitCode, out } = await riven(["check"], { cwd });
   expect(exitCode).toBe(1);
@@ -56,7 +56,7 @@ test("check names the fix, and writes nothing", async () => {
 });
 
 test("check --fix does it, and says so", async () => {
-  const cwd = copyOf("locks-released-apart");
+  const cwd = copyOf("locks-release-decoupled");
   const protocol = read(cwd, "protocol.ts");
   const ended = await riven(["check", "--fix"], { cwd });
   expect(ended).toEqual({
@@ -135,7 +135,7 @@ test.each(["acks-without-key", "ballot-not-forwarded", "likes-as-a-sum", "quorum
 );
 
 test("check --fix writes through a symbolic link, and keeps permissions", async () => {
-  const cwd = copyOf("locks-released-apart");
+  const cwd = copyOf("locks-release-decoupled");
   renameSync(join(cwd, "riven.plan.ts"), join(cwd, "plan.txt"));
   symlinkSync("plan.txt", join(cwd, "riven.plan.ts"));
   chmodSync(join(cwd, "plan.txt"), 0o600);
@@ -145,7 +145,7 @@ test("check --fix writes through a symbolic link, and keeps permissions", async 
 });
 
 test("check --fix refuses a file that is not UTF-8, whose other bytes it would change", async () => {
-  const cwd = copyOf("locks-released-apart");
+  const cwd = copyOf("locks-release-decoupled");
   const bytes = Buffer.from(`// caf\u00e9\n${read(cwd, "riven.plan.ts")}`, "latin1");
   writeFileSync(join(cwd, "riven.plan.ts"), bytes);
   expect(await riven(["check", "--fix"], { cwd })).toMatchObject({ exitCode: 2 });

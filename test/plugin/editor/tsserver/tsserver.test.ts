@@ -9,7 +9,7 @@ import { installRiven } from "./installRiven.ts";
 import { TypeScriptServer, type ServerDiagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
 import { fixtureFolder } from "../../../support/fixtureFolders.ts";
 
-const FIXTURES = ["acks-without-key", "banned-in-the-half-that-left", "marks-by-label"];
+const FIXTURES = ["acks-without-key", "banned-in-the-downstream-component", "marks-by-label"];
 
 const LEDGER = `import { On, Role } from "riven";
 

@@ -13,7 +13,7 @@ const names = byTier({
   standard: [
     "base-classes-in-other-files",
     "bins-by-a-function-inside-a-handler",
-    "accounts-spread-behind-a-deduplicator",
+    "accounts-partitioned-behind-a-deduplicator",
     "acceptor-with-a-durable-sorted-log",
   ],
   long: fixtureNames(),

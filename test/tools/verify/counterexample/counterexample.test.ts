@@ -34,7 +34,7 @@ const SHRUNK = [
   ["acks-without-key", 4],
   ["likes-as-a-sum", 8],
   ["bid-over-the-limit-answers-each-time", 12],
-  ["arrivals-kept-in-three-cellars", 14],
+  ["arrivals-stored-in-three-cellars", 14],
 ] as const;
 
 test.each(SHRUNK)(

@@ -5,7 +5,7 @@ import { removeScratchFolder, checkFixture, loadBoth, readFixture } from "../../
 
 afterAll(removeScratchFolder);
 
-it.each(["accounts-spread-behind-a-deduplicator", "broker-with-held-subscriptions"])(
+it.each(["accounts-partitioned-behind-a-deduplicator", "broker-with-held-subscriptions"])(
   "proves that %s refines the original",
   async (name) => {
     const { verdict, checks } = await verify(name);

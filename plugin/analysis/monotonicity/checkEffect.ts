@@ -1,4 +1,3 @@
-/** What makes one effect sensitive to order or repetition. */
 import type { Effect } from "../../model/effect.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import { printCell } from "../../model/term.ts";
@@ -13,7 +12,7 @@ import { absentCell } from "./marks.ts";
 import { isDead, placeOf } from "./steering.ts";
 import { isWrite, type Guard } from "./views.ts";
 
-/** The first blocker, or undefined. */
+/** Returns the first reason why an effect is sensitive to message order or repetition, if there is one. */
 export function checkEffect(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
   const { effect } = rule;
   const growth = component.writes.find((write) => write.effect === effect)?.growth;
@@ -28,7 +27,7 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
     (growth?.kind === "delete" ? deletes(component, rule) : undefined) ??
     rule.steering.blocker ??
     repeats(component, rule) ??
-    // Of two reasons, the handler that does not ask is the better one where nothing happens once.
+    // Without a fire-once mark, a handler that fails to test the condition is the more useful reason to report.
     (rule.steering.once === undefined ? missesChange(component, rule, rules) : undefined) ??
     (growth?.kind === "delete" ? undefined : differs(component, rule)) ??
     mixesKeys(component, rule) ??
@@ -54,8 +53,8 @@ interface Operand {
 }
 
 /**
- * What goes into an effect, its conditions aside. What a write puts into an entry is a function of its keys; what is
- * compared with a maximum is not.
+ * Lists the operands of an effect, excluding its guards. A written value is already known to be a function of its keys,
+ * so it is omitted. The candidate for a maximum is not, so it is included.
  */
 function operandsOf(component: ComponentView, effect: Effect): readonly Operand[] {
   switch (effect.kind) {
@@ -83,7 +82,7 @@ function operandsOf(component: ComponentView, effect: Effect): readonly Operand[
   }
 }
 
-/** What came with the message, in a value that is made of that and of what is there. */
+/** Returns the state-free operands of a value that combines message data with state. */
 function withoutReads(term: Term): readonly Term[] {
   if (!readsState(term)) return [term];
   return term.kind === "pure" ? term.args.flatMap(withoutReads) : [];
@@ -120,7 +119,10 @@ function readCells(term: Term): readonly Cell[] {
   }
 }
 
-/** Whether what is read is there, and is the same function of its key whenever it is, initial values included. */
+/**
+ * Tests whether a cell is present when it is read and always holds the same function of its key, initial values
+ * included.
+ */
 function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Cell): boolean {
   if (cell.aspect !== "value" || cell.keys.some(readsState)) return false;
   const { role } = component;
@@ -154,7 +156,7 @@ function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Ce
   );
 }
 
-/** A deletion is right when a tombstone stands for what is deleted, wherever it is looked at. */
+/** Refuses a deletion unless a tombstone guards every access to the deleted entry. */
 function deletes(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   if (rule.effect.kind !== "write") return undefined;
   const { effect, steering } = rule;
@@ -180,7 +182,7 @@ function deletes(component: ComponentView, rule: Rule): OrderBlocker | undefined
   };
 }
 
-/** A message that leaves, a record that is written, or a count: once for each time that the activation is repeated. */
+/** Refuses a send, journal append or increment that would happen again in a repeated activation. */
 function repeats(component: ComponentView, { effect, steering, guards, handler }: Rule): OrderBlocker | undefined {
   const isCount = component.writes.some((write) => write.effect === effect && write.growth.kind === "count");
   if ((effect.kind === "write" && !isCount) || steering.once !== undefined) return undefined;
@@ -189,7 +191,10 @@ function repeats(component: ComponentView, { effect, steering, guards, handler }
   return { kind: "not-once", handler: handler.handler.name, span: effect.span, other };
 }
 
-/** What happens once for a key, or when something holds for a key, has to be the same for all activations with the key. */
+/**
+ * Requires an effect that fires once per key, or when a condition holds for a key, to have the same operands in all
+ * activations with that key.
+ */
 function differs(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   const { once } = rule.steering;
   const place = { handler: nameOf(rule), span: rule.effect.span } as const;
@@ -206,7 +211,7 @@ function differs(component: ComponentView, rule: Rule): OrderBlocker | undefined
   return undefined;
 }
 
-/** What is read of settled entries is a function of their keys. */
+/** Replaces each read by a pure function of its keys. This is valid only for settled entries. */
 function withoutState(term: Term): Term {
   switch (term.kind) {
     case "read":
@@ -248,7 +253,7 @@ function missesChange(component: ComponentView, rule: Rule, rules: readonly Rule
   return undefined;
 }
 
-/** A condition, or the key by which something happens once, is about other activations than those that ask. */
+/** Refuses a rule whose condition or fire-once key is not determined by the keys of each cell that it tests. */
 function mixesKeys(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   const undecided = findUndecided(component, rule);
   if (undecided === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** An activation that throws is undone. Whether it does may depend on what has been handled before, so order shows. */
+/**
+ * Finds throws that depend on state. An activation that throws is rolled back, so such a throw makes message order
+ * observable.
+ */
 import type { Access, ThrowSite } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import { cellsRead, type Cell } from "../../model/term.ts";

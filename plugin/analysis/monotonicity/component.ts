@@ -1,4 +1,4 @@
-/** The code of a component, looked at as a whole. */
+/** The handlers of a component, with their writes classified. */
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { isFixed } from "./terms/normaliseTerms.ts";
@@ -33,7 +33,7 @@ export function viewComponent(
   return { role, handlers, writes, growing: monotoneStateOf(role, writes, meaning) };
 }
 
-/** The cells that an effect depends on in any way: by its guards, and by its operands. */
+/** Lists the cells that an effect depends on through parking, guards or operands. */
 export function cellsTouched(component: ComponentView, { effect, guards, handler }: EffectView): readonly Cell[] {
   const { parking } = handler;
   return [
@@ -43,7 +43,7 @@ export function cellsTouched(component: ComponentView, { effect, guards, handler
   ];
 }
 
-/** Whether a write may change what is observed by reading a cell, its deletion aside. */
+/** Tests whether a write other than a deletion may change the result of reading a cell. */
 export function mayChange(component: ComponentView, write: ClassifiedWrite, asked: Cell): boolean {
   const { growth } = write;
   if (growth.kind === "nothing" || growth.kind === "delete") return false;
@@ -58,12 +58,12 @@ export function mayChange(component: ComponentView, write: ClassifiedWrite, aske
   switch (asked.aspect) {
     case "has":
       if (sameLocation(at, here) || isMadeWith(here)) return true;
-      // An entry of a tally is there as soon as it has an element.
+      // A `Tally` entry exists as soon as it has an element.
       return isTally(component.role, asked) && sameLocation(at, [...here, "*"]);
     case "size":
       return sameLocation(at, [...here, "*"]) || isMadeWith([...here, "*"]);
     case "value":
-      // The initial value of a part is a value too.
+      // Writing an enclosing object also sets the values inside it.
       return at.length <= here.length && at.every((part, i) => part === here[i]);
     case "entries":
     case "order":
@@ -71,7 +71,7 @@ export function mayChange(component: ComponentView, write: ClassifiedWrite, aske
   }
 }
 
-/** Whether what is put somewhere has a container, or an element of one, at this path inside it. */
+/** Tests whether a written value may have a container, or an element of one, at the given path. */
 function hasInside(value: Term, [name, ...rest]: readonly string[]): boolean {
   if (name === undefined) return isContainerTerm(value);
   if (value.kind === "literal") return false;
@@ -85,7 +85,7 @@ function isTally(role: Role, { field, keys }: Cell): boolean {
   return around?.kind === "map" && around.lattice === "Tally";
 }
 
-/** Whether keys may name the same piece: only keys that are written out are known to differ. */
+/** Tests whether two key lists may alias. Only literal keys are known to differ. */
 function mayBeSame(a: readonly Term[], b: readonly Term[]): boolean {
   return a.every((key, i) => {
     const other = b[i];
@@ -94,7 +94,7 @@ function mayBeSame(a: readonly Term[], b: readonly Term[]): boolean {
   });
 }
 
-/** Whether a cell that is asked about is, in this activation, the one that is written, as far as both have keys. */
+/** Tests whether the tested keys cover the written keys in this activation, up to the length of the shorter list. */
 export function isAskedAt(asked: readonly Term[], written: readonly Term[]): boolean {
   return asked.every((key, i) => {
     const other = written[i];
@@ -102,7 +102,7 @@ export function isAskedAt(asked: readonly Term[], written: readonly Term[]): boo
   });
 }
 
-/** The guards of an effect before anything was taken away from them. */
+/** Returns the guards of an effect as written, including those that write classification absorbs into a join. */
 export function writtenGuards({ handler, effect }: EffectView): readonly Guard[] {
   return handler.effects.find((one) => one.effect === effect)?.guards ?? [];
 }

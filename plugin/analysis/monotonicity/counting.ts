@@ -1,4 +1,7 @@
-/** What happens when there are exactly so many: every number on the way has to be seen, and one activation sees it. */
+/**
+ * Exact thresholds such as `size === n`. They are safe only if no value is skipped and exactly one activation observes
+ * each value.
+ */
 import { subterms, type Term } from "../../model/term.ts";
 import { mayChange, type ComponentView } from "./component.ts";
 import type { ClassifiedWrite } from "./joins.ts";
@@ -8,7 +11,7 @@ import { isSamePlace } from "./terms/normaliseTerms.ts";
 import { exactSize } from "./monotoneGuards.ts";
 import { impliedBy, type EffectView, type Guard } from "./views.ts";
 
-/** Whether what is counted grows by one at a time, and is asked for each time, so that every number on the way is seen. */
+/** Tests whether the count increases by one at a time and is tested after each step, so that no value is skipped. */
 export function growsByOne(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
   const sides = exactSize(formula, component.growing);
   if (sides?.size.kind !== "read") return false;
@@ -16,13 +19,14 @@ export function growsByOne(component: ComponentView, item: EffectView, { formula
   const isSize = cell.aspect === "size";
   const here = [...locationOf(component.role, cell), ...(isSize ? ["*"] : [])];
   const writes = component.writes.filter(({ effect }) => sameLocation(locationOf(component.role, effect.cell), here));
-  // A collection that starts at the size in question has it only if the first element to arrive is in it already.
+  // A collection that starts at the threshold is observed at that size only if the first element to arrive is already
+  // in it.
   if (isSize && initiallyPresent(component.role, here).length > 0 && !isAboveInitialSize(component, here, sides.is))
     return false;
-  // An entry may be made with elements, and get others at once.
+  // An entry could be created with elements and gain more in the same activation.
   if (isSize && component.writes.some((write) => !writes.includes(write) && mayChange(component, write, cell)))
     return false;
-  // Another handler that writes there asks the same, and is looked at for its own writes.
+  // Any other handler that writes here must test the same condition, and is checked for its own writes.
   const own = writes.filter(({ handler }) => handler === item.handler);
   const isAskedEachTime = ({ effect }: ClassifiedWrite): boolean =>
     (effect.iterations ?? []).every((loop) => item.effect.iterations?.includes(loop) === true);
@@ -42,7 +46,7 @@ function isAboveInitialSize({ role }: ComponentView, elements: readonly string[]
   return isKnown && size.kind === "literal" && typeof size.value === "number" && size.value > initial.length;
 }
 
-/** Whether an element is the same one however often an activation adds it. */
+/** Tests whether an element is the same in every iteration that adds it. */
 function isLoopInvariant(element: Term | undefined): boolean {
   if (element === undefined) return false;
   switch (element.kind) {
@@ -69,7 +73,9 @@ function isCountOfOne({ growth }: ClassifiedWrite): boolean {
   return growth.kind === "count" && growth.by === 1;
 }
 
-/** `++count === n`, where every activation counts one: there is one activation for each count. */
+/**
+ * Recognises `++count === n` as firing once: every activation adds one, so exactly one activation observes each value.
+ */
 export function countOf(
   component: ComponentView,
   item: EffectView,

@@ -1,10 +1,12 @@
 /**
- * Whether the code of a component gives the same result in whatever order, and however often, it handles its inputs.
+ * Decides whether a component gives the same result regardless of the order and repetition of its inputs.
  *
- * The state is a join of what came in: every write adds something that does not depend on the state, and that a second
- * time adds nothing. Then after the same inputs the state is the same. What is done *because of* the state has to be a
- * function of the inputs too: it happens when a condition comes true that stays true, once for a key, in the activation
- * that makes it true (every handler that can asks), and its content is a function of the key, not of that activation.
+ * The state must be a join of the inputs: every write adds a contribution that does not depend on the state, and adding
+ * it again changes nothing. The same set of inputs then yields the same state.
+ *
+ * Effects that depend on the state must also be a function of the set of inputs. Such an effect has a monotone guard
+ * and fires once per key, in the activation that makes the guard true, so every handler that can make the guard true
+ * must test it. Its operands are a function of the key, not of that activation.
  */
 import type { Handler, Role } from "../../model/protocol.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
@@ -19,8 +21,12 @@ import { findRival, type Rule } from "./rules.ts";
 import { steeringOf } from "./steering.ts";
 
 /**
- * @param role Projected: its handlers are exactly the code of one component, and all state that they touch belongs to it.
- * @param input `forwarded` names the handlers that arrive as repeatable forwards; the others are direct inputs.
+ * Finds the blockers that make a component sensitive to order or repetition, parking messages where that helps.
+ *
+ * @param role A role projected onto one component: its handlers are exactly that component's code, and the component
+ *   owns all state that they access.
+ * @param input `forwarded` names the handlers whose messages arrive as at-least-once forwards. The others are direct
+ *   inputs.
  */
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
   const plain = analyse(role, input.forwarded, {});
@@ -62,7 +68,7 @@ function analyse(
   return { blockers: all, parks, facts: all.length > 0 ? [] : describeSensitivity(component, rules) };
 }
 
-/** What cannot be looked at by effects. */
+/** Returns blockers for opaque code and timer handlers, which cannot be analysed effect by effect. */
 function notFollowed(role: Role, handler: Handler): readonly OrderBlocker[] {
   const { opaque: everything } = inferFootprint(role, handler);
   const place = { handler: handler.name, other: undefined } as const;

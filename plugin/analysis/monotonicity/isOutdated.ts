@@ -1,12 +1,12 @@
-/** What an activation does after it has looked somewhere makes what it has seen there outdated. */
 import type { WriteEffect } from "../../model/effect.ts";
 import { writtenKey, type Cell } from "../../model/term.ts";
 import { areMutuallyExclusive } from "../footprints/mutualExclusion.ts";
 import type { HandlerView } from "./views.ts";
 
 /**
- * Whether this activation may have written at a cell, or put something else around it, after it looked there and before this
- * write: `const old = this.high`, and then two writes that are compared with it, or one in a loop.
+ * Tests whether a read may be stale at `write`, because the same activation may have written the cell or an enclosing
+ * object in between. An example is `const old = this.high` followed by two writes that compare with `old`, or by one
+ * such write in a loop.
  */
 export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: WriteEffect): boolean {
   const iterations = handler.body?.reads.find(({ cell }) => cell === seen)?.iterations ?? [];
@@ -21,7 +21,7 @@ export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: W
   );
 }
 
-/** Whether what is written may be the cell, or what that is a part of. Only keys that are written out are known to differ. */
+/** Tests whether `written` may be the cell or enclose it. Only literal keys are known to differ. */
 function mayBeAround(written: Cell, seen: Cell): boolean {
   return (
     written.field === seen.field &&

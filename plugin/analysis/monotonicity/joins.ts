@@ -1,4 +1,4 @@
-/** What each write does to the state: whether its result is the same in whatever order the writes come, and how often. */
+/** The classification of a write, which decides whether its result is independent of order and repetition. */
 import type { WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
@@ -14,24 +14,26 @@ import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views
 import { writtenMaximum } from "./writtenMaximum.ts";
 
 export type Growth =
-  /** An element of a set. */
+  /** Adds an element to a set. */
   | { readonly kind: "element" }
-  /** An entry, where there is none: its value is a function of its key. */
+  /** Creates an entry if it is absent. The value is a function of the key. */
   | { readonly kind: "create"; readonly value: Term }
-  /** The value that every write puts there, a function of the key. `replacesInitial`: the cell may start with another one. */
+  /**
+   * Stores the same function of the key every time. `replacesInitial` is set if the cell may start with another value.
+   */
   | { readonly kind: "value"; readonly value: Term; readonly replacesInitial: boolean }
-  /** `of`: the same for all that have one maximum in common. */
+  /** Keeps a maximum. `of` is equal for writes that compute the same maximum. */
   | { readonly kind: "max"; readonly of: string }
-  /** `from`: what it begins with, where that is said. */
+  /** Increments a counter. `from` names the default that it starts from, if the write gives one. */
   | { readonly kind: "count"; readonly by: number; readonly from: string }
-  /** It puts back what is there. */
+  /** Stores the current value again. */
   | { readonly kind: "nothing" }
   | { readonly kind: "delete" }
   | { readonly kind: "blocker"; readonly blocker: OrderBlocker };
 
 export interface ClassifiedWrite extends WriteView {
   readonly growth: Growth;
-  /** What is left of the guards when the test that is part of the join is taken away. */
+  /** The guards that remain after removing the test that belongs to the join. */
   readonly guards: readonly Guard[];
 }
 
@@ -66,7 +68,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
 
   function count(amount: Term | undefined, defaults: readonly Term[] = [], guards = own): ClassifiedWrite {
     const by = amount?.kind === "literal" ? amount.value : undefined;
-    // Sums of fractions depend on their order, and so do texts.
+    // Floating-point addition and string concatenation depend on order.
     const shape = shapeAt(role, cell);
     const isSum =
       typeof by === "number" && Number.isInteger(by) && shape?.kind === "scalar" && shape.gives === "number";
@@ -80,7 +82,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     const { value, tests, isPutBack } = splitOwn(effect, locationOf(role, cell).at(-1) === "*", meaning);
     if (value === undefined) return is({ kind: "nothing" });
     const amount = addedTo(value, cell);
-    // `n = ok ? n + 1 : n` is `if (ok) n = n + 1`.
+    // `n = ok ? n + 1 : n` is equivalent to `if (ok) n = n + 1`.
     const chosen = tests.map((formula) => guardOf(formula, span));
     if (amount !== undefined && !isPutBack)
       return count(amount, defaultsIn(value, [{ kept: cell }]), [...own, ...chosen]);
@@ -107,20 +109,23 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     if (!isOfKey(handler.handler, value, cell.keys, effect.iterations) || isUndefined(value))
       return noJoin(ifAbsent ? "first-wins" : "overwrites");
     const location = locationOf(role, cell);
-    // For a property, "absent" may only mean that it does not have this value yet.
+    // For a property, "absent" may mean only that it does not have this value yet.
     const keepsInitial = operation === "putIfAbsent" || isPutBack || (ifAbsent && location.at(-1) === "*");
     const replacesInitial =
       !keepsInitial &&
       (inheritsEntries(role, location) || initiallyPresent(role, location).some((one) => !sameTerm(one, value)));
     if (!isContainerTerm(value)) return is({ kind: "value", value, replacesInitial }, guards);
     if (ifAbsent) return is({ kind: "create", value }, guards);
-    // Replacing a container takes away what it held, so a threshold on its contents could become false.
+    // Replacing a container discards its contents, so a threshold on them could become false.
     if (replacesInitial || hasPartsWritten(role, cell)) return noJoin("overwrites");
     return is({ kind: "value", value, replacesInitial }, guards);
   }
 }
 
-/** Whether a write depends on what was there before this activation wrote there. That a constant is there already does not matter. */
+/**
+ * Tests whether a write depends on a stale read of its own cell. Stale guards are harmless if the write always stores
+ * the same value.
+ */
 function looksBack({ handler, effect }: WriteView, growth: Growth): boolean {
   const { field, keys } = effect.cell;
   if (growth.kind === "blocker") return false;
@@ -140,7 +145,7 @@ function isAbsenceOf(formula: Formula, cell: Cell): boolean {
   );
 }
 
-/** Whether a condition certainly holds as long as there is nothing at the cell. */
+/** Tests whether a condition must hold while the cell is absent. */
 function isTrueWithout(formula: Formula, cell: Cell): boolean {
   if (formula.kind === "test") return isAbsenceOf(formula, cell);
   const holds = (part: Formula): boolean => isTrueWithout(part, cell);
@@ -148,8 +153,8 @@ function isTrueWithout(formula: Formula, cell: Cell): boolean {
 }
 
 /**
- * The value of a write without the alternative that what is there stays: `get(k) ?? new Set()`, or a variable that got a
- * new value on one branch. Undefined: it stays whatever happens.
+ * Removes from a written value the alternative that keeps the current value, as in `get(k) ?? new Set()` or a variable
+ * that is reassigned on one branch. The resulting `value` is undefined if the write never changes the cell.
  */
 function splitOwn(
   { cell, value: given, span }: WriteEffect,
@@ -165,21 +170,21 @@ function splitOwn(
   if (name === "??" && isOwn(first)) return { value: second, tests: [], isPutBack: true };
   if (name === "?:" && first !== undefined && (isOwn(second) || isOwn(third))) {
     const tests = conjuncts({ term: first, negated: isOwn(second), span }, meaning);
-    // What is not there cannot be put back: it would be an entry without a value.
+    // Writing back an absent entry would create an entry without a value.
     if (!isEntry || tests.every((test) => isTrueWithout(test, cell)))
       return { value: isOwn(second) ? third : second, tests, isPutBack: false };
   }
   return { value, tests: [], isPutBack: false };
 }
 
-/** What an empty set or map is, compared with others. */
+/** Stands for any empty set or map when written values are compared. */
 const EMPTY: Term = { kind: "literal", value: "a container" };
 
 export function isContainerTerm(term: Term | undefined): boolean {
   return term?.kind === "record" || (term?.kind === "pure" && ["set", "map", "array", "record"].includes(term.name));
 }
 
-/** What a new set or map has in it; undefined for what is none. */
+/** Returns the elements of a new set or empty map, or undefined for any other value. */
 export function elementsOf(value: Term): readonly Term[] | undefined {
   if (value.kind !== "pure") return undefined;
   if (value.name === "set")
@@ -187,7 +192,7 @@ export function elementsOf(value: Term): readonly Term[] | undefined {
   return value.name === "map" && value.args.length === 0 ? [] : undefined;
 }
 
-/** Whether an element that a new set has is added to the one that is there too. */
+/** Tests whether an element of a new set is also added when the set already exists. */
 function isAddedAnyway(view: WriteView, element: Term, guards: readonly Guard[]): boolean {
   const { cell } = view.effect;
   return view.handler.effects.some(
@@ -207,7 +212,7 @@ export function isPresenceOf(formula: Formula, cell: Pick<Cell, "field" | "keys"
   return isSamePlace(formula.test.cell, cell);
 }
 
-/** `x + 1` of what is there: how much is added. */
+/** Returns the amount that `value` adds to the cell's current value, as in `x + 1`. Any subtraction yields -1. */
 function addedTo(value: Term, cell: Cell): Term | undefined {
   if (value.kind !== "pure" || (value.name !== "+" && value.name !== "-")) return undefined;
   const [first, second] = value.args;
@@ -237,7 +242,10 @@ function writesOf(role: Role): readonly { readonly handler: Handler; readonly ef
   );
 }
 
-/** Writes of one place that are joins each for itself, but not with each other: two constants, a maximum and a constant. */
+/**
+ * Finds writes to one location that are joins individually but do not commute, such as two constants, or a maximum and
+ * a constant.
+ */
 export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): readonly OrderBlocker[] {
   return writes.flatMap((write, i): readonly OrderBlocker[] => {
     const here = locationOf(role, write.effect.cell);
@@ -246,7 +254,7 @@ export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): r
     const other = writes.slice(0, i).find((one) => {
       const there = locationOf(role, one.effect.cell);
       if (sameLocation(there, here)) return (nameGrowth(one) ?? name) !== name;
-      // All parts of a maximum come from the same message.
+      // All properties of a maximum must come from the same message.
       const [whole] = isInside(there, here) ? [write] : isInside(here, there) ? [one] : [];
       return whole?.growth.kind === "max" && nameGrowth(one) !== undefined;
     });

@@ -1,22 +1,22 @@
-/** Whether a value is the same in all activations of a handler that have the same key. */
 import type { Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
 
-/** The terms for the index parameter of a callback, and for the variable of `for...in`. */
+/** The names of the terms for a callback's index parameter and for the variable of `for...in`. */
 const POSITIONS: ReadonlySet<string> = new Set(["index", "key"]);
 
-/** What is the same in all activations of the handler with these keys, state aside. */
+/** Tests whether a term reads no state and has the same value in all activations of the handler with these keys. */
 export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], iterations?: readonly number[]): boolean {
   return findNotOfKey(handler, term, keys, iterations) === undefined;
 }
 
 /**
- * Finds the first part of a term that may differ between activations with the same key; undefined: there is none.
+ * Finds the first subterm that may differ between activations with the same keys.
  *
- * @param turns The loops around the write that has the key. Their variables and indexes are not constant, even over a constant
- *   list: guards and exits decide which iteration performs the write. Loops inside that iteration run over all their elements.
+ * @param iterations The loops around the write that has the keys. Their variables and indexes are not constant, even
+ *   over a constant list, because guards and exits decide which iteration performs the write. Loops inside that
+ *   iteration run over all their elements.
  */
 export function findNotOfKey(
   handler: Handler,
@@ -26,8 +26,10 @@ export function findNotOfKey(
 ): Term | undefined {
   const known = bindKeys(keys);
   const variesByIteration = (one: Term): boolean =>
-    iterations.some((turn) => (one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name)));
-  /** Columns that are being looked at: two may follow from each other. */
+    iterations.some((turn) =>
+      one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name),
+    );
+  /** The columns being visited. Two columns may determine each other. */
   const asked = new Set<string>();
   const find = (one: Term): Term | undefined => {
     if (known.some((key) => sameTerm(key.term, one))) return undefined;
@@ -64,7 +66,7 @@ export function findNotOfKey(
   return find(term);
 }
 
-/** Names keys by position. A key that an injective function made determines its arguments, which are named after it. */
+/** Names keys by position. A key built by an injective function determines its arguments, which are named after it. */
 export function bindKeys(keys: readonly Term[], prefix = "key"): readonly Binding[] {
   const own = keys.map((term, i) => ({ term, name: `${prefix}${String(i)}` }));
   const inside = own.flatMap(({ term, name }) =>
@@ -79,8 +81,9 @@ export function withoutAssumptions(handler: Handler): Handler {
 }
 
 /**
- * Names the uses of `@Determines` that make these terms functions of these keys; empty when there are none. Each handler, and
- * each column that it starts from, may have a different function, so equal terms denote equal values only if this name is equal too.
+ * Names the uses of `@Determines` that make these terms functions of these keys, or returns "" if there are none. The
+ * assumed function may differ for each handler and source column, so equal terms denote equal values only if this name
+ * is also equal.
  */
 export function nameAssumptions(
   handler: Handler,
@@ -92,7 +95,7 @@ export function nameAssumptions(
   const relying = keySets.filter((keys) =>
     terms.some((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys)),
   );
-  // Fragments of one handler have different names, but the same place.
+  // Fragments of one handler have different names but the same source position.
   const { file, start } = handler.nameSpan;
   const names = relying.map(
     (keys) => ` assumed at ${file}:${String(start)} for ${keys.map((key) => nameTerm(key, [])).join()}`,
@@ -100,7 +103,10 @@ export function nameAssumptions(
   return [...new Set(names)].sort().join("");
 }
 
-/** A column that the senders promise to be a function of others, or an object of which all is known. */
+/**
+ * Tests whether a column is assumed to be a function of determined columns, or is an object whose columns are all
+ * determined.
+ */
 function isDetermined(handler: Handler, path: readonly string[], find: (term: Term) => Term | undefined): boolean {
   const name = path.join(".");
   const columns = handler.payload?.columns ?? [];

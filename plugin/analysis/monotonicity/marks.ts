@@ -1,4 +1,7 @@
-/** What says that something has happened, so that it happens once: a write under the condition that it has not been made. */
+/**
+ * A mark is a write that is guarded by its own absence. It records that an effect has happened, so the effect fires
+ * once.
+ */
 import type { Cell, Term } from "../../model/term.ts";
 import { writtenGuards, type ComponentView } from "./component.ts";
 import { termsIn, type Formula } from "./terms/formula.ts";
@@ -8,21 +11,21 @@ import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
 import { isOfKey } from "./keyDetermined.ts";
 import { impliedBy, type EffectView, type Guard } from "./views.ts";
 
-/** What makes an effect happen once for each key. */
+/** Evidence that an effect happens once per key. */
 export interface Once {
   readonly keys: Cell["keys"];
-  /** What says that it has happened. */
+  /** The write that records that the effect has happened. */
   readonly mark: ClassifiedWrite;
 }
 
-/** The cell of a test that something is not there; undefined for any other test. */
+/** Returns the cell of an absence test, or undefined for any other formula. */
 export function absentCell(formula: Formula): Cell | undefined {
   return formula.kind === "test" && formula.test.kind === "present" && formula.test.negated
     ? formula.test.cell
     : undefined;
 }
 
-/** Whether a write is the first of its kind, and says so: it is under the condition that it has not been done. */
+/** Tests whether a write is its own mark: it is guarded by an up-to-date test that its cell is absent. */
 export function isMarking(write: ClassifiedWrite): boolean {
   const { cell } = write.effect;
   return writtenGuards(write).some(({ formula }) => {
@@ -36,7 +39,7 @@ export function isMarking(write: ClassifiedWrite): boolean {
   });
 }
 
-/** What this activation writes there. */
+/** Finds another write of the same activation that makes `cell` present whenever the effect happens. */
 export function findMark(component: ComponentView, item: EffectView, cell: Cell): ClassifiedWrite | undefined {
   return component.writes.find(
     ({ handler, effect, growth, guards }) =>
@@ -50,7 +53,8 @@ export function findMark(component: ComponentView, item: EffectView, cell: Cell)
 }
 
 /**
- * Whether the effect happens in all activations that make the mark for these keys, as far as state decides, and equally often.
+ * Tests whether the effect happens equally often in every activation that could set the mark for these keys. Any guard
+ * or loop that the mark does not share must be a function of the keys.
  */
 export function isMarkFor(
   mark: ClassifiedWrite,
@@ -59,8 +63,9 @@ export function isMarkFor(
   keys: Cell["keys"],
 ): boolean {
   const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys, mark.effect.iterations);
-  const isInOtherLoop = item.effect.iterations?.some((loop) => mark.effect.iterations?.includes(loop) !== true) === true;
-  // Two loops over one thing are one condition, and many turns.
+  const isInOtherLoop =
+    item.effect.iterations?.some((loop) => mark.effect.iterations?.includes(loop) !== true) === true;
+  // Two loops over one collection have the same guard, but their iterations are distinct.
   const loops = isInOtherLoop
     ? item.effect.guard.filter(
         ({ term, span }) => !readsState(term) && !mark.effect.guard.some((one) => one.span === span),
@@ -74,7 +79,7 @@ export function isMarkFor(
   );
 }
 
-/** The other guards than the one that the mark is made under. */
+/** Removes the tests that `absent` is absent. */
 export function withoutTestOf(guards: readonly Guard[], absent: Cell): readonly Guard[] {
   return guards.filter(({ formula }) => {
     const cell = absentCell(formula);

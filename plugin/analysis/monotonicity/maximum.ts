@@ -1,19 +1,21 @@
 /**
- * Whether a test keeps a maximum: the value is replaced exactly when the new one is larger. People write this in many
- * ways (`<`, `!(… <= …)`, ballots as tuples and as objects, early returns), and for comparisons all ways are alike if they
- * agree on all small values, because a comparison sees nothing of its operands but their order.
+ * Decides whether a test keeps a maximum, that is, whether the stored value is replaced exactly when the new one is
+ * larger.
+ *
+ * Authors write this in many ways: `<`, `!(… <= …)`, ballots as tuples or objects, early returns. A comparison observes
+ * only the order of its operands, so two tests are equivalent if they agree on all small values.
  */
 import { sameTerm, subterms, type Cell, type Term } from "../../model/term.ts";
 import { isUndefined, sameKeys } from "./terms/normaliseTerms.ts";
 import type { Comparison, Formula } from "./terms/formula.ts";
 
-/** One component of the value: where it is kept, and what may come in its place. */
+/** One scalar of the compared value: the cell that stores it, and the candidate that may replace it. */
 export interface Component {
   readonly kept: Pick<Cell, "field" | "keys">;
   readonly next: Term;
-  /** Where there is no value, it may be null, which is zero to some comparisons, and no number to others. */
+  /** The value may be missing. It could then be null, which compares as zero, or undefined, which compares as NaN. */
   readonly isOptional?: boolean;
-  /** It may be null, which is something to those who ask for undefined. */
+  /** The value may be null, which a test for undefined treats as present. */
   readonly orNull?: boolean;
 }
 
@@ -21,24 +23,29 @@ type Value = number | undefined;
 interface Assignment {
   readonly kept: readonly Value[];
   readonly next: readonly number[];
-  /** The constants that stand for what is kept as long as there is nothing. */
+  /** The constants that stand in for a missing stored value. */
   readonly defaults?: readonly number[];
-  /** What comparisons with nothing say; left out: what they say of undefined. */
+  /**
+   * Forces the result of ordering comparisons with a missing value. By default they behave as they do for undefined.
+   */
   readonly ofNothing?: boolean;
 }
 
 const MAX_COMPONENTS = 3;
 const DOMAIN = [0, 1, 2];
 
-/** Of what it is a maximum. Only those that agree on it have one result, whichever comes first. */
+/** Identifies a maximum. Two writes commute only if they agree on it. */
 export interface Maximum {
-  /** Which component counts first, and so on. */
+  /** The indexes of the components, most significant first. */
   readonly order: readonly number[];
-  /** What is taken where there is no value: anything, nothing, or what is larger than the constants that stand for it. */
+  /** The candidates that are accepted while no value is stored: all, none, or those larger than the defaults. */
   readonly first: "anything" | "nothing" | "larger";
 }
 
-/** How `next` replaces `kept` if it does exactly when it is larger, first components first in some order of them. */
+/**
+ * Returns the maximum that `tests` implement, if they accept a candidate exactly when it is larger in some
+ * lexicographic order of the components. Ties may go either way.
+ */
 export function findMaximum(components: readonly Component[], tests: readonly Formula[]): Maximum | undefined {
   if (components.length > MAX_COMPONENTS) return undefined;
   if (components.some(({ orNull }) => orNull === true) && tests.some(asksForUndefined)) return undefined;
@@ -75,7 +82,7 @@ export function findMaximum(components: readonly Component[], tests: readonly Fo
   return isLarger ? { order, first: "larger" } : undefined;
 }
 
-/** Whether a test may take null for a value. */
+/** Tests whether a formula may treat null as a present value. */
 function asksForUndefined(formula: Formula): boolean {
   if (formula.kind !== "test") return formula.of.some(asksForUndefined);
   const { test } = formula;
@@ -114,7 +121,7 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
   switch (test.kind) {
     case "present": {
       const [kept] = assignment.kept;
-      // Of a part, or of the whole that the parts belong to.
+      // The test may concern a component or an object that encloses it.
       const isOurs = components.some(({ kept: { field, keys } }) => {
         return field === test.cell.field && sameKeys(keys.slice(0, test.cell.keys.length), test.cell.keys);
       });
@@ -134,7 +141,10 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
   }
 }
 
-/** What a term stands for; undefined for one that is no component. */
+/**
+ * Evaluates a term under an assignment. Returns undefined if the term is neither a component nor the literal
+ * `undefined`.
+ */
 function valueOf(
   term: Term,
   components: readonly Component[],
@@ -147,7 +157,7 @@ function valueOf(
   return j < 0 ? undefined : { value: next[j] };
 }
 
-/** Whether a term is the component as it is kept, perhaps with a constant for when there is none. */
+/** Tests whether a term reads the stored component, possibly with a constant default. */
 export function isKept(term: Term, { kept }: Pick<Component, "kept">): boolean {
   if (term.kind === "read") return term.cell.field === kept.field && sameKeys(term.cell.keys, kept.keys);
   if (term.kind !== "pure") return false;
@@ -159,13 +169,19 @@ export function isKept(term: Term, { kept }: Pick<Component, "kept">): boolean {
   return false;
 }
 
-/** Whether it is the entry that something is kept in, as in `entry?.n`: any other condition may hold for some messages only. */
+/**
+ * Tests whether a term reads an entry that encloses the cell, as in `entry?.n`. Any other condition may hold for only
+ * some messages.
+ */
 function isAround(term: Term, kept: Component["kept"]): boolean {
   if (term.kind !== "read" || term.cell.field !== kept.field || term.cell.keys.length >= kept.keys.length) return false;
   return sameKeys(term.cell.keys, kept.keys.slice(0, term.cell.keys.length));
 }
 
-/** A value that is the same in every activation: `0`, `-Infinity`, the name of a constant. Nothing and NaN are no beginning. */
+/**
+ * Tests whether a term is a valid default that is equal in all activations: `0`, `-Infinity` or a named constant, but
+ * not null, undefined or NaN.
+ */
 function isConstant(term: Term): boolean {
   if (term.kind === "literal") return !isUndefined(term);
   if (term.kind !== "pure") return term.kind === "configuration";
@@ -174,7 +190,7 @@ function isConstant(term: Term): boolean {
   return isNumber && !name.endsWith("NaN") && args.every(isConstant);
 }
 
-/** The constants that stand for what is kept as long as there is nothing. */
+/** Collects the constants that stand in for missing stored components. */
 export function defaultsIn(term: Term, components: readonly Pick<Component, "kept">[]): readonly Term[] {
   const [first, second] = term.kind === "pure" && term.name === "??" ? term.args : [];
   if (first !== undefined && second !== undefined && components.some((component) => isKept(first, component)))

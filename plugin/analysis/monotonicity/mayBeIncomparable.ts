@@ -1,14 +1,15 @@
-/** What a message brings, and is no number or text for certain: nothing is above or below what is missing. */
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isDefaultForUndefined, isFixed, isUndefined } from "./terms/normaliseTerms.ts";
 import { shapeOfPart, wholeOf } from "./terms/payloadPaths.ts";
 import type { Guard, WriteView } from "./views.ts";
 
 /**
- * Whether a value may be missing where it is used, or is of several types after all: there are casts, and the type of `list[0]`
- * does not say that lists may be empty.
+ * Tests whether message data may be missing where it is used, or may have several types. A missing value is neither
+ * above nor below any other. The static type is not enough: casts override it, and the type of `list[0]` ignores empty
+ * lists.
  *
- * @param covered What something else is taken for: `m.n ?? 0` does so for null, and `{ n = 0 }` for undefined only.
+ * @param covered The missing values that a default replaces. `m.n ?? 0` covers null and undefined; `{ n = 0 }` covers
+ *   only undefined.
  */
 export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
   const lacks = (part: Term, orNull: boolean): boolean =>
@@ -39,7 +40,10 @@ function wayTo(term: Term): readonly Term[] {
   return whole === undefined ? [] : [...wayTo(whole), term];
 }
 
-/** `if (m.n !== undefined)`, unless it may be null; `if (m.n != null)`, `if (m.n)`, `if (typeof m.n === "number")` */
+/**
+ * Tests whether a guard ensures that a column is present: `m.n != null`, `m.n`, `typeof m.n === "number"`, or `m.n !==
+ * undefined` if it cannot be null.
+ */
 function demands({ formula }: Guard, column: Term, orNull: boolean): boolean {
   if (formula.kind !== "test") return false;
   const { test } = formula;

@@ -1,18 +1,21 @@
-/** Conditions that stay true once they are true, because what they ask of the state only grows. */
+/** Recognises monotone guards: conditions that no join can make false once they are true. */
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
 import { isFixed, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 
-/** What grows, by the kind of growth: how many entries there are is known to grow wherever nothing is deleted. */
+/**
+ * Describes which values are monotone. Sizes need no description, because they are monotone wherever nothing is
+ * deleted.
+ */
 export interface MonotoneState {
-  /** How the value at a cell grows, if it does. */
+  /** Returns the way in which a cell's value increases, or undefined if it is not monotone. */
   readonly value: (cell: Cell) => "max" | "count" | undefined;
-  /** What may be read there when there is nothing; undefined: there always is something. */
+  /** Returns the value that a read may yield while the cell is absent, or undefined if the cell is always present. */
   readonly missing: (cell: Cell) => "undefined" | "null" | undefined;
   readonly meaning: CellMeaning;
 }
 
-/** Whether a condition cannot become false again. What reads no state does not change at all. */
+/** Tests whether a condition stays true once it is true. A condition that reads no state never changes. */
 export function isMonotoneGuard(formula: Formula, growing: MonotoneState): boolean {
   return formula.kind === "test"
     ? isMonotoneTest(formula.test, growing)
@@ -34,7 +37,9 @@ function isMonotoneTest(test: Test, growing: MonotoneState): boolean {
   }
 }
 
-/** Whether a comparison may hold because there is no value yet: then a small one makes it false. */
+/**
+ * Tests whether a comparison may hold because the value is still missing. A small first value would then make it false.
+ */
 function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, growing: MonotoneState): boolean {
   const holds = (value: null | undefined): boolean => value === null || orMissing === true; // `null >= 0` is true
   const mayHold = (term: Term): boolean => {
@@ -55,7 +60,7 @@ function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, g
   return mayHold(left);
 }
 
-/** Whether a number only grows as the state does. */
+/** Tests whether a term never decreases under joins. */
 export function isMonotoneValue(term: Term, growing: MonotoneState): boolean {
   const grows = (one: Term): boolean => isMonotoneValue(one, growing);
   const isConstant = (one: Term): boolean => !readsState(one);
@@ -80,7 +85,7 @@ export function isMonotoneValue(term: Term, growing: MonotoneState): boolean {
           );
         }
         case "+":
-          // Of texts it makes a longer one, which may come before the shorter one.
+          // On strings, `+` concatenates, which does not preserve order.
           return (
             second !== undefined && [first, second].every((one) => isNumber(one) && (grows(one) || isConstant(one)))
           );
@@ -122,17 +127,17 @@ export function isMonotoneValue(term: Term, growing: MonotoneState): boolean {
   }
 }
 
-/** Whether it is the maximum of what came, which may be below any default. */
+/** Tests whether a term reads a maximum of inputs, which may be below any default. */
 function isMaximum(term: Term, growing: MonotoneState): boolean {
   return cellsRead(term).some((cell) => cell.aspect === "value" && growing.value(cell) === "max");
 }
 
-/** No size, and no counter, is below. */
+/** Tests whether a term is a lower bound for every size and counter. */
 function isLowest(term: Term): boolean {
   return term.kind === "literal" && typeof term.value === "number" && term.value <= 0;
 }
 
-/** Whether it is certainly a number, if it is there. */
+/** Tests whether a term must be a number when it is present. */
 function isNumber(term: Term): boolean {
   switch (term.kind) {
     case "literal":
@@ -157,7 +162,7 @@ function isPositive(term: Term): boolean {
   return term.kind === "configuration" && /\.(size|length)$/.test(term.path);
 }
 
-/** `size === n`: true for a while only; the two sides, growing one first. */
+/** Matches `size === n`, which is true only temporarily, and returns the monotone side and the threshold. */
 export function exactSize(
   formula: Formula,
   growing: MonotoneState,
@@ -168,9 +173,13 @@ export function exactSize(
   return size && !readsState(right) ? { size: left, is: right } : undefined;
 }
 
-/** A cell that a formula asks about, and whether it asks for its presence, its size or its value. */
+/** A cell that a formula tests. Its aspect says whether the test is of presence, size or value. */
 export interface AskedCell extends Cell {
-  /** What the handler reads in order to know whether something is there; left out: this very cell. */
+  /**
+   * The cell that the handler reads to test presence.
+   *
+   * @defaultValue This cell.
+   */
   readonly observed?: Cell;
 }
 

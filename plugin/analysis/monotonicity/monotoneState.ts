@@ -1,4 +1,4 @@
-/** Which numbers of a component only grow, as its writes say. */
+/** Derives from a component's writes which of its values are monotone. */
 import type { Role } from "../../model/protocol.ts";
 import type { Cell } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
@@ -12,7 +12,7 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
     value(cell) {
       const keys = cell.aspect === "value" ? cell.keys.slice(0, -1) : cell.keys;
       const around = shapeAt(role, { field: cell.field, keys });
-      // What a source has contributed is a maximum, and never below nothing.
+      // Each source's contribution to a `Counter` is a maximum and is never negative.
       if (around?.kind === "map" && around.lattice === "Counter") return "count";
       const here = locationOf(role, cell);
       const growths = writes
@@ -34,7 +34,7 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
   };
 }
 
-/** Whether a counter is not below zero in the objects that it is made as a part of. */
+/** Tests whether a counter starts at zero or above in every object that is created around it. */
 function isMadeWithNothing(role: Role, writes: readonly ClassifiedWrite[], cell: Cell): boolean {
   const here = locationOf(role, cell);
   return writes.every(({ effect, growth }) => {

@@ -1,73 +1,79 @@
-/** What makes the result of a component's code depend on the order in which it handles things, or on how often. */
+/** The reasons why a component's result may depend on the order or repetition of its messages. */
 import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 
 interface Place {
   readonly handler: string;
-  /** The effect or the condition that is to blame. */
+  /** The offending effect or condition. */
   readonly span: Span;
 }
 
-/** An effect that state steers, and the place where the state is observed. */
+/** The location of an effect that depends on state. */
 interface Steered extends Place {
-  /** Where the state is observed, or changed, that makes the effect sensitive. */
+  /** The read or write of state that makes the effect sensitive. */
   readonly other: Span;
 }
 
 export type OrderBlocker =
-  /** A write whose result depends on the order of writes: a value is set, the first or the last writer wins. */
+  /**
+   * The result of a write depends on the order of writes: the first or last writer wins, or a list records the order.
+   */
   | (Place & {
       readonly kind: "not-a-join";
       readonly cell: Cell;
       readonly why: "overwrites" | "first-wins" | "appends";
-      /** Another write of the cell, where there is one. */
+      /** Another write to the cell, if there is one. */
       readonly other: Span | undefined;
-      /** It says that something is done, and the other write says so of something else, or of nothing at all. */
+      /** Set if the writes are marks that guard different effects, or if one of them guards no effect. */
       readonly marks?: "something else" | "nothing";
     })
-  /** A counter: its increments commute, but one that is handled twice counts twice. `other`: where it is read. */
+  /** Increments commute, but a duplicate message is counted twice. `other` is a read of the counter. */
   | (Place & { readonly kind: "counts"; readonly cell: Cell; readonly other: Span | undefined })
-  /** Something is deleted that another activation may find, or not. `other`: what else touches it. */
+  /** Another activation may run before or after a deletion. `other` is its access to the deleted entry. */
   | (Place & { readonly kind: "deletes"; readonly cell: Cell; readonly other: Span | undefined })
-  /** What the state is at the moment shows in an output or in the state that is written. */
+  /** The current state flows into an output or a write. */
   | (Steered & {
       readonly kind: "state-in-output";
       readonly cell: Cell;
       readonly in: "payload" | "destination" | "key" | "value" | "timer";
     })
-  /** A condition on the state that may become false as the state grows. `other`: what it guards. */
+  /** A join may make a condition false. `other` is the guarded effect. */
   | (Steered & { readonly kind: "not-monotone"; readonly condition: Term; readonly negated: boolean })
-  /** What state guards happens again whenever the condition is tested again. `span`: the effect, `other`: the condition. */
+  /**
+   * A guarded effect repeats whenever its condition is tested again. `span` is the effect and `other` the condition.
+   */
   | (Steered & { readonly kind: "not-once" })
-  /** What happens once for a key differs between the activations that may be the one. `other`: where it is marked as done. */
+  /** An effect that fires once per key depends on which activation fires it. `other` is the mark. */
   | (Steered & {
       readonly kind: "not-of-key";
-      /** The key that the mark names. */
+      /** The key of the mark. */
       readonly key: readonly Term[];
       readonly term: Term;
       readonly in: "payload" | "destination" | "condition" | "key" | "value";
     })
-  /** A condition that another handler can make true, which does not test it. `span`: the condition, `other`: that write. */
+  /**
+   * A handler can make a condition true without testing it. `span` is the condition and `other` that handler's write.
+   */
   | (Steered & { readonly kind: "edge-triggered"; readonly by: string; readonly cell: Cell })
-  /** The order of arrival is observed, by iterating. */
+  /** Iteration exposes the order of arrival. */
   | (Steered & { readonly kind: "order-observed"; readonly cell: Cell })
-  /** Arming or disarming a timer, or firing. */
+  /** A timer is set, is cancelled or fires. */
   | (Place & { readonly kind: "timer"; readonly other: undefined })
-  /** A random draw, or another source of values that differ between executions. */
+  /** A value differs between executions, as a random number does. */
   | (Place & { readonly kind: "random"; readonly other: undefined })
   | (Place & { readonly kind: "opaque"; readonly why: string; readonly other: undefined });
 
-/** The entry without which a direct handler does nothing: it may wait for it. */
+/** The entry that a parked message waits for. The handler has no effect without it. */
 export interface Parking {
   readonly field: string;
   readonly key: Term;
 }
 
 export interface OrderSensitivity {
-  /** Empty: the code is insensitive to the order, and to the repetition, of what it handles. */
+  /** Empty if the component is insensitive to the order and repetition of its messages. */
   readonly blockers: readonly OrderBlocker[];
-  /** Direct handlers that must wait for an entry, by name. */
+  /** The direct handlers whose messages must be parked, by name. */
   readonly parks: { readonly [handler: string]: Parking };
-  /** What was found, in sentences for a proof. */
+  /** Sentences for the generated proof. */
   readonly facts: readonly string[];
 }

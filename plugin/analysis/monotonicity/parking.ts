@@ -1,6 +1,6 @@
 /**
- * Handlers that do nothing at all unless an entry is there. A message that comes before the entry may wait for it: then it
- * is a message that was slow.
+ * A handler that has no effect unless an entry exists may have its message parked until the entry is created. This is
+ * indistinguishable from a message that the network delayed.
  */
 import type { Role } from "../../model/protocol.ts";
 import { inheritsEntries } from "../footprints/startingEntries.ts";
@@ -10,7 +10,7 @@ import { readsState } from "./terms/normaliseTerms.ts";
 import type { Parking } from "./orderBlocker.ts";
 import { nameOfPresence } from "./views.ts";
 
-/** For each direct handler that may wait, what it may wait for. */
+/** Finds the direct handlers whose messages may be parked, and the entry that each waits for. */
 export function findParkings(role: Role, forwarded: readonly string[]): { readonly [handler: string]: Parking } {
   const component = viewComponent(role, forwarded, {});
   const found = component.handlers.flatMap((view): readonly (readonly [string, Parking])[] => {
@@ -27,7 +27,7 @@ export function findParkings(role: Role, forwarded: readonly string[]): { readon
     const parking = candidates.find((candidate) => {
       const name = nameOfPresence(candidate);
       const entry = locationOf(role, { field: candidate.field, keys: [candidate.key] });
-      // The handler may find an inherited property, where the runtime would wait for ever for an entry.
+      // The handler may find an inherited property, whereas the runtime would wait forever for an own entry.
       if (inheritsEntries(role, entry)) return false;
       const isMadeElsewhere = component.writes.some(
         (write) => write.handler !== view && sameLocation(locationOf(role, write.effect.cell), entry),

@@ -1,7 +1,7 @@
 /**
- * Effects that state steers are like rules: whenever these conditions hold for a key, this happens. A rule is written in
- * every handler that can make its conditions true; so rules of different handlers are compared, with the key as what they
- * have in common.
+ * A state-dependent effect acts like a Datalog rule: whenever its conditions hold for a key, it fires. The rule must
+ * appear in every handler that can make its conditions true, so this module compares rules across handlers, up to
+ * renaming of the key.
  */
 import { subterms, type Cell, type Term } from "../../model/term.ts";
 import { isAskedAt, mayChange, writtenGuards, type ComponentView } from "./component.ts";
@@ -19,12 +19,15 @@ export interface Rule extends EffectView {
   readonly steering: Steering;
 }
 
-/** The cells whose growth can make the rule's conditions true. */
+/** Lists the cells whose updates can make the rule's conditions true. */
 export function cellsOfRule({ growing }: ComponentView, { steering }: Rule): readonly AskedCell[] {
   return [...steering.up, ...steering.exact].flatMap(({ formula }) => cellsAsked(formula, growing.meaning));
 }
 
-/** What stands for the keys of a rule: the key by which it happens once, or else the keys of the first cell that it asks. */
+/**
+ * Gives canonical names to a rule's keys: first its fire-once keys, then the keys of the tested cells in order of
+ * location.
+ */
 function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
   const cells = cellsOfRule(component, rule).toSorted((a, b) => {
     const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
@@ -34,11 +37,11 @@ function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
   return bindKeys(keys.filter((key) => !isFixed(key))).filter(({ term }) => !isFixed(term));
 }
 
-/** A rule in words that are the same for the same rule in another handler. */
+/** A canonical form of a rule, comparable across handlers. */
 interface RuleName {
   readonly effect: string;
   readonly conditions: readonly string[];
-  /** What is certainly there when the activation is over, because it has put it there. */
+  /** The cells that must be present after the activation, because it writes them. */
   readonly facts: readonly string[];
 }
 
@@ -68,7 +71,9 @@ function columnsIn(term: Term): readonly Term[] {
   return term.kind === "payload" ? [term] : subterms(term).flatMap(columnsIn);
 }
 
-/** Whether two rules of different handlers are the same. What a handler has just put there it need not ask for. */
+/**
+ * Tests whether rules of two handlers are equivalent. A handler need not test for an entry that it has just written.
+ */
 function isSameRule(a: RuleName, b: RuleName): boolean {
   const covers = (one: RuleName, other: RuleName): boolean =>
     one.conditions.every((condition) => other.conditions.includes(condition) || other.facts.includes(condition));
@@ -93,7 +98,7 @@ function nameEffect({ effect }: EffectView, bindings: readonly Binding[]): strin
   }
 }
 
-/** The first write after which the conditions of the rule may hold, and nobody asks. */
+/** Finds the first write that may make the rule's conditions true without its handler testing them. */
 export function findUnasked(
   component: ComponentView,
   rule: Rule,
@@ -118,9 +123,9 @@ export function findUnasked(
 }
 
 /**
- * Whether a rule is tested after this write, in every activation that makes it, for what it wrote. A rule that does not ask
- * for what its own activation puts there is as good as one that asks afterwards; one that asks before it is put there is not:
- * a repetition would find it.
+ * Tests whether every activation that performs `write` then evaluates `rule` for the written keys. Omitting the test
+ * for an entry that the activation itself writes is equivalent to testing afterwards. Testing before the write is not,
+ * because a duplicate message would find the entry.
  */
 function asks(component: ComponentView, rule: Rule, asked: string, write: ClassifiedWrite): boolean {
   const bindings = bindingsOf(component, rule);
@@ -138,13 +143,13 @@ function asks(component: ComponentView, rule: Rule, asked: string, write: Classi
   );
 }
 
-/** Whether a condition on the message is the same in all activations that the rule is about. */
+/** Tests whether a condition on the message has the same value in all activations with the rule's keys. */
 function isOfRule(component: ComponentView, rule: Rule, filter: Steering["filters"][number]): boolean {
   const keys = [...(rule.steering.once?.keys ?? []), ...cellsOfRule(component, rule).flatMap((cell) => cell.keys)];
   return !filter.readsState && termsIn(filter.formula).every((term) => isOfKey(rule.handler.handler, term, keys));
 }
 
-/** A part of the rule's conditions, or of the key by which it happens once, that one of the cells does not decide. */
+/** Finds a term in the rule's conditions or fire-once key that the keys of some tested cell do not determine. */
 export function findUndecided(
   component: ComponentView,
   rule: Rule,
@@ -165,7 +170,7 @@ export function findUndecided(
   return undefined;
 }
 
-/** What a term is made of apart from the state that it reads. */
+/** Returns the leaves of a term, with each read replaced by its keys. */
 function valuesIn(term: Term): readonly Term[] {
   switch (term.kind) {
     case "read":
@@ -177,7 +182,9 @@ function valuesIn(term: Term): readonly Term[] {
   }
 }
 
-/** Marks of one place that do not mean the same: whichever comes first, the other never happens. */
+/**
+ * Finds marks at one location that guard different effects. The first to be set suppresses the effects of the other.
+ */
 export function findRival(
   component: ComponentView,
   rules: readonly Rule[],

@@ -1,4 +1,4 @@
-/** How state steers an effect: what has to have grown, what makes it happen once, what has been skipped since. */
+/** The guards of an effect, classified by how they depend on state. */
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell } from "../../model/term.ts";
@@ -15,12 +15,12 @@ import { exactSize, isMonotoneGuard, type MonotoneState } from "./monotoneGuards
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
 
 export interface Steering {
-  /** Tests that stay true. */
+  /** Guards that stay true once they are true. */
   readonly up: readonly Guard[];
-  /** Tests that hold for one activation of each key, or as long as nothing else comes. */
+  /** Exact thresholds, which hold for one activation per key or until the next element arrives. */
   readonly exact: readonly Guard[];
   readonly once: Once | undefined;
-  /** What else the activation has to be like. */
+  /** Guards that only select activations: conditions on the message, and absence tests that skip redundant work. */
   readonly filters: readonly Guard[];
   readonly blocker: OrderBlocker | undefined;
 }
@@ -57,7 +57,8 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
     }
   }
   for (const { guard, cell, mark } of skipped) {
-    // The activations that are skipped would ask again for what was asked when the element came.
+    // Skipping a duplicate element is safe if it would only repeat the test that was made when the element first
+    // arrived.
     const isNew = mark.effect.operation === "add";
     if (!isNew) return done(notMonotone(item, guard));
     once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
@@ -91,14 +92,14 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   };
 }
 
-/** Whether an entry is certainly there, because this activation has made it if it was not. */
+/** Tests whether a presence guard is redundant, because this activation creates the entry if it is absent. */
 function isEnsured(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
   return component.writes.some(({ handler, effect, growth, guards }) => {
     if (handler !== item.handler || growth.kind !== "create" || !isPresenceOf(formula, effect.cell)) return false;
     if (!impliedBy(guards, item.guards)) return false;
     if (formula.kind !== "test" || formula.test.kind !== "present") return false;
     if (handler.after(formula.test.observed ?? formula.test.cell) > effect.id) return true;
-    // The other branch makes the entry, with this element in it.
+    // The other branch creates the entry with this element in it.
     if (!isWrite(item) || item.effect.operation !== "add") return false;
     const { field, keys } = item.effect.cell;
     const element = keys.at(-1);
@@ -111,8 +112,8 @@ function isEnsured(component: ComponentView, item: EffectView, { formula }: Guar
 }
 
 /**
- * Whether there is something at a cell when it is read: this activation has asked for it, or has put it there, or for the entry
- * that it always is a part of.
+ * Tests whether a cell must be present when it is read. This holds if the activation has tested for or written the
+ * cell, or an entry that always contains it.
  */
 function isCertain(component: ComponentView, item: EffectView, cell: Cell): boolean {
   const { handler } = item;
@@ -128,7 +129,7 @@ function isCertain(component: ComponentView, item: EffectView, cell: Cell): bool
         write.growth.kind !== "delete" &&
         isSamePlace({ field, keys: keys.slice(0, place.keys.length) }, place) &&
         handler.after(cell) > write.effect.id &&
-        // Nothing may have become the maximum.
+        // A write of a maximum may have rejected its candidate, so its own test counts as a guard here.
         impliedBy(write.growth.kind === "max" ? [...writtenGuards(write), ...write.guards] : write.guards, guards)
       );
     });
@@ -140,8 +141,8 @@ function isCertain(component: ComponentView, item: EffectView, cell: Cell): bool
 }
 
 /**
- * Whether nothing looks at what this effect writes once the cell is there: everything that touches it does so only while the
- * cell is not. Then it does not matter that it is no longer written, nor that it is deleted.
+ * Tests whether the location that `item` writes is dead once the tombstone `cell` is present, because every access to
+ * it is guarded by the tombstone's absence. Skipping later writes to it, or deleting it, is then unobservable.
  */
 export function isDead(component: ComponentView, item: EffectView, cell: Cell): boolean {
   if (!isWrite(item)) return false;
@@ -167,7 +168,7 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
           (one) => (one.aspect === "order" || one.aspect === "entries") && isInside(here, locationOf(role, one)),
         ),
       ];
-      // `@Determines` relates the two keys in the messages of one handler only.
+      // `@Determines` relates the two keys only in the messages of one handler.
       const isOwn = view.handler.handler.nameSpan === item.handler.handler.nameSpan;
       const known = (handler: Handler): Handler => (isOwn ? handler : withoutAssumptions(handler));
       const positions = positionsIn(known(item.handler.handler));
@@ -188,7 +189,7 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
   );
 }
 
-/** The place of a test on the state, for messages. */
+/** Returns the span of the first guard that reads state, for diagnostics. */
 export function placeOf(guards: readonly Guard[], otherwise: Span): Span {
   return guards.find(({ readsState }) => readsState)?.span ?? otherwise;
 }

@@ -1,4 +1,4 @@
-/** The handlers of a component as the analysis looks at them: every effect with the tests that have to hold for it. */
+/** The analysis's view of a handler: each effect with the guards that must hold for it. */
 import type { Condition, Effect, WriteEffect } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -12,7 +12,7 @@ import { cellsAsked } from "./monotoneGuards.ts";
 export interface Guard {
   readonly formula: Formula;
   readonly span: Span;
-  /** The same for equal formulas of one handler. */
+  /** Equal for equal formulas of one handler. */
   readonly name: string;
   readonly readsState: boolean;
 }
@@ -29,12 +29,11 @@ export interface WriteView extends EffectView {
 
 export interface HandlerView {
   readonly handler: Handler;
-  /** It arrives as a forward that may come again. */
+  /** The handler's messages arrive as at-least-once forwards. */
   readonly forwarded: boolean;
   readonly effects: readonly EffectView[];
-  /** How many effects come before the earliest observation of this cell. */
+  /** Returns the number of effects that precede the earliest read of a cell. */
   readonly after: (cell: Cell) => number;
-  /** The entry that the message waits for. */
   readonly parking: Parking | undefined;
 }
 
@@ -58,7 +57,7 @@ export function viewHandler(
     const alike = [known, asking, listing, here].find((accesses) => accesses.length > 0) ?? [];
     return alike.length === 0 ? 0 : Math.min(...alike.map((access) => access.after ?? 0));
   };
-  /** What this activation has written by the time that a condition looks at the state. */
+  /** Counts, for each cell that a guard tests, the activation's earlier writes to that field. */
   const writtenBefore = ({ formula }: Guard): string =>
     cellsAsked(formula, meaning)
       .map((cell) => {
@@ -69,7 +68,7 @@ export function viewHandler(
         return own?.filter(({ id }) => id < seen).length ?? 0;
       })
       .join();
-  // What was so before a write and what is so after it are two conditions: `had && this.seen.has(id)`.
+  // The same test before and after a write is two conditions: `had && this.seen.has(id)`.
   const isSameTest = (a: Guard, b: Guard): boolean => a.name === b.name && writtenBefore(a) === writtenBefore(b);
   const effects: EffectView[] = [];
   const view: HandlerView = { handler, forwarded, effects, after, parking };
@@ -87,7 +86,10 @@ export function viewHandler(
   return view;
 }
 
-/** That a loop over a list has a turn is another test than that the list is there. */
+/**
+ * Splits a condition into guards. A loop's guard gets a distinct name, because entering a loop over a list differs from
+ * testing that the list exists.
+ */
 export function guardsOf(condition: Condition, meaning: CellMeaning): readonly Guard[] {
   return conjuncts(condition, meaning)
     .map((formula) => guardOf(formula, condition.span))
@@ -98,7 +100,7 @@ export function guardOf(formula: Formula, span: Span): Guard {
   return { formula, span, name: nameFormula(formula, []), readsState: termsIn(formula).some(readsState) };
 }
 
-/** Where a computed value is kept, from which effect on. */
+/** The cell that stores a computed value, and the first effect that can observe it there. */
 interface Stored {
   readonly cell: Cell;
   readonly after: number;
@@ -109,12 +111,15 @@ function isAmong(condition: Condition, others: readonly Condition[]): boolean {
   return others.some((one) => one.negated === condition.negated && isSameCondition(one, condition));
 }
 
-/** What is kept whenever a condition is asked. What is only kept if it holds is compared with what was there before. */
+/**
+ * Selects the values that are stored whenever the condition is tested. A value that is stored only if the condition
+ * holds is being compared with the old state.
+ */
 function keptBeside(condition: Condition, kept: readonly (readonly [Term, Stored])[]): ReadonlyMap<Term, Stored> {
   return new Map(kept.filter(([, { by }]) => !isAmong(condition, by.guard)));
 }
 
-/** `++count === n` asks for what is kept then: a value that was computed to be kept is that. */
+/** Replaces each stored value by a read of its cell, so that `++count === n` tests the updated counter. */
 function asStored(term: Term, written: ReadonlyMap<Term, Stored>): Term {
   const stored = written.get(term);
   if (stored !== undefined) return { kind: "read", cell: stored.cell };
@@ -123,7 +128,7 @@ function asStored(term: Term, written: ReadonlyMap<Term, Stored>): Term {
   return args.some((arg, i) => arg !== term.args[i]) ? { ...term, args } : term;
 }
 
-/** The name of the test whether there is this entry. */
+/** Returns the name of the guard that tests for this entry. */
 export function nameOfPresence({ field, key }: Parking): string {
   const cell: Cell = { field, keys: [key], aspect: "has" };
   return nameFormula({ kind: "test", test: { kind: "present", cell, negated: false } }, []);
@@ -133,7 +138,7 @@ export function isWrite(view: EffectView): view is WriteView {
   return view.effect.kind === "write";
 }
 
-/** Whether what `guards` demands is demanded by `others` too. */
+/** Tests whether every guard in `guards` also occurs in `others`. */
 export function impliedBy(guards: readonly Guard[], others: readonly Guard[]): boolean {
   return guards.every(({ name }) => others.some((other) => other.name === name));
 }

@@ -1,4 +1,4 @@
-/** Writes that keep the largest of what comes: by a test before them, or by `Math.max`. */
+/** Recognises writes that keep a maximum, through a preceding test or `Math.max`. */
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, subterms, type Primitive, type Term } from "../../model/term.ts";
 import { termsIn } from "./terms/formula.ts";
@@ -12,13 +12,16 @@ import { isDefaultForUndefined, isSamePlace, nameTerm, readsState, sameKeys } fr
 import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 
 export interface WrittenMaximum {
-  /** What it begins with, and which part counts first: writes that agree on it have one result, whichever comes first. */
+  /** Names the starting value and the order of the components. Writes that agree on it commute. */
   readonly of: string;
-  /** The guards that are part of it. */
+  /** The guards that implement the comparison. */
   readonly asking: readonly Guard[];
 }
 
-/** How a write of this value keeps a maximum, perhaps with the writes beside it; undefined: it does not. */
+/**
+ * Returns the maximum that a write keeps, alone or together with writes under the same guards, or undefined if it keeps
+ * none.
+ */
 export function writtenMaximum(
   role: Role,
   view: WriteView,
@@ -34,7 +37,7 @@ export function writtenMaximum(
     if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
     const [start] = defaultsIn(value, parts);
     if (start === undefined && isOptional(role, cell)) return undefined;
-    // Nothing is below minus infinity, so that the first value is taken whatever it is.
+    // No number is below minus infinity, so any first value is accepted.
     const isLowest = start !== undefined && nameTerm(start, []) === "-(Infinity())";
     const first = start === undefined ? "nothing" : isLowest ? "anything" : "larger";
     return { of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first), asking: [] };
@@ -65,12 +68,15 @@ export function writtenMaximum(
   if (maximum === undefined) return undefined;
   const ordered = maximum.order.flatMap((i) => parts[i] ?? []);
   const defaults = ordered.map((part) => distinct(asked.flatMap((term) => defaultsIn(term, [part]))));
-  // Which of several begins it is another question.
+  // With several defaults, the starting value is ambiguous.
   if (defaults.some((terms) => terms.length > 1)) return undefined;
   return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), asking: [...asking, ...tests] };
 }
 
-/** Whether parts are there together, and of the same entry: otherwise what counts first says nothing about the second. */
+/**
+ * Tests whether the scalars belong to one entry and are always present together. Otherwise their lexicographic order is
+ * meaningless.
+ */
 function belongTogether(role: Role, parts: readonly Leaf[]): boolean {
   const [first, ...others] = parts.map(({ kept }) => kept.keys.filter((_, i) => locationOf(role, kept)[i + 1] === "*"));
   return (
@@ -83,7 +89,7 @@ function distinct(terms: readonly Term[]): readonly Term[] {
   return terms.filter((term, i) => terms.findIndex((other) => sameTerm(other, term)) === i);
 }
 
-/** @param defaults Of each part, where there are any. */
+/** @param defaults The default of each scalar that has one. */
 function nameMaximum(role: Role, parts: readonly Leaf[], defaults: readonly Term[], first: Maximum["first"]): string {
   const start = { anything: ["or the first"], nothing: [], larger: defaults.map((term) => nameTerm(term, [])) };
   return [
@@ -92,14 +98,14 @@ function nameMaximum(role: Role, parts: readonly Leaf[], defaults: readonly Term
   ].join();
 }
 
-/** Whether there may be nothing yet: what is no entry always has a value, unless its type says otherwise. */
+/** Tests whether a cell may have no value yet: it is inside an entry, or its type is optional. */
 function mayLack(role: Role, kept: Leaf["kept"]): boolean {
   return locationOf(role, kept).includes("*") || isOptional(role, kept);
 }
 
 /**
- * Whether any two values that come there have an order. Numbers and texts have none in common: 9 < 10, "10" < "9", and "a" is
- * neither below nor above them. Nor are NaN and `undefined`.
+ * Tests whether all candidates for a cell are totally ordered. Mixed numbers and strings are not: 9 < 10, "10" < "9",
+ * and "a" is neither below nor above a number. NaN and `undefined` are also unordered.
  */
 function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
   const type = typeAt(role, kept);
@@ -114,7 +120,7 @@ function typeAt(role: Role, kept: Leaf["kept"]): Primitive | undefined {
   return shape?.kind === "scalar" ? shape.gives : undefined;
 }
 
-/** Whether what is kept may be null, and gets a default that does not stand for that. */
+/** Tests whether a term reads a nullable cell with a default that replaces only undefined. */
 function leavesNull(role: Role, term: Term): boolean {
   const [first] = term.kind === "pure" && isDefaultForUndefined(term) ? term.args : [];
   return (

@@ -1,4 +1,4 @@
-/** Conditions in one form, whatever the spelling: `and` and `or` over tests, negation at the tests only. */
+/** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
 import type { Condition } from "../../../model/effect.ts";
 import { writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { isFixed, nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
@@ -6,31 +6,31 @@ import { isFixed, nameTerm, readsState, simplify, type Binding } from "./normali
 export type Comparison = "<" | "<=" | ">" | ">=" | "===" | "!==";
 
 export type Test =
-  /** There is an entry, an element, or the mark that the cell gets at some time. `observed`: what is read to know. */
+  /** An entry or element exists, or a cell holds its mark. `observed` is the cell that is read to find out. */
   | { readonly kind: "present"; readonly cell: Cell; readonly observed?: Cell; readonly negated: boolean }
   | {
       readonly kind: "compare";
       readonly left: Term;
       readonly is: Comparison;
       readonly right: Term;
-      /** It holds where a side is missing, too: `!(x < 3)` is true of undefined, and `x >= 3` is not. */
+      /** The test also holds if an operand is missing: `!(x < 3)` is true for undefined, whereas `x >= 3` is not. */
       readonly orMissing?: true;
-      /** It is written with `==` or `!=`, to which null and undefined are the same. */
+      /** The test uses `==` or `!=`, which equate null and undefined. */
       readonly loose?: true;
     }
-  /** For every, or for some, member of something fixed. */
+  /** A quantifier over a collection that does not depend on state. */
   | { readonly kind: "each"; readonly quantifier: "every" | "some"; readonly over: Term; readonly of: Formula }
-  /** Any other value, as a truth value. */
+  /** The truthiness of any other value. */
   | { readonly kind: "truth"; readonly term: Term; readonly negated: boolean };
 
 export type Formula =
   { readonly kind: "and" | "or"; readonly of: readonly Formula[] } | { readonly kind: "test"; readonly test: Test };
 
-/** What the truth and the equality of a value say about the cell that it was read from. */
+/** Interprets tests of a cell's value as tests of whether the cell holds its mark. */
 export interface CellMeaning {
-  /** Whether the value there being true (or false) means that it has got the mark. */
+  /** Returns what a truthy value implies about the mark, or undefined if the two are not equivalent. */
   truth(cell: Cell): "present" | "absent" | undefined;
-  /** Whether the value being equal to this constant means that it has got the mark. */
+  /** Returns what equality with a constant implies about the mark, or undefined if the two are not equivalent. */
   equality(cell: Cell, value: Term): "present" | "absent" | undefined;
 }
 
@@ -63,7 +63,7 @@ const MIRRORED: { readonly [operator in Comparison]: Comparison } = {
   "!==": "!==",
 };
 
-/** The tests that all have to hold for an effect, each with the condition that it is written in. */
+/** Splits a condition into formulas that must all hold. */
 export function conjuncts(condition: Condition, meaning: CellMeaning): readonly Formula[] {
   return flatten(formulaOf(condition.term, condition.negated, meaning));
 }
@@ -99,7 +99,7 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
           of: [of(first, condition === negated), of(value)],
         });
         const kind = negated ? "and" : "or";
-        // `a && b` and `a || b` of values that are more than data.
+        // `a && b` and `a || b` take this form when their operands are not plain data.
         const name = nameTerm(first, []);
         if (name === nameTerm(third, [])) return both(true, second);
         if (name === nameTerm(second, [])) return { kind, of: [of(first), of(third)] };
@@ -133,7 +133,7 @@ function test(one: Test): Formula {
   return { kind: "test", test: one };
 }
 
-/** `== null` asks for what is missing, too; `=== null` does not. */
+/** Replaces null by undefined, because `== null` also matches a missing value, unlike `=== null`. */
 function loosely(term: Term): Term {
   return term.kind === "literal" && term.value === null ? { kind: "literal", value: undefined } : term;
 }
@@ -152,16 +152,16 @@ function readTest(term: Extract<Term, { kind: "read" }>, negated: boolean, meani
   return marked(cell, means, negated);
 }
 
-/** What says that a cell has got its mark, or that it has not. */
+/** Builds the formula for a test that implies that a cell's mark is present or absent. */
 function marked(cell: Cell, means: "present" | "absent", negated: boolean): Formula {
   const is = test({ kind: "present", cell, negated: (means === "absent") !== negated });
   if (means === "present" || cell.keys.length < 2) return is;
-  // `entry?.isOpen` is not true either as long as there is no entry.
+  // `entry?.isOpen` is also falsy while the entry is absent.
   const entry: Cell = { field: cell.field, keys: cell.keys.slice(0, -1), aspect: "has" };
   return { kind: negated ? "or" : "and", of: [test({ kind: "present", cell: entry, observed: cell, negated }), is] };
 }
 
-/** State stands on the left. What asks whether something is there asks for its presence. */
+/** Normalises a comparison: state moves to the left, and existence checks become presence tests. */
 function compare(given: Omit<Extract<Test, { kind: "compare" }>, "kind">, meaning: CellMeaning): Formula {
   const { left, is, right } = given;
   if (!readsState(left) && readsState(right))
@@ -194,7 +194,6 @@ function isTruthValue(term: Term): boolean {
   );
 }
 
-/** The terms that a formula is made of. */
 export function termsIn(formula: Formula): readonly Term[] {
   if (formula.kind !== "test") return formula.of.flatMap(termsIn);
   const { test: one } = formula;
@@ -210,7 +209,7 @@ export function termsIn(formula: Formula): readonly Term[] {
   }
 }
 
-/** A formula as text, equal for equal formulas; see {@link nameTerm}. */
+/** Returns a canonical string that is equal for equal formulas. See {@link nameTerm}. */
 export function nameFormula(formula: Formula, bindings: readonly Binding[]): string {
   if (formula.kind !== "test") {
     const parts = formula.of.map((part) => nameFormula(part, bindings)).toSorted();
@@ -224,7 +223,7 @@ export function nameFormula(formula: Formula, bindings: readonly Binding[]): str
       return `${one.negated ? "not " : ""}${name({ kind: "read", cell })}`;
     }
     case "compare": {
-      // What a message brings may be missing, or null: then `!(n < 3)` is not `n >= 3`, and `==` is not `===`.
+      // Message data may be missing or null. Then `!(n < 3)` differs from `n >= 3`, and `==` from `===`.
       const isOfMessage = [one.left, one.right].some((side) => !readsState(side) && !isFixed(side));
       const manner = isOfMessage && (one.orMissing ?? one.loose) === true ? "~" : "";
       return `${name(one.left)}${manner}${one.is}${name(one.right)}`;

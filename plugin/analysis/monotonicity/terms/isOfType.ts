@@ -1,12 +1,15 @@
-/** A text that is cast to a number is still a text: `Math.max` makes NaN of it, and `>` compares two of them by their letters. */
+/**
+ * Casts cannot be trusted. A string cast to a number is still a string: `Math.max` may turn it into NaN, and `>`
+ * compares two strings lexicographically.
+ */
 import type { Column, Role } from "../../../model/protocol.ts";
 import type { Primitive, Term } from "../../../model/term.ts";
 import { isUndefined } from "./normaliseTerms.ts";
 import { shapeOfPart } from "./payloadPaths.ts";
 
 /**
- * Whether a value, if there is one, has a type by what it is made of, whatever is claimed of it; false when that is not known.
- * Of configuration only the types of whole fields are known, and how many peers there are.
+ * Tests whether the structure of a term proves that its value, if present, has `type`. For configuration, only the
+ * types of whole fields and of peer counts are known.
  */
 export function isOfType(role: Role, columns: readonly Column[], term: Term, type: Primitive): boolean {
   const fits = (part: Term): boolean => isOfType(role, columns, part, type);
@@ -31,7 +34,7 @@ function configuredType({ fields }: Role, term: Extract<Term, { kind: "configura
   const part = term.path.slice(`this.${term.field}`.length);
   if (field?.is.kind === "peers" && (part === ".size" || part === ".others.size")) return "number";
   if (part !== "") return undefined;
-  return Number.isFinite(Number(field?.type)) ? "number" : field?.type; // `readonly floor = 5` is of type 5
+  return Number.isFinite(Number(field?.type)) ? "number" : field?.type; // `readonly floor = 5` has type 5
 }
 
 function isText(term: Term): boolean {

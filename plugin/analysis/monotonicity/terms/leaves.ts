@@ -3,13 +3,16 @@ import type { Cell, Term } from "../../../model/term.ts";
 import { shapeAt } from "./locations.ts";
 import { simplify } from "./normaliseTerms.ts";
 
-/** A part of what is written that is plain data: where it stands, and its new value. */
+/** One scalar in a written value: the cell that stores it, and its new value. */
 export interface Leaf {
   readonly kept: Pick<Cell, "field" | "keys">;
   readonly next: Term;
 }
 
-/** All parts that a write of this value sets; undefined when some of them are no plain data with names. */
+/**
+ * Lists the scalars that a write of `value` sets. Returns undefined unless the value consists only of scalars and
+ * records.
+ */
 export function leavesOf(role: Role, cell: Cell, value: Term | undefined): readonly Leaf[] | undefined {
   const shape = shapeAt(role, cell);
   return shape === undefined || value === undefined ? undefined : partsOf(shape, cell, simplify(value));
@@ -27,7 +30,7 @@ function partsOf(shape: Shape, kept: Leaf["kept"], next: Term): readonly Leaf[] 
   return known.length < parts.length ? undefined : known.flat();
 }
 
-/** A property of a value, as lowering names it. */
+/** Returns the term that lowering would produce for a property of `value`. */
 function propertyOf(value: Term, name: string): Term | undefined {
   switch (value.kind) {
     case "payload":

@@ -1,11 +1,11 @@
-/** Pieces of state by their path, whatever the key: `votes[*][*]`, `entries[*].done`; and what is ever written there. */
+/** A location is the path of a cell with its keys abstracted, such as `votes[*][*]` or `entries[*].done`. */
 import { findStateField, type Role, type Shape } from "../../../model/protocol.ts";
 import { sameTerm, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { initialValuesAt } from "../../footprints/startingEntries.ts";
 import type { CellMeaning } from "./formula.ts";
 import { isUndefined, simplify } from "./normaliseTerms.ts";
 
-/** The shape of what stands at a cell; undefined for what the type does not say. */
+/** Returns the shape of a cell's value, or undefined if the field's type does not determine it. */
 export function shapeAt(role: Role, cell: Pick<Cell, "field" | "keys">): Shape | undefined {
   const field = findStateField(role, cell.field);
   let shape: Shape | undefined = field?.is.kind === "state" ? field.is.shape : undefined;
@@ -28,13 +28,13 @@ export function shapeAt(role: Role, cell: Pick<Cell, "field" | "keys">): Shape |
   return shape;
 }
 
-/** Whether something may be missing though the entry that it belongs to is there: it, or what it is a part of. */
+/** Tests whether a cell, or an object that encloses it, may be missing even though its entry exists. */
 export function isOptional(role: Role, { field, keys }: Pick<Cell, "field" | "keys">): boolean {
   const around = [undefined, ...keys].map((_, i) => shapeAt(role, { field, keys: keys.slice(0, i) }));
   return around.some((shape) => shape !== undefined && shape.kind !== "opaque" && shape.optional === true);
 }
 
-/** The path of a cell: names where its objects have named parts, `*` where they have entries. */
+/** Returns the location of a cell: `.name` for each record property and `*` for each collection key. */
 export function locationOf(role: Role, { field, keys }: Pick<Cell, "field" | "keys">): readonly string[] {
   return [
     field,
@@ -50,7 +50,7 @@ export function sameLocation(a: readonly string[], b: readonly string[]): boolea
   return a.length === b.length && isInside(a, b);
 }
 
-/** Whether `inner` is `outer`, or a part of it. */
+/** Tests whether `inner` equals `outer` or is nested in it. */
 export function isInside(inner: readonly string[], outer: readonly string[]): boolean {
   return outer.length <= inner.length && outer.every((part, i) => part === inner[i]);
 }
@@ -63,8 +63,8 @@ export function initiallyPresent(role: Role, location: readonly string[]): reado
 type Literal = Extract<Term, { kind: "literal" }>;
 
 /**
- * A value that is only ever set to one constant is a mark: a cell without it, and with it. Reading it true, or equal to
- * something, says which.
+ * Interprets the cells that are only ever set to one constant, their mark. Such a cell is either marked or unmarked,
+ * and a truthiness or equality test may reveal which.
  */
 export function meaningOf(role: Role): CellMeaning {
   const writes = role.handlers.flatMap(({ body }) =>
@@ -78,7 +78,7 @@ export function meaningOf(role: Role): CellMeaning {
     const here = locationOf(role, cell);
     const isEntry = here.at(-1) === "*";
     const own = writes.filter(({ at }) => sameLocation(at, here));
-    // `??=` leaves what a field starts with, which is not known.
+    // `??=` preserves the initial value of a field, which is unknown.
     const sets = isEntry ? ["set", "putIfAbsent"] : ["set"];
     const [mark, ...others] = own.map(({ operation, value }) => (sets.includes(operation) ? value : undefined));
     if (mark?.kind !== "literal" || isUndefined(mark)) return undefined;
@@ -111,7 +111,7 @@ export function meaningOf(role: Role): CellMeaning {
       const { mark, before, isOptional } = found;
       if (sameTerm(mark, value)) return "present";
       if (isOptional) return undefined;
-      // What a field starts with is not known, but there are only two truth values.
+      // The field's initial value is unknown, but a boolean has only one other value.
       const isOther = before.length === 0 && typeof mark.value === "boolean" && typeof value.value === "boolean";
       return isOther || (before.length > 0 && before.every((one) => sameTerm(one, value))) ? "absent" : undefined;
     },
@@ -120,18 +120,18 @@ export function meaningOf(role: Role): CellMeaning {
 
 interface Mark {
   readonly mark: Literal;
-  /** With what it is made, as a part of something. */
+  /** The values that the cell may hold before it is marked, from initial entries and writes of enclosing objects. */
   readonly before: readonly Literal[];
-  /** There may be nothing at all: it is a piece of a map, or the whole field comes later. */
+  /** The cell may be missing: it is a map entry, or its whole field is assigned later. */
   readonly isOptional: boolean;
 }
 
-/** What stands at this path inside a value that is put somewhere; undefined: nobody knows. */
+/** Lists the possible values at `path` inside a written value. An undefined element stands for an unknown value. */
 export function partsAt(value: Term | undefined, path: readonly string[]): readonly (Term | undefined)[] {
   const [name, ...rest] = path;
   if (name === undefined) return [value];
   switch (value?.kind) {
-    // Deleted, or put back.
+    // A deletion or a write-back introduces no new value.
     case undefined:
     case "read":
       return [];

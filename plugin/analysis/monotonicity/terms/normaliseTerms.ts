@@ -1,11 +1,11 @@
-/** One spelling for terms that authors write in several, and names by which equal terms of different handlers are equal. */
+/** Normal forms for terms, and canonical names that make the terms of different handlers comparable. */
 import { cellsRead, sameTerm, subterms, type Cell, type Term } from "../../../model/term.ts";
 
 export function readsState(term: Term): boolean {
   return cellsRead(term).length > 0;
 }
 
-/** Whether a term is the same in all activations of a node: made of constants and configuration. */
+/** Tests whether a term consists of constants and configuration, and so is equal in all activations of a node. */
 export function isFixed(term: Term): boolean {
   switch (term.kind) {
     case "literal":
@@ -27,7 +27,7 @@ export function isFixed(term: Term): boolean {
   }
 }
 
-/** The term with the same value in the spelling that the analysis looks for. What reads state keeps its cell objects. */
+/** Rewrites a term to the equivalent form that the analysis matches. Reads keep the identity of their cell objects. */
 export function simplify(term: Term): Term {
   switch (term.kind) {
     case "pure": {
@@ -65,13 +65,13 @@ function simplifyCall(term: Extract<Term, { kind: "pure" }>): Term {
   switch (term.name) {
     case "?:":
       if (second !== undefined && third !== undefined) {
-        // A list always exists: which of its elements there is, is asked where it is empty only.
+        // A list is always truthy, so the undefined branch is never taken.
         if (first !== undefined && isList(first) && isUndefined(third)) return second;
         if (sameTerm(second, third)) return second;
       }
       return term;
     case "array":
-      // `[...peers]`: each of the members, which are the members.
+      // `[...peers]` has the same members as `peers`.
       return term.args.length === 2 && first?.kind === "element" && second?.kind === "configuration" ? second : term;
     case ".length":
       return (first === undefined ? undefined : sizeOf(first)) ?? term;
@@ -88,12 +88,14 @@ export function isUndefined(term: Term | undefined): boolean {
   return term?.kind === "literal" && (term.value === undefined || term.value === null);
 }
 
-/** `{ n = 0 } = m`, or the default of a parameter: unlike `m.n ?? 0` it leaves null as it is. */
+/**
+ * Tests for a destructuring or parameter default such as `{ n = 0 } = m`. Unlike `m.n ?? 0`, it does not replace null.
+ */
 export function isDefaultForUndefined({ name, certain }: Extract<Term, { kind: "pure" }>): boolean {
   return name === "??" && certain !== true;
 }
 
-/** What a list is a copy of. */
+/** Returns the collection that a list was copied from. */
 function withoutCopies(term: Term): Term {
   const [only, ...others] = term.kind === "pure" ? term.args : [];
   const copies = ["array", "Array.from", ".keys", ".values", "Object.keys", "Object.values", "Object.entries"];
@@ -102,22 +104,22 @@ function withoutCopies(term: Term): Term {
     : term;
 }
 
-/** `[...set].length`, `Object.keys(entries).length`: how many there are, whatever their order. */
+/** Rewrites `[...set].length` and `Object.keys(entries).length` as reads of the size, which do not observe order. */
 function sizeOf(term: Term): Term | undefined {
   const whole = withoutCopies(term);
   if (whole === term || whole.kind !== "read" || whole.cell.aspect !== "order") return undefined;
   return { kind: "read", cell: { ...whole.cell, aspect: "size" } };
 }
 
-/** What stands for a term: the same name wherever it occurs. */
+/** A canonical name that replaces every occurrence of a term. */
 export interface Binding {
   readonly term: Term;
   readonly name: string;
 }
 
 /**
- * A term as text that is equal for terms that are equal but for the terms bound: `m.id` in one handler and `m.ballot.id`
- * in another are both the key. Loops are numbered by their first occurrence.
+ * Returns a string that is equal for terms that are equal up to their bindings: `m.id` in one handler and `m.ballot.id`
+ * in another may both be the key. Loops are numbered by first occurrence.
  */
 export function nameTerm(term: Term, bindings: readonly Binding[]): string {
   const loops: number[] = [];
@@ -146,7 +148,7 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
       case "pure":
         return `${isDefaultForUndefined(one) ? "default" : one.name}(${one.args.map(name).join(",")})`;
       case "record": {
-        // The order of the properties counts: a receiver sees it when it iterates.
+        // Property order matters, because a receiver can observe it by iterating.
         const fields = Object.entries(one.fields).map(([field, value]) => `${field}:${name(value)}`);
         return `{${[...one.spreads.map((spread) => `...${name(spread)}`), ...fields].join(",")}}`;
       }
@@ -168,12 +170,12 @@ function nameCellBy(cell: Cell, name: (key: Term) => string): string {
   return `${cell.aspect} of ${cell.field}${cell.keys.map((key) => `[${name(key)}]`).join("")}`;
 }
 
-/** Whether two keys of activations of one handler are certainly the same. */
+/** Tests whether two key lists of one handler must be equal. */
 export function sameKeys(a: readonly Term[], b: readonly Term[]): boolean {
   return a.length === b.length && a.every((key, i) => sameTerm(key, b[i] as Term));
 }
 
-/** Whether two cells are certainly the same place in one activation, whatever is asked of it. */
+/** Tests whether two cells must be the same within one activation, ignoring their aspects. */
 export function isSamePlace(a: Pick<Cell, "field" | "keys">, b: Pick<Cell, "field" | "keys">): boolean {
   return a.field === b.field && sameKeys(a.keys, b.keys);
 }

@@ -1,12 +1,12 @@
 /**
- * Numbers that may be NaN. NaN is not above anything and not below anything, so what keeps the larger of two values keeps
- * no maximum where one of them may be NaN: `Math.max` keeps NaN for good, and `!(a <= b)` takes it, and anything after it.
+ * NaN is neither above nor below any number, so keeping the larger of two values is not a join if one may be NaN.
+ * `Math.max` keeps NaN forever, and `!(a <= b)` accepts NaN and then any later value.
  */
 import type { Term } from "../../../model/term.ts";
 
 /**
- * Whether a value is certainly not NaN: it is what a message carries, which the runtime sees to (`decodeMessage`), or a
- * constant, or nearly so. What is computed otherwise may be NaN, or nobody knows.
+ * Tests whether a value cannot be NaN: it is message data, which `decodeMessage` checks, or a constant, or is derived
+ * from these by operations that cannot produce NaN.
  */
 export function isNeverNaN(term: Term): boolean {
   switch (term.kind) {
@@ -32,7 +32,10 @@ export function isNeverNaN(term: Term): boolean {
   }
 }
 
-/** Parts of data, texts, and sums with a constant: an infinite number plus a finite one is infinite. */
+/**
+ * Accepts selections, strings, and sums with a finite constant. An infinite number plus a finite one is infinite, not
+ * NaN.
+ */
 function isHarmless(name: string, args: readonly Term[]): boolean {
   if (name === "array" || name === "?:" || name === "??" || name === "String" || name.startsWith("`")) return true;
   if (name.startsWith(".")) return args.length === 1;

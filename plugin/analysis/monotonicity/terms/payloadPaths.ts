@@ -1,8 +1,8 @@
-/** Terms as parts of a message, and what its type says of them: casts change nothing of that. */
+/** Resolves terms to paths in a message and to their declared types, ignoring casts. */
 import type { Column, Shape } from "../../../model/protocol.ts";
 import { sameTerm, type Term } from "../../../model/term.ts";
 
-/** What a term is a part of, and under which name; an element has none. */
+/** Returns the term that `term` is selected from, and the property name. An element has no name. */
 export function wholeOf(term: Term): { readonly whole: Term; readonly name?: string } | undefined {
   if (term.kind === "element") return { whole: term.of };
   if (term.kind === "payload") {
@@ -15,7 +15,7 @@ export function wholeOf(term: Term): { readonly whole: Term; readonly name?: str
 
 const UNKNOWN: Shape = { kind: "opaque" };
 
-/** What the type of the message says of a part of it. */
+/** Returns the shape that the message type declares for a term. */
 export function shapeOfPart(columns: readonly Column[], term: Term): Shape {
   const column = columns.find(({ path }) => sameTerm({ kind: "payload", path }, asPath(term)));
   if (column !== undefined) return shapeOfColumn(column);
@@ -31,13 +31,16 @@ export function shapeOfPart(columns: readonly Column[], term: Term): Shape {
   return hasLength && part.name === "length" ? { kind: "scalar", gives: "number" } : UNKNOWN;
 }
 
-/** `m.size` is spelled as that of a collection, also where it is a property like any other. */
+/**
+ * Rewrites a property access as a payload path. `m.size` is lowered like a collection's size even if it is an ordinary
+ * property.
+ */
 function asPath(term: Term): Term {
   const { whole, name } = wholeOf(term) ?? {};
   return whole?.kind === "payload" && name !== undefined ? { ...whole, path: [...whole.path, name] } : term;
 }
 
-/** The properties of an object are columns themselves. */
+/** Returns a column's shape without its properties, which are columns themselves. */
 function shapeOfColumn({ collection, keyable, gives, optional, orNull }: Column): Shape {
   const present: Shape = keyable ? { kind: "scalar", ...(gives && { gives }) } : { kind: "record", fields: {} };
   return { ...(collection ?? present), ...(optional && { optional }), ...(orNull && { orNull }) };

@@ -1,7 +1,6 @@
 /**
- * How long a build takes, cold, and where the time goes: each build is a process of its own, started with the compiler
- * compiled to JavaScript in memory by tsx, as everything in this repository is. `npm run bench -- build` prints the table
- * and writes bench/results/build-time.json.
+ * Measures a cold build, pass by pass. Each build runs in a new process, which loads the compiler through tsx. `npm run
+ * bench -- build` prints the table and writes bench/results/build-time.json.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -27,20 +26,20 @@ async function build(): Promise<Build> {
   return made;
 }
 
-await build(); // fills tsx's cache and the page cache, and is thrown away
+await build(); // warms tsx's cache and the page cache
 const builds: Build[] = [];
 for (let run = 0; run < RUNS; run++) builds.push(await build());
 
-const spread = (values: readonly number[]): { median: number; least: number; most: number } => ({
+const estimate = (values: readonly number[]): { median: number; min: number; max: number } => ({
   median: Math.round(median(values)),
-  least: Math.round(Math.min(...values)),
-  most: Math.round(Math.max(...values)),
+  min: Math.round(Math.min(...values)),
+  max: Math.round(Math.max(...values)),
 });
 const rows = Object.keys(builds[0]?.passes ?? {}).map((pass) => ({
   pass,
-  ...spread(builds.map(({ passes }) => passes[pass] ?? 0)),
+  ...estimate(builds.map(({ passes }) => passes[pass] ?? 0)),
 }));
-const total = { pass: "all of it", ...spread(builds.map((one) => one.total)) };
+const total = { pass: "total", ...estimate(builds.map((one) => one.total)) };
 
 const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
@@ -52,6 +51,6 @@ const result = {
   builds,
 };
 writeFileSync(new URL("build-time.json", folder), `${JSON.stringify(result, null, 2)}\n`);
-for (const { pass, median: middle, least, most } of [...rows, total]) {
-  process.stdout.write(`${pass.padEnd(18)} ${String(middle).padStart(6)} ms   (${String(least)} to ${String(most)})\n`);
+for (const { pass, median: middle, min, max } of [...rows, total]) {
+  process.stdout.write(`${pass.padEnd(18)} ${String(middle).padStart(6)} ms   (${String(min)} to ${String(max)})\n`);
 }

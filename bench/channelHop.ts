@@ -1,11 +1,9 @@
 /**
- * What a hop inside a node costs: a forward over each kind of channel beside a message to another role, in the same run,
- * over TCP loopback between two processes. `npm run bench -- hop` prints the table and writes
- * bench/results/channel-hop.json.
+ * Measures a forward between components over each kind of channel, compared with a message to another role, between two
+ * processes over TCP loopback. `npm run bench -- hop` prints the table and writes bench/results/channel-hop.json.
  *
- * Every round trip is a message that is passed on (or not, for comparison) and answered. The cost of a hop is what a
- * round trip with it takes more than one without: CPU time of both processes, and time until the answer is there. The
- * ways alternate, so that what else the machine does hits all of them.
+ * The cost of a hop is the difference in CPU time and latency between a round trip with a forward and one without. The
+ * variants alternate, so that machine noise affects all of them.
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -13,7 +11,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { setTimeout as elapse } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { FromEnd, Reading, ToEnd } from "./channelHop/end.ts";
-import { WAYS, type Way } from "./channelHop/hopSystem.ts";
+import { VARIANTS, type Variant } from "./channelHop/hopSystem.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
 
@@ -23,12 +21,12 @@ const WARM_UP_MILLISECONDS = 150;
 const WINDOW_MILLISECONDS = 500;
 
 interface Sample {
-  readonly way: Way;
+  readonly variant: Variant;
   readonly inFlight: number;
   readonly roundTripsPerSecond: number;
   /** CPU microseconds of both processes for each round trip. */
   readonly cpuMicroseconds: number;
-  /** Mean time of a round trip: what is in flight over what returns. */
+  /** The mean round-trip time, by Little's law. */
   readonly latencyMicroseconds: number;
 }
 
@@ -40,50 +38,50 @@ class End {
     this.#child = fork(program, [position], { execArgv: ["--import", "tsx"] });
   }
 
-  tell(message: ToEnd): void {
+  send(message: ToEnd): void {
     this.#child.send(message);
   }
 
-  async hear(): Promise<FromEnd> {
+  async receive(): Promise<FromEnd> {
     const [message] = (await once(this.#child, "message")) as [FromEnd];
     return message;
   }
 
   async read(): Promise<Reading> {
-    const answer = this.hear();
-    this.tell({ kind: "read" });
+    const answer = this.receive();
+    this.send({ kind: "read" });
     const reading = await answer;
-    if (reading.kind !== "reading") throw new Error(`A process said ${reading.kind} when it was read.`);
+    if (reading.kind !== "reading") throw new Error(`Expected a reading, but received ${reading.kind}.`);
     return reading;
   }
 
-  leave(): void {
+  disconnect(): void {
     this.#child.disconnect();
   }
 }
 
 async function connect(front: End, back: End): Promise<void> {
-  const [atFront, atBack] = await Promise.all([front.hear(), back.hear()]);
-  if (atFront.kind !== "listening" || atBack.kind !== "listening") throw new Error("The processes do not listen.");
-  const connected = [front.hear(), back.hear()];
-  front.tell({ kind: "connect", port: atBack.port });
-  back.tell({ kind: "connect", port: atFront.port });
+  const [atFront, atBack] = await Promise.all([front.receive(), back.receive()]);
+  if (atFront.kind !== "listening" || atBack.kind !== "listening") throw new Error("The processes are not listening.");
+  const connected = [front.receive(), back.receive()];
+  front.send({ kind: "connect", port: atBack.port });
+  back.send({ kind: "connect", port: atFront.port });
   await Promise.all(connected);
 }
 
-async function measure(front: End, back: End, way: Way, inFlight: number): Promise<Sample> {
-  back.tell({ kind: "serve", balls: inFlight, way });
+async function measure(front: End, back: End, variant: Variant, inFlight: number): Promise<Sample> {
+  back.send({ kind: "serve", count: inFlight, variant });
   await elapse(WARM_UP_MILLISECONDS);
   const before = await Promise.all([back.read(), front.read()]);
   await elapse(WINDOW_MILLISECONDS);
   const after = await Promise.all([back.read(), front.read()]);
-  back.tell({ kind: "drop" });
+  back.send({ kind: "drop" });
   await elapse(50);
   const roundTrips = after[0].answered - before[0].answered;
   const milliseconds = after[0].milliseconds - before[0].milliseconds;
   const cpu = (end: 0 | 1): number => after[end].cpuMicroseconds - before[end].cpuMicroseconds;
   return {
-    way,
+    variant,
     inFlight,
     roundTripsPerSecond: (1000 * roundTrips) / milliseconds,
     cpuMicroseconds: (cpu(0) + cpu(1)) / roundTrips,
@@ -93,23 +91,23 @@ async function measure(front: End, back: End, way: Way, inFlight: number): Promi
 
 interface Row {
   readonly inFlight: number;
-  readonly way: Way;
+  readonly variant: Variant;
   readonly roundTripsPerSecond: number;
-  /** Of a hop: the medians of the differences to the neighbouring window without one. */
+  /** The median difference from the adjacent window without a hop. */
   readonly cpuMicroseconds: number;
   readonly addedLatencyMicroseconds: number;
 }
 
-function summarise(samples: readonly Sample[], inFlight: number, way: Way): Row {
-  const of = (wanted: Way): Sample[] =>
-    samples.filter((sample) => sample.way === wanted && sample.inFlight === inFlight);
+function summarise(samples: readonly Sample[], inFlight: number, variant: Variant): Row {
+  const of = (target: Variant): Sample[] =>
+    samples.filter((sample) => sample.variant === target && sample.inFlight === inFlight);
   const without = of("nothing");
-  const more = (what: "cpuMicroseconds" | "latencyMicroseconds"): number =>
-    median(of(way).map((sample, round) => sample[what] - (without[round]?.[what] ?? Number.NaN)));
+  const more = (metric: "cpuMicroseconds" | "latencyMicroseconds"): number =>
+    median(of(variant).map((sample, round) => sample[metric] - (without[round]?.[metric] ?? Number.NaN)));
   return {
     inFlight,
-    way,
-    roundTripsPerSecond: Math.round(median(of(way).map((sample) => sample.roundTripsPerSecond))),
+    variant,
+    roundTripsPerSecond: Math.round(median(of(variant).map((sample) => sample.roundTripsPerSecond))),
     cpuMicroseconds: more("cpuMicroseconds"),
     addedLatencyMicroseconds: more("latencyMicroseconds"),
   };
@@ -119,7 +117,7 @@ function printTable(rows: readonly Row[]): string {
   const header = ["in flight", "hop", "round trips/s", "µs CPU of the hop", "µs added latency"];
   const cells = rows.map((row) => [
     String(row.inFlight),
-    row.way,
+    row.variant,
     String(row.roundTripsPerSecond),
     row.cpuMicroseconds.toFixed(2),
     row.addedLatencyMicroseconds.toFixed(1),
@@ -134,17 +132,17 @@ const [front, back] = [new End("front"), new End("back")];
 const samples: Sample[] = [];
 try {
   await connect(front, back);
-  for (const way of WAYS) await measure(front, back, way, 64); // for the just-in-time compiler, and thrown away
+  for (const variant of VARIANTS) await measure(front, back, variant, 64); // JIT warm-up
   for (let round = 0; round < ROUNDS; round++) {
     for (const inFlight of IN_FLIGHT) {
-      for (const way of WAYS) samples.push(await measure(front, back, way, inFlight));
+      for (const variant of VARIANTS) samples.push(await measure(front, back, variant, inFlight));
     }
   }
 } finally {
-  front.leave();
-  back.leave();
+  front.disconnect();
+  back.disconnect();
 }
-const rows = IN_FLIGHT.flatMap((inFlight) => WAYS.map((way) => summarise(samples, inFlight, way)));
+const rows = IN_FLIGHT.flatMap((inFlight) => VARIANTS.map((variant) => summarise(samples, inFlight, variant)));
 const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {

@@ -1,7 +1,6 @@
 /**
- * What it takes to turn a message into bytes and back, and what the names of properties have to do with it: they travel, so with names
- * of one letter the codec does hardly more than one that leaves them out. `npm run bench -- codec` prints the table and writes
- * bench/results/codec.json.
+ * Measures encoding and decoding of a message. Property names are sent on the wire, so a variant with one-letter names
+ * approximates a codec that omits them. `npm run bench -- codec` prints the table and writes bench/results/codec.json.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { Encoder } from "cbor-x";
@@ -15,7 +14,7 @@ const MESSAGES = 20_000;
 
 interface Codec {
   readonly name: string;
-  /** The n-th message: a command of a client, as a replica of Multi-Paxos gets it. */
+  /** Creates the n-th message: a client command as a Multi-Paxos replica receives it. */
   readonly message: (n: number) => unknown;
   readonly encode: (message: unknown) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => unknown;
@@ -91,12 +90,12 @@ function measure({ name, message, encode, decode }: Codec): Sample {
   };
 }
 
-for (let round = 0; round < 5; round++) for (const codec of codecs) measure(codec); // for the just-in-time compiler
+for (let round = 0; round < 5; round++) for (const codec of codecs) measure(codec); // JIT warm-up
 const samples: Sample[] = [];
 for (let round = 0; round < ROUNDS; round++) for (const codec of codecs) samples.push(measure(codec));
 const rows = codecs.map(({ name }) => {
-  const of = (what: "encodeMicroseconds" | "decodeMicroseconds" | "bytes"): number =>
-    median(samples.filter(({ codec }) => codec === name).map((sample) => sample[what]));
+  const of = (metric: "encodeMicroseconds" | "decodeMicroseconds" | "bytes"): number =>
+    median(samples.filter(({ codec }) => codec === name).map((sample) => sample[metric]));
   return { codec: name, encode: of("encodeMicroseconds"), decode: of("decodeMicroseconds"), bytes: of("bytes") };
 });
 const folder = new URL("./results/", import.meta.url);

@@ -1,11 +1,9 @@
 /**
- * What it costs that all partitions do something together: operations of which none, some or all concern all partitions,
- * as the partitions grow, in one process and as processes over TCP. `npm run bench -- coordination` prints the table and
- * writes bench/results/coordination-cost.json.
+ * Measures the cost of operations that involve all partitions, for several mixes and partition counts, in memory and
+ * over TCP. `npm run bench -- coordination` prints the table and writes bench/results/coordination-cost.json.
  *
- * The load is a closed loop. What is reported: operations per second, the median latency, and CPU for each operation, of
- * all processes of the protocol together and of the busiest, which bounds a cluster of machines with a core each. The
- * mixes alternate, so that what else the machine does hits all of them.
+ * The load is a closed loop. The table shows throughput, median latency, and CPU time per operation, both in total and
+ * for the busiest process. The mixes alternate, so that machine noise affects all of them.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -21,7 +19,7 @@ const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 2);
 const TRANSPORTS = ["memory", "tcp"] as const;
 type TransportKind = (typeof TRANSPORTS)[number];
-/** How many in a hundred operations concern all partitions. Each has a module of its own, which processes import. */
+/** Percentages of operations that involve all partitions. Each has its own module for child processes to import. */
 const MIXES = [0, 1, 10, 100] as const;
 type Mix = (typeof MIXES)[number];
 
@@ -31,7 +29,7 @@ interface Sample {
   readonly mix: Mix;
   readonly operationsPerSecond: number;
   readonly medianLatencyMicroseconds: number;
-  /** CPU for each operation. In one process those of the clients are in it. */
+  /** CPU time per operation. In memory, this includes the clients. */
   readonly cpuMicroseconds: number;
   readonly busiestMicroseconds: number;
 }
@@ -68,7 +66,7 @@ function figuresOf({
   busiest,
 }: RunResult): Omit<Sample, "transport" | "partitions" | "mix"> {
   const failed = processes.find(({ failures, dropped }) => failures + dropped > 0);
-  if (failed !== undefined) throw new Error(`${failed.name} failed: what was measured is something else.`);
+  if (failed !== undefined) throw new Error(`${failed.name} failed, so the measurement is invalid.`);
   return {
     operationsPerSecond: Math.round(commandsPerSecond),
     medianLatencyMicroseconds: latency.p50Microseconds,
@@ -80,16 +78,16 @@ function figuresOf({
 }
 
 interface Row extends Sample {
-  /** CPU over that of the same without operations that concern all partitions, in neighbouring windows. */
+  /** CPU time relative to the adjacent window without coordination. */
   readonly ratio: number;
   readonly ratioLow: number;
   readonly ratioHigh: number;
 }
 
 function summarise(samples: readonly Sample[], transport: TransportKind, partitions: number, mix: Mix): Row {
-  const of = (wanted: Mix): readonly Sample[] =>
-    samples.filter((one) => one.transport === transport && one.partitions === partitions && one.mix === wanted);
-  const middle = (what: Exclude<keyof Sample, "transport">): number => median(of(mix).map((sample) => sample[what]));
+  const of = (target: Mix): readonly Sample[] =>
+    samples.filter((one) => one.transport === transport && one.partitions === partitions && one.mix === target);
+  const middle = (metric: Exclude<keyof Sample, "transport">): number => median(of(mix).map((sample) => sample[metric]));
   const without = of(0);
   const ratios = of(mix).map(
     ({ cpuMicroseconds }, round) => cpuMicroseconds / (without[round]?.cpuMicroseconds ?? Number.NaN),
@@ -126,7 +124,7 @@ function printTable(rows: readonly Row[]): string {
     .join("\n");
 }
 
-// For the just-in-time compiler, and thrown away.
+// JIT warm-up.
 for (const mix of MIXES) await measure("memory", 2, mix);
 const samples: Sample[] = [];
 for (let round = 0; round < ROUNDS; round++) {
@@ -142,7 +140,7 @@ const rows = TRANSPORTS.flatMap((transport) =>
 const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
-  benchmark: "operations of which some concern all partitions",
+  benchmark: "operations that involve all partitions",
   ...describeMachine("npm run bench -- coordination"),
   rounds: ROUNDS,
   windowSeconds: SECONDS,

@@ -1,8 +1,10 @@
 /**
- * etcd on this machine, as context and no rival: it replicates by Raft, speaks gRPC, and has features that a sample has not.
- * `npm run bench -- etcd` starts three members on loopback, puts values of 16 bytes with more and more requests in flight, prints
- * the table and writes bench/results/etcd.json. It needs the program `etcd` (`apt-get install etcd-server`). BENCH_DATA says where
- * the members keep their logs: /dev/shm unless said, as for the samples; a directory on a disk makes every put wait for it.
+ * Measures etcd on this machine as a reference point. It is not a like-for-like comparison: etcd uses Raft and gRPC,
+ * and has features that the samples lack.
+ *
+ * `npm run bench -- etcd` starts three members on loopback, puts 16-byte values at increasing loads, prints the table
+ * and writes bench/results/etcd.json. It needs `etcd` (`apt-get install etcd-server`). BENCH_DATA sets the log
+ * directory, which defaults to /dev/shm as for the samples.
  */
 import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -18,14 +20,14 @@ const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 5);
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "1,16,64,256,1024").split(",").map(Number);
 const FIRST_PORT = Number(process.env["BENCH_PORT"] ?? 23790);
 const MEMBERS = ["one", "two", "three"];
-const PATIENCE_MILLISECONDS = 30_000;
+const STARTUP_TIMEOUT_MILLISECONDS = 30_000;
 const KEYS = 6400;
 const VALUE = Buffer.from("sixteen bytes...");
 
 interface Row {
   readonly inFlight: number;
   readonly putsPerSecond: number;
-  /** Of the busiest member, and of all three. */
+  /** CPU time per put. */
   readonly busiestMicroseconds: number;
   readonly allMicroseconds: number;
 }
@@ -34,7 +36,7 @@ function versionOfEtcd(): string {
   try {
     return execFileSync("etcd", ["--version"], { encoding: "utf8" }).split("\n")[0] ?? "";
   } catch {
-    process.stderr.write("There is no etcd on this machine. On Debian: apt-get install etcd-server\n");
+    process.stderr.write("etcd is not installed. On Debian: apt-get install etcd-server\n");
     process.exit(2);
   }
 }
@@ -56,7 +58,7 @@ function startMember(name: string, index: number, directory: string): ChildProce
   return spawn("etcd", [...given, "--logger=zap", "--log-level=error"], { stdio: ["ignore", "ignore", "inherit"] });
 }
 
-/** A gRPC message: not compressed, its length, and `PutRequest { key = 1, value = 2 }`. */
+/** Encodes a gRPC frame: the compression flag, the length, and `PutRequest { key = 1, value = 2 }`. */
 function putRequest(n: number): Buffer {
   const key = Buffer.from(`key/${String(n % KEYS)}`);
   const body = Buffer.concat([Buffer.from([0x0a, key.length]), key, Buffer.from([0x12, VALUE.length]), VALUE]);
@@ -65,7 +67,7 @@ function putRequest(n: number): Buffer {
   return Buffer.concat([head, body]);
 }
 
-/** @throws Error when the put was refused. */
+/** @throws Error if etcd rejects the put. */
 async function put(session: ClientHttp2Session, n: number): Promise<void> {
   const stream = session.request({
     ":method": "POST",
@@ -106,9 +108,9 @@ async function measure(session: ClientHttp2Session, pids: ReadonlyMap<string, nu
   };
 }
 
-/** Connected with the first member, when the three have found each other. */
+/** Connects to the first member once the cluster accepts writes. */
 async function connectWhenReady(): Promise<ClientHttp2Session> {
-  const deadline = performance.now() + PATIENCE_MILLISECONDS;
+  const deadline = performance.now() + STARTUP_TIMEOUT_MILLISECONDS;
   for (;;) {
     const session = connect(`http://127.0.0.1:${String(FIRST_PORT)}`);
     try {

@@ -1,8 +1,9 @@
 /**
- * What the runtime costs a whole protocol: the rewritten Multi-Paxos beside one that was written by hand on bare sockets, with the
- * same processes and the same durability. `npm run bench -- paxos` prints the table and writes bench/results/hand-written-paxos.json.
+ * Measures the runtime's overhead on a whole protocol: the rewritten Multi-Paxos against a hand-written version on bare
+ * sockets, with the same processes and durability. `npm run bench -- paxos` prints the table and writes
+ * bench/results/hand-written-paxos.json.
  *
- * Both run without limits, in turns. What counts is the CPU for each command, of all processes of the protocol and of the busiest.
+ * The two alternate, without CPU limits. The metric is CPU time per command, in total and for the busiest process.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { setTimeout as elapse } from "node:timers/promises";
@@ -22,23 +23,23 @@ const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 const IN_FLIGHT = (process.env["BENCH_IN_FLIGHT"] ?? "64,512,2048").split(",").map(Number);
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 3);
 const WARM_IN_FLIGHT = 1024;
-const MOST_WARM_UP_STEPS = 20;
+const MAX_WARM_UP_STEPS = 20;
 const SETTLE_MILLISECONDS = 1_000;
 const DATA = "/dev/shm";
 
-/** The names of the processes that do each part, in both; and the one of the runtime that is profiled. */
-const PARTS = [
-  { part: "leader", names: /^leader|^Proposer.*#main/, profiled: "Proposer/proposer-1#main.0" },
-  { part: "broadcasters", names: /broadcaster/, profiled: "Proposer/proposer-1#broadcaster.0" },
-  { part: "acceptors", names: /acceptor/, profiled: "Acceptor/acceptor-1#main.0" },
-  { part: "collectors", names: /collector/, profiled: "Proposer/proposer-1#collector.0" },
-  { part: "replicas", names: /replica/, profiled: "Replica/replica-1#main.0" },
+/** The process names of each component in both versions, and the Riven process to profile. */
+const COMPONENTS = [
+  { component: "leader", names: /^leader|^Proposer.*#main/, profiled: "Proposer/proposer-1#main.0" },
+  { component: "broadcasters", names: /broadcaster/, profiled: "Proposer/proposer-1#broadcaster.0" },
+  { component: "acceptors", names: /acceptor/, profiled: "Acceptor/acceptor-1#main.0" },
+  { component: "collectors", names: /collector/, profiled: "Proposer/proposer-1#collector.0" },
+  { component: "replicas", names: /replica/, profiled: "Replica/replica-1#main.0" },
 ];
 
 interface Contender {
   readonly pids: ReadonlyMap<string, number>;
   load(inflight: number): void;
-  /** Commands per second, over so long. */
+  /** Returns commands per second. */
   measure(seconds: number): Promise<number>;
   profile?(process: string): Promise<readonly ProfileEntry[]>;
   stop(): Promise<void>;
@@ -51,13 +52,13 @@ interface Sample {
   readonly busiest: string;
   readonly busiestMicroseconds: number;
   readonly allMicroseconds: number;
-  /** Of all processes of each part. */
-  readonly partMicroseconds: Readonly<Record<string, number>>;
+  /** CPU time per command, summed over the processes of each component. */
+  readonly componentMicroseconds: Readonly<Record<string, number>>;
 }
 
 async function startRuntime(): Promise<Contender> {
   const pathOf = (file: string): string => fileURLToPath(new URL(`../samples/paxos/${file}`, import.meta.url));
-  process.env["TMPDIR"] = DATA; // where a run keeps its durable state unless told otherwise
+  process.env["TMPDIR"] = DATA; // a run stores its durable state in the temporary directory by default
   const running = await RunningSystem.start(system, {
     modulePath: pathOf("bench.ts"),
     rewritten,
@@ -116,8 +117,8 @@ async function sample(kind: Sample["kind"], contender: Contender, inFlight: numb
     busiest: costs[0]?.name ?? "",
     busiestMicroseconds: costs[0]?.microseconds ?? 0,
     allMicroseconds: sumOf(costs),
-    partMicroseconds: Object.fromEntries(
-      PARTS.map(({ part, names }) => [part, sumOf(costs.filter(({ name }) => names.test(name)))]),
+    componentMicroseconds: Object.fromEntries(
+      COMPONENTS.map(({ component, names }) => [component, sumOf(costs.filter(({ name }) => names.test(name)))]),
     ),
   };
 }
@@ -129,7 +130,7 @@ try {
   for (const kind of ["runtime", "by hand"] as const) {
     const contender = await (kind === "runtime" ? startRuntime() : startByHand());
     contenders.set(kind, contender);
-    await warmUp(async () => (await sample(kind, contender, WARM_IN_FLIGHT)).allMicroseconds, MOST_WARM_UP_STEPS);
+    await warmUp(async () => (await sample(kind, contender, WARM_IN_FLIGHT)).allMicroseconds, MAX_WARM_UP_STEPS);
   }
   for (const inFlight of IN_FLIGHT.toReversed()) {
     for (let round = 0; round < ROUNDS; round++) {
@@ -138,15 +139,15 @@ try {
   }
   const runtime = contenders.get("runtime");
   runtime?.load(Math.max(...IN_FLIGHT));
-  for (const { part, profiled } of PARTS) profiles[part] = await runtime?.profile?.(profiled);
+  for (const { component, profiled } of COMPONENTS) profiles[component] = await runtime?.profile?.(profiled);
 } finally {
   for (const contender of contenders.values()) await contender.stop();
 }
 const rows = IN_FLIGHT.map((inFlight) => {
   const middle = (
     kind: Sample["kind"],
-    what: "commandsPerSecond" | "busiestMicroseconds" | "allMicroseconds",
-  ): number => median(samples.filter((one) => one.kind === kind && one.inFlight === inFlight).map((one) => one[what]));
+    metric: "commandsPerSecond" | "busiestMicroseconds" | "allMicroseconds",
+  ): number => median(samples.filter((one) => one.kind === kind && one.inFlight === inFlight).map((one) => one[metric]));
   const figures = (kind: Sample["kind"]): Record<"commandsPerSecond" | "busiest" | "all", number> => ({
     commandsPerSecond: middle(kind, "commandsPerSecond"),
     busiest: middle(kind, "busiestMicroseconds"),

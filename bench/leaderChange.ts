@@ -1,7 +1,7 @@
 /**
- * Multi-Paxos through a change of leaders: the leader is killed under load, and stays dead. `npm run bench -- leader` prints, as
- * written and rewritten, the longest time in which no command completed, beside that of the same run without a crash, and writes
- * bench/results/leader-change.json.
+ * Kills the Multi-Paxos leader under load, and measures the longest interval without a completed command, compared with
+ * a run without a crash. `npm run bench -- leader` prints the results for the original and the rewritten protocol, and
+ * writes bench/results/leader-change.json.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -16,7 +16,7 @@ const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 const PARTITIONS = Number(process.env["BENCH_PARTITIONS"] ?? 3);
 const LOAD = { clients: 16, inflight: 8, warmUpSeconds: 6, seconds: 6, giveUpSeconds: 0.5 };
 const KINDS = ["as written", "rewritten"] as const;
-/** All processes of who leads from the beginning start with this. */
+/** The name prefix of the initial leader's processes. */
 const LEADER = "Proposer/proposer-1#";
 
 interface Sample {
@@ -43,7 +43,7 @@ async function measure(kind: Sample["kind"], killed: boolean): Promise<Sample> {
       partitions: PARTITIONS,
     }),
     ...(killed && { injectFaults: killLeader }),
-    log: () => undefined, // lost connections are the point
+    log: () => undefined, // lost connections are expected
   });
   return { kind, killed, commandsPerSecond, longestPauseSeconds };
 }
@@ -53,8 +53,8 @@ for (let round = 0; round < ROUNDS; round++) {
   for (const kind of KINDS) for (const killed of [false, true]) samples.push(await measure(kind, killed));
 }
 const rows = KINDS.map((kind) => {
-  const middle = (killed: boolean, what: "commandsPerSecond" | "longestPauseSeconds"): number =>
-    median(samples.filter((one) => one.kind === kind && one.killed === killed).map((one) => one[what]));
+  const middle = (killed: boolean, metric: "commandsPerSecond" | "longestPauseSeconds"): number =>
+    median(samples.filter((one) => one.kind === kind && one.killed === killed).map((one) => one[metric]));
   const figures = (killed: boolean): Pick<Sample, "commandsPerSecond" | "longestPauseSeconds"> => ({
     commandsPerSecond: middle(killed, "commandsPerSecond"),
     longestPauseSeconds: middle(killed, "longestPauseSeconds"),
@@ -72,7 +72,7 @@ const result = {
 writeFileSync(new URL("leader-change.json", folder), `${JSON.stringify(result, null, 2)}\n`);
 for (const { kind, undisturbed, killed } of rows) {
   process.stdout.write(
-    `${kind}: nothing for ${killed.longestPauseSeconds.toFixed(2)} s when the leader is killed, ${undisturbed.longestPauseSeconds.toFixed(2)} s otherwise; ` +
+    `${kind}: unavailable for ${killed.longestPauseSeconds.toFixed(2)} s when the leader is killed, ${undisturbed.longestPauseSeconds.toFixed(2)} s otherwise; ` +
       `${killed.commandsPerSecond.toFixed(0)} and ${undisturbed.commandsPerSecond.toFixed(0)} commands per second\n`,
   );
 }

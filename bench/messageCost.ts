@@ -1,9 +1,9 @@
 /**
- * What a message costs: the runtime beside a bare hand-written loop, in the same run, over TCP loopback between two
- * processes. `npm run bench -- messages` prints the table and writes bench/results/message-cost.json.
+ * Measures the runtime's cost per message against a hand-written loop, between two processes over TCP loopback. `npm
+ * run bench -- messages` prints the table and writes bench/results/message-cost.json.
  *
- * A message is one that a side received, handled and answered: its cost on a side is the CPU time of that process
- * over the messages that it answered. The two kinds alternate, so that what else the machine does hits both.
+ * The cost on each side is its CPU time divided by the messages that it received and answered. The two variants
+ * alternate, so that machine noise affects both.
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -25,7 +25,7 @@ interface Sample {
   readonly kind: SideKind;
   readonly inFlight: number;
   readonly messagesPerSecond: number;
-  /** CPU microseconds for each message, of the side that connects and of the side that listens. */
+  /** CPU time per message. The server connects, and the receiver listens. */
   readonly serverMicroseconds: number;
   readonly receiverMicroseconds: number;
 }
@@ -40,24 +40,24 @@ class Player {
     this.#child = fork(program, [kind, position], { execArgv: ["--import", "tsx", ...profile] });
   }
 
-  tell(message: ToPlayer): void {
+  send(message: ToPlayer): void {
     this.#child.send(message);
   }
 
-  async hear(): Promise<FromPlayer> {
+  async receive(): Promise<FromPlayer> {
     const [message] = (await once(this.#child, "message")) as [FromPlayer];
     return message;
   }
 
   async read(): Promise<Reading> {
-    const answer = this.hear();
-    this.tell({ kind: "read" });
+    const answer = this.receive();
+    this.send({ kind: "read" });
     const reading = await answer;
-    if (reading.kind !== "reading") throw new Error(`A player said ${reading.kind} when it was read.`);
+    if (reading.kind !== "reading") throw new Error(`Expected a reading, but received ${reading.kind}.`);
     return reading;
   }
 
-  leave(): void {
+  disconnect(): void {
     this.#child.disconnect();
   }
 }
@@ -74,22 +74,22 @@ class Pair {
   }
 
   async connect(): Promise<void> {
-    const [atServer, atReceiver] = await Promise.all([this.server.hear(), this.receiver.hear()]);
-    if (atServer.kind !== "listening" || atReceiver.kind !== "listening") throw new Error("The players do not listen.");
-    const connected = [this.server.hear()];
-    if (this.kind === "runtime") connected.push(this.receiver.hear());
-    this.server.tell({ kind: "connect", port: atReceiver.port });
-    if (this.kind === "runtime") this.receiver.tell({ kind: "connect", port: atServer.port });
+    const [atServer, atReceiver] = await Promise.all([this.server.receive(), this.receiver.receive()]);
+    if (atServer.kind !== "listening" || atReceiver.kind !== "listening") throw new Error("The processes are not listening.");
+    const connected = [this.server.receive()];
+    if (this.kind === "runtime") connected.push(this.receiver.receive());
+    this.server.send({ kind: "connect", port: atReceiver.port });
+    if (this.kind === "runtime") this.receiver.send({ kind: "connect", port: atServer.port });
     await Promise.all(connected);
   }
 
   async measure(inFlight: number): Promise<Sample> {
-    this.server.tell({ kind: "serve", balls: inFlight });
+    this.server.send({ kind: "serve", count: inFlight });
     await elapse(WARM_UP_MILLISECONDS);
     const before = await Promise.all([this.server.read(), this.receiver.read()]);
     await elapse(WINDOW_MILLISECONDS);
     const after = await Promise.all([this.server.read(), this.receiver.read()]);
-    this.server.tell({ kind: "drop" });
+    this.server.send({ kind: "drop" });
     await elapse(50);
     const answered = after[0].returned - before[0].returned;
     return {
@@ -110,7 +110,7 @@ interface Row {
   readonly inFlight: number;
   readonly runtime: Figures;
   readonly bare: Figures;
-  /** The runtime's CPU per message over the bare loop's: the median of the ratios of neighbouring windows. */
+  /** The median ratio of the runtime's cost to the hand-written loop's, over adjacent windows. */
   readonly ratio: number;
 }
 
@@ -167,7 +167,7 @@ const pairs = KINDS.map((kind) => new Pair(kind));
 const samples: Sample[] = [];
 try {
   await Promise.all(pairs.map((pair) => pair.connect()));
-  for (const pair of pairs) await pair.measure(64); // once for the just-in-time compiler, and thrown away
+  for (const pair of pairs) await pair.measure(64); // JIT warm-up
   for (let round = 0; round < ROUNDS; round++) {
     for (const inFlight of IN_FLIGHT) {
       for (const pair of pairs) samples.push(await pair.measure(inFlight));
@@ -175,8 +175,8 @@ try {
   }
 } finally {
   for (const { server, receiver } of pairs) {
-    server.leave();
-    receiver.leave();
+    server.disconnect();
+    receiver.disconnect();
   }
 }
 const rows = IN_FLIGHT.map((inFlight) => summarise(samples, inFlight));

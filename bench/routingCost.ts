@@ -1,17 +1,16 @@
 /**
- * What it costs to find the partition of a message: the same message to the same component of five partitions, with and
- * without a key, sent by a client (`client`) and by a handler that got a message itself (`inside`), up to the moment at
- * which it is handed to a transport. `npm run bench -- routing` prints the table and writes bench/results/routing-cost.json.
+ * Measures the cost of choosing a partition. A client (`client`) or a handler (`inside`) sends the same message to a
+ * component with five partitions, with and without a key. The measurement ends at the transport. `npm run bench --
+ * routing` prints the table and writes bench/results/routing-cost.json.
  *
- * Everything happens in one process, and the ways take turns, so that what else the machine does hits all of them. A
- * ratio is that of neighbouring windows, with a key over without.
+ * The variants alternate in one process, so that machine noise affects all of them.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { encodePayload } from "../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../runtime/system/deployment.ts";
 import { ComponentHost } from "../runtime/host/componentHost.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
-import { createParcel, rewrittenRouted, routedSystem, Sender, WAYS, type Way } from "./routingCost/routedSystem.ts";
+import { createParcel, rewrittenRouted, routedSystem, Sender, VARIANTS, type Variant } from "./routingCost/routedSystem.ts";
 import { median } from "../tools/bench/statistics.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 21);
@@ -21,13 +20,13 @@ type Position = (typeof POSITIONS)[number];
 
 interface Sample {
   readonly position: Position;
-  readonly way: Way;
-  /** CPU time for each message. */
+  readonly variant: Variant;
+  /** CPU time per message. */
   readonly nanoseconds: number;
 }
 
 const deployment = deploy(routedSystem, { rewritten: rewrittenRouted });
-/** How many messages each partition would have got. */
+/** Message counts by handler and partition. */
 const taken = new Map<string, number>();
 
 function createHost(role: string): ComponentHost {
@@ -57,57 +56,57 @@ const [from] = deployment.roles.get("Client")?.nodes ?? [];
 if (from === undefined) throw new Error("There is no client.");
 const sender = from;
 
-const send: Readonly<Record<Position, (way: Way) => void>> = {
-  client: (way) => {
-    Sender.way = way;
+const send: Readonly<Record<Position, (variant: Variant) => void>> = {
+  client: (variant) => {
+    Sender.variant = variant;
     for (let n = 0; n < MESSAGES; n++) client.request(n);
   },
-  inside: (way) => {
-    for (const payload of errands(way)) runner.deliver({ handler: "run", from: sender, payload });
+  inside: (variant) => {
+    for (const payload of errands(variant)) runner.deliver({ handler: "run", from: sender, payload });
   },
 };
 
-const encoded = new Map<Way, readonly Uint8Array[]>();
+const encoded = new Map<Variant, readonly Uint8Array[]>();
 
-function errands(way: Way): readonly Uint8Array[] {
-  const known = encoded.get(way);
+function errands(variant: Variant): readonly Uint8Array[] {
+  const known = encoded.get(variant);
   if (known !== undefined) return known;
-  const made = Array.from({ length: MESSAGES }, (_, n) => encodePayload({ way, parcel: createParcel(n) }));
-  encoded.set(way, made);
+  const made = Array.from({ length: MESSAGES }, (_, n) => encodePayload({ variant, parcel: createParcel(n) }));
+  encoded.set(variant, made);
   return made;
 }
 
-function measure(position: Position, way: Way): Sample {
+function measure(position: Position, variant: Variant): Sample {
   const before = process.cpuUsage();
-  send[position](way);
+  send[position](variant);
   const { user, system } = process.cpuUsage(before);
-  return { position, way, nanoseconds: (1000 * (user + system)) / MESSAGES };
+  return { position, variant, nanoseconds: (1000 * (user + system)) / MESSAGES };
 }
 
 interface Row {
   readonly position: Position;
-  readonly way: Way;
+  readonly variant: Variant;
   readonly nanoseconds: number;
-  /** Over the same without a key, in neighbouring windows: the median, and the quarter and three quarters of the samples. */
+  /** The median ratio to the adjacent window without a key. `ratioLow` and `ratioHigh` are the quartiles. */
   readonly ratio: number;
   readonly ratioLow: number;
   readonly ratioHigh: number;
 }
 
-function summarise(samples: readonly Sample[], position: Position, way: Way): Row {
-  const of = (wanted: Way): readonly number[] =>
+function summarise(samples: readonly Sample[], position: Position, variant: Variant): Row {
+  const of = (target: Variant): readonly number[] =>
     samples
-      .filter((sample) => sample.position === position && sample.way === wanted)
+      .filter((sample) => sample.position === position && sample.variant === target)
       .map(({ nanoseconds }) => nanoseconds);
   const without = of("nothing");
-  const ratios = of(way)
+  const ratios = of(variant)
     .map((nanoseconds, round) => nanoseconds / (without[round] ?? Number.NaN))
     .sort((a, b) => a - b);
   const at = (share: number): number => ratios[Math.floor(share * (ratios.length - 1))] ?? Number.NaN;
   return {
     position,
-    way,
-    nanoseconds: median(of(way)),
+    variant,
+    nanoseconds: median(of(variant)),
     ratio: median(ratios),
     ratioLow: at(0.25),
     ratioHigh: at(0.75),
@@ -116,9 +115,9 @@ function summarise(samples: readonly Sample[], position: Position, way: Way): Ro
 
 function printTable(rows: readonly Row[]): string {
   const header = ["sent", "routed by", "ns CPU", "ratio", "from", "to"];
-  const cells = rows.map(({ position, way, nanoseconds, ratio, ratioLow, ratioHigh }) => [
+  const cells = rows.map(({ position, variant, nanoseconds, ratio, ratioLow, ratioHigh }) => [
     position,
-    way,
+    variant,
     nanoseconds.toFixed(0),
     ...[ratio, ratioLow, ratioHigh].map((value) => value.toFixed(2)),
   ]);
@@ -128,17 +127,17 @@ function printTable(rows: readonly Row[]): string {
     .join("\n");
 }
 
-// For the just-in-time compiler, and thrown away.
-for (let i = 0; i < 3; i++) for (const position of POSITIONS) for (const way of WAYS) measure(position, way);
+// JIT warm-up.
+for (let i = 0; i < 3; i++) for (const position of POSITIONS) for (const variant of VARIANTS) measure(position, variant);
 const samples: Sample[] = [];
 for (let round = 0; round < ROUNDS; round++) {
-  for (const position of POSITIONS) for (const way of WAYS) samples.push(measure(position, way));
+  for (const position of POSITIONS) for (const variant of VARIANTS) samples.push(measure(position, variant));
 }
-const rows = POSITIONS.flatMap((position) => WAYS.map((way) => summarise(samples, position, way)));
+const rows = POSITIONS.flatMap((position) => VARIANTS.map((variant) => summarise(samples, position, variant)));
 const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
-  benchmark: "diagnostic the partition of a message, of five, up to the transport",
+  benchmark: "routing a message to one of five partitions, up to the transport",
   ...describeMachine("npm run bench -- routing"),
   rounds: ROUNDS,
   messagesPerWindow: MESSAGES,

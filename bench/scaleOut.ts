@@ -1,9 +1,8 @@
 /**
- * How much more the samples can take when they are rewritten: all of it overnight (`npm run bench -- all`), or the most telling
- * part in ten minutes (`npm run bench -- short`). Names limit it to those, and --pairs says how often each is measured:
- * `npm run bench -- all voting paxos --pairs 3`. Results are kept in bench/results, a folder for each, and those
- * of the short version in riven-bench, where they replace nothing better;
- * docs/internals/benchmarks.md says how they are measured.
+ * Compares the throughput of the samples before and after rewriting. `npm run bench -- all` takes a night and writes to
+ * bench/results. `npm run bench -- short` takes ten minutes and writes to riven-bench, so that it does not replace
+ * better results. Both accept entry names and a number of rounds: `npm run bench -- all voting paxos --pairs 3`.
+ * docs/internals/benchmarks.md describes the method.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -18,7 +17,7 @@ import { SUITE, type Entry } from "./scaleOut/suite.ts";
 const { positionals, values } = parseArgs({ allowPositionals: true, options: { pairs: { type: "string" } } });
 const [mode = "", ...names] = positionals;
 if (mode !== "all" && mode !== "short")
-  throw new Error("Say all or short: npm run bench -- all, npm run bench -- short.");
+  throw new Error("Expected all or short: npm run bench -- all, npm run bench -- short.");
 
 const LENGTH = {
   all: { pairs: 5, seconds: 2, warmUpSeconds: 3 },
@@ -26,11 +25,11 @@ const LENGTH = {
 }[mode];
 const PAIRS = values.pairs === undefined ? LENGTH.pairs : Number(values.pairs);
 if (!Number.isSafeInteger(PAIRS) || PAIRS < 1) throw new Error("--pairs takes a positive number.");
-/** So little that the machine has time for forty processes of which one is busy all the time. */
+/** Small enough that the machine can run forty processes when one of them is saturated. */
 const CPU_SHARE = 0.06;
 
 const RESULTS = mode === "all" ? "./results" : "../riven-bench";
-/** What belongs to all of it, and is a program of its own. */
+/** Standalone benchmarks that a full run includes. */
 const CONTEXT = ["messageCost.ts", "handWrittenPaxos.ts", "leaderChange.ts", "etcd.ts"];
 
 function unknownNames(): readonly string[] {
@@ -38,7 +37,7 @@ function unknownNames(): readonly string[] {
 }
 
 async function measure(entry: Entry): Promise<boolean> {
-  const say = (text: string): void => void process.stderr.write(`${entry.name}: ${text}\n`);
+  const log = (text: string): void => void process.stderr.write(`${entry.name}: ${text}\n`);
   const directory = fileURLToPath(new URL(`${RESULTS}/${entry.name}`, import.meta.url));
   const partitions = mode === "short" ? entry.partitions.slice(-1) : entry.partitions;
   const comparison = await compare({
@@ -55,15 +54,15 @@ async function measure(entry: Entry): Promise<boolean> {
     },
     limited: true,
     data: entry.data,
-    command: `npm run bench:${mode} -- ${entry.name} --pairs ${String(PAIRS)}`,
-    log: say,
-    progress: say,
+    command: `npm run bench -- ${mode} ${entry.name} --pairs ${String(PAIRS)}`,
+    log,
+    progress: log,
     save: (soFar) => {
       writeResult(directory, soFar);
     },
     onStopped: (reason) => {
       removeGenerated();
-      say(reason);
+      log(reason);
     },
   });
   removeGenerated();
@@ -74,11 +73,11 @@ async function measure(entry: Entry): Promise<boolean> {
 
 const unknown = unknownNames();
 if (unknown.length > 0) {
-  throw new Error(`There is no ${unknown.join(", ")}. There are: ${SUITE.map(({ name }) => name).join(", ")}.`);
+  throw new Error(`Unknown entries: ${unknown.join(", ")}. Available: ${SUITE.map(({ name }) => name).join(", ")}.`);
 }
 const chosen = SUITE.filter(({ name, short }) => (names.length > 0 ? names.includes(name) : mode === "all" || short));
 for (const entry of chosen) {
-  // One that fails is reported, and says nothing of the others.
+  // A failed entry does not stop the others.
   if (!(await measure(entry))) process.exitCode = 1;
 }
 if (mode === "all") writeReport();

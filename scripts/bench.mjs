@@ -30,7 +30,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/editorLatency.ts"),
     },
     etcd: { about: "etcd on the same machine, for reference; needs the etcd program", command: tsx("bench/etcd.ts") },
-    exploration: { about: "speed and memory of the model checker", command: tsx("bench/exploration.ts") },
+    "model-checking": { about: "speed and memory of the model checker", command: tsx("bench/modelChecking.ts") },
     hop: { about: "a forward over each kind of channel", command: tsx("bench/channelHop.ts") },
     leader: {
       about: "unavailability of Multi-Paxos after its leader is killed",

@@ -1,19 +1,19 @@
-/** The program of the two processes: the front with what stays of the node, the back with everything else. */
+/** The child process. The front hosts the hub's main component, and the back hosts all other instances. */
 import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../runtime/system/deployment.ts";
 import { NodeRuntime } from "../../runtime/host/nodeRuntime.ts";
 import { TcpTransport } from "../../runtime/transport/tcpTransport.ts";
-import { createBall, hopSystem, rewrittenHop, type Way } from "./hopSystem.ts";
+import { createPing, hopSystem, rewrittenHop, type Variant } from "./hopSystem.ts";
 
 export type ToEnd =
   | { readonly kind: "connect"; readonly port: number }
-  | { readonly kind: "serve"; readonly balls: number; readonly way: Way }
+  | { readonly kind: "serve"; readonly count: number; readonly variant: Variant }
   | { readonly kind: "drop" }
   | { readonly kind: "read" };
 
 export interface Reading {
   readonly kind: "reading";
-  /** Answers that have come back. */
+  /** The number of replies received. */
   readonly answered: number;
   readonly cpuMicroseconds: number;
   readonly milliseconds: number;
@@ -60,7 +60,7 @@ class End {
       log,
     });
     const [transport] = transports;
-    if (transport === undefined) throw new Error("The runtime made no transport.");
+    if (transport === undefined) throw new Error("The runtime created no transport.");
     this.#transport = transport;
     this.#runtime.start();
   }
@@ -76,13 +76,13 @@ class End {
     ]);
   }
 
-  serve(balls: number, way: Way): void {
+  serve(count: number, variant: Variant): void {
     this.#dropping = false;
     const player = this.#runtime.hosts.find(({ instance }) => instance.role === "Player");
     const [starter] = this.#deployment.roles.get("Starter")?.nodes ?? [];
-    if (player === undefined || starter === undefined) throw new Error("There is nobody to serve.");
-    for (let n = 0; n < balls; n++)
-      player.deliver({ handler: "serve", from: starter, payload: encodePayload(createBall(n, way)) });
+    if (player === undefined || starter === undefined) throw new Error("This process does not host the sender.");
+    for (let n = 0; n < count; n++)
+      player.deliver({ handler: "serve", from: starter, payload: encodePayload(createPing(n, variant)) });
   }
 
   drop(): void {
@@ -108,7 +108,7 @@ class End {
 
 const end = new End(process.argv[2] === "front");
 
-function tell(message: FromEnd): void {
+function send(message: FromEnd): void {
   process.send?.(message);
 }
 
@@ -117,19 +117,19 @@ process.on("message", (message: ToEnd) => {
   switch (message.kind) {
     case "connect":
       void end.connect(message.port).then(() => {
-        tell({ kind: "done" });
+        send({ kind: "done" });
       });
       return;
     case "serve":
-      end.serve(message.balls, message.way);
+      end.serve(message.count, message.variant);
       return;
     case "drop":
       end.drop();
       return;
     case "read":
-      tell(end.read());
+      send(end.read());
   }
 });
 void end.listen().then((port) => {
-  tell({ kind: "listening", port });
+  send({ kind: "listening", port });
 });

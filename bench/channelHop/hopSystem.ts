@@ -1,24 +1,24 @@
 /**
- * A node in two parts, as generated code would have it, that forwards each message once, over one kind of channel or
- * another, and answers. What the forward does is nothing: what is measured is its way.
+ * A node with two components, written like generated code. It forwards each message over the selected kind of channel
+ * and replies. The forwarded handlers are empty, so only the channel is measured.
  */
 import { component, On, peer, peers, Role, type Ref } from "riven";
 import { instances, system, type RewrittenSystem, type RoutingTable } from "riven/runtime";
 
-/** How a message is passed on, besides being answered: not at all, to another role, or to another part of the node. */
-export type Way = "nothing" | "direct" | "once" | "repeatable" | "ordered" | "acknowledged";
+/** Selects no forward, a message to another role, or a kind of channel to another component. */
+export type Variant = "nothing" | "direct" | "once" | "repeatable" | "ordered" | "acknowledged";
 
-export const WAYS: readonly Way[] = ["nothing", "direct", "once", "repeatable", "ordered", "acknowledged"];
+export const VARIANTS: readonly Variant[] = ["nothing", "direct", "once", "repeatable", "ordered", "acknowledged"];
 
-export interface Ball {
+export interface Ping {
   readonly id: string;
-  readonly way: Way;
+  readonly variant: Variant;
   readonly payload: Uint8Array;
 }
 
-/** What travels: 16 bytes and an id, as in the samples. */
-export function createBall(n: number, way: Way): Ball {
-  return { id: `ball-${String(n)}`, way, payload: new Uint8Array(16) };
+/** Creates a message with an id and 16 bytes of payload, as in the samples. */
+export function createPing(n: number, variant: Variant): Ping {
+  return { id: `ball-${String(n)}`, variant, payload: new Uint8Array(16) };
 }
 
 @Role({ external: true })
@@ -30,16 +30,16 @@ export abstract class Starter {
 export class Hub {
   private readonly sinks = peers(() => Sink);
 
-  @On() put(m: Ball, from: Ref<Player>): void {
-    if (m.way === "direct") for (const sink of this.sinks) sink.take({ id: m.id, payload: m.payload });
+  @On() put(m: Ping, from: Ref<Player>): void {
+    if (m.variant === "direct") for (const sink of this.sinks) sink.take({ id: m.id, payload: m.payload });
     from.done(m);
   }
 }
 
 @Role()
 export class Sink {
-  @On() take(_m: Pick<Ball, "id" | "payload">): void {
-    // Arrives, and that is all.
+  @On() take(_m: Pick<Ping, "id" | "payload">): void {
+    // Only delivery is measured.
   }
 }
 
@@ -47,11 +47,11 @@ export class Sink {
 export class Player {
   private readonly hub = peer(() => Hub);
 
-  @On() serve(m: Ball): void {
+  @On() serve(m: Ping): void {
     this.hub.put(m);
   }
 
-  @On() done(m: Ball): void {
+  @On() done(m: Ping): void {
     this.hub.put(m);
   }
 }
@@ -60,8 +60,8 @@ class HubMain {
   private readonly sinks = peers(() => Sink);
   private readonly shelf = component<HubShelf>("shelf");
 
-  put(m: Ball, from: Ref<Player>): void {
-    switch (m.way) {
+  put(m: Ping, from: Ref<Player>): void {
+    switch (m.variant) {
       case "nothing":
         break;
       case "direct":
@@ -84,20 +84,20 @@ class HubMain {
 }
 
 class HubShelf {
-  takeOnce(_m: Pick<Ball, "id" | "payload">): void {
-    // Arrives, and that is all.
+  takeOnce(_m: Pick<Ping, "id" | "payload">): void {
+    // Only delivery is measured.
   }
 
-  takeRepeatable(_m: Pick<Ball, "id" | "payload">): void {
-    // Arrives, and that is all.
+  takeRepeatable(_m: Pick<Ping, "id" | "payload">): void {
+    // Only delivery is measured.
   }
 
-  takeOrdered(_m: Pick<Ball, "id" | "payload">): void {
-    // Arrives, and that is all.
+  takeOrdered(_m: Pick<Ping, "id" | "payload">): void {
+    // Only delivery is measured.
   }
 
-  takeAcknowledged(_m: Pick<Ball, "id" | "payload">): void {
-    // Arrives, and that is all.
+  takeAcknowledged(_m: Pick<Ping, "id" | "payload">): void {
+    // Only delivery is measured.
   }
 }
 
@@ -107,7 +107,7 @@ class Idle extends Starter {
   }
 
   started(): void {
-    // Nobody sends this; the balls are served by the measuring program.
+    // Never called: the benchmark injects messages directly.
   }
 }
 

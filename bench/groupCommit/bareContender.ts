@@ -1,10 +1,10 @@
 import { BareLog } from "./bareLog.ts";
 import type { Contender } from "./contender.ts";
 
-/** What a transaction of a workload does by hand: writes records to logs, and says when it is over. */
-export type BareTransaction = (n: number, logs: readonly BareLog[], over: () => void) => void;
+/** Writes the records of the n-th transaction to the logs, then calls `done`. */
+export type BareTransaction = (n: number, logs: readonly BareLog[], done: () => void) => void;
 
-/** The records of a workload, written by hand with bare `fs` calls: no messages, no roles, nothing that recovers them. */
+/** Writes a workload's records with bare `fs` calls, without messages, roles or recovery. */
 export class BareContender implements Contender {
   readonly #logs: readonly BareLog[];
   readonly #transaction: BareTransaction;
@@ -13,12 +13,12 @@ export class BareContender implements Contender {
   #open = 0;
   #stopped = true;
   #resolveIdle: () => void = () => undefined;
-  /** Nothing is under way any more. */
+  /** Resolves after `end`, when no transaction is in flight. */
   readonly #idle = new Promise<void>((resolve) => {
     this.#resolveIdle = resolve;
   });
 
-  /** @param paths one for each log of the workload */
+  /** @param paths One path per log of the workload. */
   constructor(paths: readonly string[], grouped: boolean, transaction: BareTransaction) {
     this.#logs = paths.map((path) => new BareLog(path, grouped));
     this.#transaction = transaction;

@@ -1,4 +1,4 @@
-/** The smallest durable workload: a transaction is one write to a durable field, acknowledged. */
+/** The smallest durable workload: each transaction is one acknowledged write to a durable field. */
 import { Durable, On, peer, Role, type Ref } from "riven";
 import { instances, system } from "riven/runtime";
 import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
@@ -10,7 +10,7 @@ interface Transaction {
   readonly value: Uint8Array;
 }
 
-/** So many keys are written over and over, so that the state stays as large as it is. */
+/** Bounds the size of the state. */
 const KEYS = 10_000;
 const VALUE = new Uint8Array(100).fill(7);
 
@@ -57,10 +57,10 @@ export const store: Workload = {
     roles: [instances(Store, ["store"])],
     clients: { driver: Driver },
   }),
-  bare: (n, [log], over) => {
+  bare: (n, [log], done) => {
     const { key, value } = transaction(n);
     values.set(key, value);
-    log?.append(encodePayload([key, value]), over);
+    log?.append(encodePayload([key, value]), done);
   },
   logs: 1,
 };

@@ -1,4 +1,4 @@
-/** samples/twopc as written, with three participants that have room: every transaction commits. */
+/** The original samples/twopc with three participants. Every transaction commits. */
 import { peer, peers } from "riven";
 import { instances, system } from "riven/runtime";
 import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
@@ -28,7 +28,7 @@ class Driver extends Client {
   }
 }
 
-/** Writes a record to each of some logs, and goes on when all of them are on stable storage. */
+/** Appends a record to each log, and calls `then` once it is durable in all of them. */
 function writeAll(logs: readonly BareLog[], record: unknown, then: () => void): void {
   let missing = logs.length;
   const written = (): void => {
@@ -46,14 +46,14 @@ export const twoPhaseCommit: Workload = {
     roles: [instances(Coordinator, ["coordinator"]), instances(Participant, PARTICIPANTS)],
     clients: { driver: Driver },
   }),
-  bare: (n, logs, over) => {
+  bare: (n, logs, done) => {
     const id = String(n);
     const coordinator = logs.slice(0, 1);
     const participants = logs.slice(1);
     writeAll(participants, { id, state: "prepared", work: WORK }, () => {
       writeAll(coordinator, { id, client: "client" }, () => {
         writeAll(participants, { id, state: "committed" }, () => {
-          writeAll(coordinator, { id }, over);
+          writeAll(coordinator, { id }, done);
         });
       });
     });

@@ -1,4 +1,4 @@
-/** One process of the hand-written Multi-Paxos, or its clients. */
+/** The child process that runs one role of the hand-written Multi-Paxos, or its clients. */
 import { fdatasync, openSync, writeSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { promisify } from "node:util";
@@ -6,7 +6,7 @@ import { Clients } from "./clients.ts";
 import { createRole, type Network, type Process, type RoleName } from "./roles.ts";
 import { Link, OutBuffer, readMessages } from "./wire.ts";
 
-/** The ports of all processes, in the shape of the network. */
+/** The ports of all processes, in the shape of `Network`. */
 export interface Ports {
   readonly leader: number;
   readonly broadcasters: readonly number[];
@@ -42,7 +42,7 @@ server.listen(0, "127.0.0.1", () => process.send?.((server.address() as AddressI
 process.on("disconnect", () => process.exit());
 process.on("message", (message: ToChild) => {
   if (message.kind === "become") become(message);
-  else if (message.kind === "load") clients?.keep(message.inflight);
+  else if (message.kind === "load") clients?.setLoad(message.inflight);
   else process.send?.(clients?.completed ?? 0);
   schedule();
 });
@@ -62,12 +62,12 @@ function become({ role, index, ports, log }: Extract<ToChild, { readonly kind: "
     one.receive(message);
   };
   setInterval(() => {
-    one.keepUp?.();
+    one.tick?.();
     schedule();
   }, 1000);
 }
 
-/** Connects with everybody: most connections are never used. */
+/** Connects to every process, although most connections stay unused. */
 function connectTo(ports: Ports): Network {
   const out = (port: number): OutBuffer => {
     const link = new Link(port);
@@ -94,7 +94,9 @@ function schedule(): void {
   setImmediate(() => void flush());
 }
 
-/** Sends what this turn has to say, when its records are on stable storage. What comes meanwhile shares the next sync. */
+/**
+ * Syncs the pending log records, then sends the buffered messages. Input that arrives meanwhile shares the next sync.
+ */
 async function flush(): Promise<void> {
   const ready = links.flatMap((link) => (link.out.isEmpty ? [] : [{ link, bytes: link.out.take() }]));
   if (file !== undefined && !records.isEmpty) {

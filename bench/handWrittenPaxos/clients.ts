@@ -4,12 +4,12 @@ const CLIENTS = 64;
 const KEYS = 100;
 const VALUE = "sixteen bytes...";
 
-/** Clients like those of samples/paxos/bench.ts: each has so many commands in flight, and the first answer counts. */
+/** Closed-loop clients like those of samples/paxos/bench.ts. The first reply completes a command. */
 export class Clients {
   readonly #leader: OutBuffer;
   readonly #waiting = Array.from({ length: CLIENTS }, () => new Set<number>());
   readonly #issued = new Array<number>(CLIENTS).fill(0);
-  /** Of each client. */
+  /** Per client. */
   #inflight = 0;
   completed = 0;
 
@@ -17,8 +17,8 @@ export class Clients {
     this.#leader = leader;
   }
 
-  /** Keeps so many commands in flight from now on. */
-  keep(inflight: number): void {
+  /** Sets the total number of commands in flight. */
+  setLoad(inflight: number): void {
     this.#inflight = inflight / CLIENTS;
     for (const [client, waiting] of this.#waiting.entries()) {
       while (waiting.size < this.#inflight) this.#issue(client, waiting);

@@ -1,16 +1,16 @@
 /**
- * Multi-Paxos with proxies, as one would write it by hand: the roles and partitions that the compiler makes of samples/paxos, and
- * the same durability. There is one leader from the beginning, nobody fails, and no message is lost: what elections and recovery need
- * beside the normal case is left out, but for what the normal case has to keep for them.
+ * Hand-written Multi-Paxos with the components, partitions and durability of the rewritten samples/paxos. It assumes a
+ * fixed leader, no crashes and no message loss. It omits elections and recovery, but maintains the state that they
+ * would need.
  */
 import { AT, KIND, readTexts, type OutBuffer } from "./wire.ts";
 
-/** What a process can reach: the processes of a role, those of one partition together. */
+/** The output buffers for all destinations. */
 export interface Network {
   readonly leader: OutBuffer;
   readonly broadcasters: readonly OutBuffer[];
   readonly collectors: readonly OutBuffer[];
-  /** By partition: that of each acceptor. */
+  /** Indexed by partition, then by acceptor. */
   readonly acceptors: readonly (readonly OutBuffer[])[];
   readonly replicas: readonly OutBuffer[];
   readonly client: OutBuffer;
@@ -18,21 +18,21 @@ export interface Network {
 
 export interface Process {
   receive(message: Buffer): void;
-  /** What happens every second. */
-  keepUp?(): void;
+  /** Runs once per second. */
+  tick?(): void;
 }
 
-/** Takes what has to be on stable storage before anything else of this turn is sent. */
+/** Appends a record that must be durable before the buffered messages are sent. */
 export type Log = (record: Buffer) => void;
 
 export type RoleName = "leader" | "broadcaster" | "collector" | "acceptor" | "replica";
 
 const MAJORITY = 2;
 const BALLOT = 1;
-/** Executed commands that a replica keeps, as in the sample. */
+/** The number of executed commands that a replica retains, as in the sample. */
 const RETAINED = 1000;
 
-/** @param index The number of the process among those of its role. */
+/** @param index The index of the process within its role. */
 export function createRole(role: RoleName, index: number, network: Network, log: Log): Process {
   switch (role) {
     case "leader":
@@ -76,7 +76,7 @@ class Leader implements Process {
     this.#proposals.set(slot, Buffer.from(message));
   }
 
-  keepUp(): void {
+  tick(): void {
     for (const acceptor of this.#network.acceptors.flat()) acceptor.write(KIND.truncate, { slot: this.#settled });
   }
 }
@@ -120,7 +120,7 @@ class Acceptor implements Process {
 
 class Collector implements Process {
   readonly #network: Network;
-  /** Votes by slot; those that come after the decision are forgotten when all have come. */
+  /** Vote counts by slot. An entry is deleted once all acceptors have voted. */
   readonly #votes = new Map<number, number>();
 
   constructor(network: Network) {
@@ -169,8 +169,8 @@ class Replica implements Process {
     }
   }
 
-  /** Writes down what has changed since the last time. */
-  keepUp(): void {
+  /** Logs the changes since the previous tick. */
+  tick(): void {
     for (const [key, value] of this.#written) this.#log(Buffer.from(`${key}=${value}`));
     this.#written.clear();
     this.#network.leader.write(KIND.executed, { slot: this.#next });

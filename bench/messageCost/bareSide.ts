@@ -1,11 +1,11 @@
 /**
- * What one would write by hand: the same payload codec, a length before each message, everything that one turn of the
- * event loop sends in one write. No roles, no routing, no activations, no limits.
+ * The hand-written baseline: the same payload codec, length-prefixed messages, and one write per event-loop iteration.
+ * It has no roles, routing, activations or limits.
  */
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { decodePayload, ReadingPlace } from "../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload, WritingPlace } from "../../runtime/wire/codec/payloadEncoder.ts";
-import { createBall, type Ball } from "./echoSystem.ts";
+import { createPing, type Ping } from "./echoSystem.ts";
 import type { Side } from "./side.ts";
 
 const LENGTH_BYTES = 4;
@@ -43,17 +43,17 @@ export class BareSide implements Side {
     });
   }
 
-  serve(balls: number): void {
+  serve(count: number): void {
     this.#dropping = false;
-    for (let n = 0; n < balls; n++) this.#send(createBall(n));
+    for (let n = 0; n < count; n++) this.#send(createPing(n));
   }
 
   drop(): void {
     this.#dropping = true;
   }
 
-  /** The other side only returns balls, and never drops. */
-  returnForEver(): void {
+  /** Makes this side echo every message, as the receiver does. */
+  echoForever(): void {
     this.#dropping = false;
   }
 
@@ -72,21 +72,21 @@ export class BareSide implements Side {
       const length = bytes.readUInt32BE(position);
       const end = position + LENGTH_BYTES + length;
       if (end > bytes.length) break;
-      const ball = decodePayload(
+      const ping = decodePayload(
         new Uint8Array(bytes.buffer, bytes.byteOffset + position + LENGTH_BYTES, length),
         this.#reading,
       );
       if (!this.#dropping) {
         this.returned++;
-        this.#send(ball as Ball);
+        this.#send(ping as Ping);
       }
       position = end;
     }
     this.#rest = position < bytes.length ? bytes.subarray(position) : undefined;
   }
 
-  #send(ball: Ball): void {
-    const payload = encodePayload(ball, this.#writing);
+  #send(ping: Ping): void {
+    const payload = encodePayload(ping, this.#writing);
     this.#out.writeUInt32BE(payload.length, this.#length);
     this.#length += LENGTH_BYTES;
     for (let i = 0; i < payload.length; i++) this.#out[this.#length + i] = payload[i] ?? 0;

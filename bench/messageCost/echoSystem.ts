@@ -1,8 +1,8 @@
-/** The smallest system whose messages go back and forth: what is measured is the runtime, not the protocol. */
+/** A minimal echo protocol, so that the measurement isolates the runtime. */
 import { On, peer, Role, type Ref } from "riven";
 import { instances, system } from "riven/runtime";
 
-export interface Ball {
+export interface Ping {
   readonly id: string;
   readonly payload: Uint8Array;
 }
@@ -16,18 +16,18 @@ export abstract class Starter {
 export class Server {
   private readonly receiver = peer(() => Receiver);
 
-  @On() serve(m: Ball): void {
+  @On() serve(m: Ping): void {
     this.receiver.ping(m);
   }
 
-  @On() pong(m: Ball, from: Ref<Receiver>): void {
+  @On() pong(m: Ping, from: Ref<Receiver>): void {
     from.ping(m);
   }
 }
 
 @Role()
 export class Receiver {
-  @On() ping(m: Ball, from: Ref<Server>): void {
+  @On() ping(m: Ping, from: Ref<Server>): void {
     from.pong(m);
   }
 }
@@ -38,7 +38,7 @@ class Idle extends Starter {
   }
 
   started(): void {
-    // Nobody sends this; the balls are served by the measuring program.
+    // Never called: the benchmark injects messages directly.
   }
 }
 
@@ -48,7 +48,7 @@ export const echoSystem = system({
   clients: { driver: Idle },
 });
 
-/** What travels: 16 bytes and an id, as in the samples. */
-export function createBall(n: number): Ball {
+/** Creates a message with an id and 16 bytes of payload, as in the samples. */
+export function createPing(n: number): Ping {
   return { id: `ball-${String(n)}`, payload: new Uint8Array(16) };
 }

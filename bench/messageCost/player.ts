@@ -1,11 +1,11 @@
-/** The program of the two processes: a side, told over the fork channel what to do. */
+/** The child process that runs one side, controlled over IPC. */
 import { BareSide } from "./bareSide.ts";
 import { RuntimeSide } from "./runtimeSide.ts";
 import type { Side, SideKind } from "./side.ts";
 
 export type ToPlayer =
   | { readonly kind: "connect"; readonly port: number }
-  | { readonly kind: "serve"; readonly balls: number }
+  | { readonly kind: "serve"; readonly count: number }
   | { readonly kind: "drop" }
   | { readonly kind: "read" };
 
@@ -21,7 +21,7 @@ export type FromPlayer = { readonly kind: "listening"; readonly port: number } |
 function createSide(kind: SideKind, serves: boolean): Side {
   if (kind === "runtime") return new RuntimeSide(serves ? "Server" : "Receiver");
   const side = new BareSide();
-  if (!serves) side.returnForEver();
+  if (!serves) side.echoForever();
   return side;
 }
 
@@ -29,7 +29,7 @@ const [kind, position] = process.argv.slice(2);
 const serves = position === "server";
 const side = createSide(kind === "runtime" ? "runtime" : "bare", serves);
 
-function tell(message: FromPlayer): void {
+function send(message: FromPlayer): void {
   process.send?.(message);
 }
 
@@ -43,19 +43,19 @@ process.on("message", (message: ToPlayer) => {
   switch (message.kind) {
     case "connect":
       void side.connect(message.port).then(() => {
-        tell({ kind: "done" });
+        send({ kind: "done" });
       });
       return;
     case "serve":
-      side.serve(message.balls);
+      side.serve(message.count);
       return;
     case "drop":
       side.drop();
       return;
     case "read":
-      tell(read());
+      send(read());
   }
 });
 void side.listen().then((port) => {
-  tell({ kind: "listening", port });
+  send({ kind: "listening", port });
 });

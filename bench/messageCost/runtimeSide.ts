@@ -1,9 +1,9 @@
-/** The echo system on the runtime: one role in each of the two processes. */
+/** Runs one role of the echo system on the runtime. */
 import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../runtime/system/deployment.ts";
 import { NodeRuntime } from "../../runtime/host/nodeRuntime.ts";
 import { TcpTransport } from "../../runtime/transport/tcpTransport.ts";
-import { createBall, echoSystem } from "./echoSystem.ts";
+import { createPing, echoSystem } from "./echoSystem.ts";
 import type { Side } from "./side.ts";
 
 export class RuntimeSide implements Side {
@@ -34,7 +34,7 @@ export class RuntimeSide implements Side {
       log,
     });
     const [transport] = transports;
-    if (transport === undefined) throw new Error("The runtime made no transport.");
+    if (transport === undefined) throw new Error("The runtime created no transport.");
     this.#transport = transport;
     this.#runtime.start();
   }
@@ -47,7 +47,7 @@ export class RuntimeSide implements Side {
     return this.#transport.listen(0);
   }
 
-  /** Both sides join; the one that the transport's rule says connects. */
+  /** Both sides call this, and the transport decides which one opens the connection. */
   connect(port: number): Promise<void> {
     const numberOf = (role: string): number[] =>
       this.#deployment.instances.filter((instance) => instance.role === role).map(({ number }) => number);
@@ -58,13 +58,13 @@ export class RuntimeSide implements Side {
     ]);
   }
 
-  serve(balls: number): void {
+  serve(count: number): void {
     this.#dropping = false;
     const [host] = this.#runtime.hosts;
     const [starter] = this.#deployment.roles.get("Starter")?.nodes ?? [];
-    if (host === undefined || starter === undefined) throw new Error("There is nobody to serve.");
-    for (let n = 0; n < balls; n++)
-      host.deliver({ handler: "serve", from: starter, payload: encodePayload(createBall(n)) });
+    if (host === undefined || starter === undefined) throw new Error("This process does not host the sender.");
+    for (let n = 0; n < count; n++)
+      host.deliver({ handler: "serve", from: starter, payload: encodePayload(createPing(n)) });
   }
 
   drop(): void {

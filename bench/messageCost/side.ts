@@ -1,13 +1,13 @@
-/** One of two processes that throw balls at each other. */
+/** One of two processes that echo messages to each other. */
 export interface Side {
-  /** The port it listens on; undefined for the side that connects. */
+  /** Starts listening and returns the port. */
   listen(): Promise<number>;
   connect(port: number): Promise<void>;
-  /** Throws so many balls, each of which is thrown back for ever. */
-  serve(balls: number): void;
-  /** Lets every ball that arrives fall. */
+  /** Sends `count` messages, which circulate until `drop` is called. */
+  serve(count: number): void;
+  /** Discards incoming messages from now on. */
   drop(): void;
-  /** Balls that were caught and thrown back so far. */
+  /** The number of messages echoed so far. */
   readonly returned: number;
 }
 

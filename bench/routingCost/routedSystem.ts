@@ -1,12 +1,12 @@
-/** A store that takes the same message under several names, each with another route, and those that send it. */
+/** A store with one handler per kind of routing key, and two senders. */
 import { On, peer, Role } from "riven";
 import { instances, system, type RewrittenSystem } from "riven/runtime";
 
-/** What a message is routed by. */
-export const WAYS = ["nothing", "text", "number", "tuple", "computed"] as const;
-export type Way = (typeof WAYS)[number];
+/** The kinds of routing key. */
+export const VARIANTS = ["nothing", "text", "number", "tuple", "computed"] as const;
+export type Variant = (typeof VARIANTS)[number];
 
-/** An id and 16 bytes, as in the samples, and other columns to route by. */
+/** An id and 16 bytes of payload, as in the samples, plus further columns to route by. */
 export interface Parcel {
   readonly id: string;
   readonly slot: number;
@@ -15,7 +15,7 @@ export interface Parcel {
 }
 
 export interface Errand {
-  readonly way: Way;
+  readonly variant: Variant;
   readonly parcel: Parcel;
 }
 
@@ -31,49 +31,49 @@ export abstract class Client {
 @Role()
 export class Store {
   @On() nothing(_m: Parcel): void {
-    // What happens here is not measured.
+    // Not measured.
   }
 
   @On() text(_m: Parcel): void {
-    // As above.
+    // Not measured.
   }
 
   @On() number(_m: Parcel): void {
-    // As above.
+    // Not measured.
   }
 
   @On() tuple(_m: Parcel): void {
-    // As above.
+    // Not measured.
   }
 
   @On() computed(_m: Parcel): void {
-    // As above.
+    // Not measured.
   }
 }
 
-/** Sends from inside of the system. */
+/** Sends from a handler. */
 @Role()
 export class Runner {
   private readonly store = peer(() => Store);
 
-  @On() run({ way, parcel }: Errand): void {
-    this.store[way](parcel);
+  @On() run({ variant, parcel }: Errand): void {
+    this.store[variant](parcel);
   }
 }
 
-/** Sends from outside. */
+/** Sends from a client. */
 export class Sender extends Client {
-  /** How the next requests are routed. */
-  static way: Way = "nothing";
+  /** Selects the routing key of subsequent requests. */
+  static variant: Variant = "nothing";
   private readonly store = peer(() => Store);
 
   request(n: number): string {
-    this.store[Sender.way](createParcel(n));
+    this.store[Sender.variant](createParcel(n));
     return "";
   }
 
   served(): void {
-    // Nobody answers.
+    // The store never replies.
   }
 }
 
@@ -83,7 +83,7 @@ export const routedSystem = system({
   clients: { driver: Sender },
 });
 
-/** What an author would route by who wants all parcels of one shop and slot together. */
+/** Computes a key that colocates messages with the same shop and slot. */
 function place(shop: string, slot: number): string {
   return `${shop}/${String(slot)}`;
 }

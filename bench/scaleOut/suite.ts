@@ -1,40 +1,45 @@
-/** What is compared, under which names. */
 import { tmpdir } from "node:os";
 
-/** A folder that `riven bench` takes, and how it is to be measured. */
+/** A sample and the settings for measuring it. */
 export interface Entry {
-  /** That of the folder below bench/results. */
+  /** The folder name under bench/results. */
   readonly name: string;
   readonly title: string;
-  /** Relative to the repository. */
+  /** Relative to the repository root. */
   readonly folder: string;
-  /** Another plan than that of the folder, which is then built anew in a folder of its own. */
+  /** Source text of a plan that replaces the sample's. A copy of the sample is built with it. */
   readonly plan?: string;
-  /** Other modules than those of the folder, relative to bench/scaleOut. */
+  /** Modules that replace the sample's, relative to bench/scaleOut. */
   readonly modules?: { readonly system: string; readonly rewritten: string };
-  /** Empty for those of the plan. */
+  /** An empty list selects the plan's counts. */
   readonly partitions: readonly number[];
   readonly data: string;
-  /** Whether it is part of the short version, which takes the most partitions only. */
+  /** Includes the entry in the short run, which measures only the highest partition count. */
   readonly short: boolean;
-  /** The part of a core that each process gets; so little unless said that the machine has time for forty of them. */
+  /**
+   * The share of a core that each process gets.
+   * @defaultValue 0.06
+   */
   readonly cpuShare?: number;
-  /** Whether all contenders run at once, for which the machine has to have room. */
+  /** Runs all contenders concurrently. The machine needs capacity for all their limits. */
   readonly together?: true;
-  /** The factor that it should reach with the most partitions, by both methods. */
+  /** The target speedup at the highest partition count, by both methods. */
   readonly goal?: number;
 }
 
-/** Where a sync costs nothing: of machines that share one disk nobody would learn anything else. */
+/** Syncs are free here. On a shared disk, the benchmark would mostly measure contention for that disk. */
 const MEMORY = "/dev/shm";
 const DISK = tmpdir();
 
 const PARTITIONS = [1, 3, 5];
 
-/** For protocols that send so much that all processes of the rewritten one together would fill the machine before one is full. */
-const LITTLE = 0.05;
+/** For protocols whose rewritten processes would otherwise saturate the machine before any reaches its limit. */
+const LOW_CPU_SHARE = 0.05;
 
-/** All of a role by one column, the client-facing part too: then nothing is left that there is one of. */
+/**
+ * Returns a plan that partitions every role as a whole, including the client-facing one, so that no single instance
+ * remains.
+ */
 function wholeRoles(leader: string): string {
   return [
     'import { plan } from "riven";',
@@ -45,7 +50,7 @@ function wholeRoles(leader: string): string {
   ].join("\n");
 }
 
-/** With the factors that the paper reports for them. */
+/** The speedups that the paper reports for each rule. */
 const RULES = {
   functional: 1.71,
   monotonic: 1.7,
@@ -55,7 +60,7 @@ const RULES = {
   partial: 1.92,
 };
 
-/** Linear to eight partitions, within a tenth. */
+/** Within 10% of linear scaling at eight partitions. */
 const LINEAR = 7.2;
 
 export const SUITE: readonly Entry[] = [
@@ -75,7 +80,7 @@ export const SUITE: readonly Entry[] = [
     partitions: PARTITIONS,
     data: MEMORY,
     short: true,
-    cpuShare: LITTLE,
+    cpuShare: LOW_CPU_SHARE,
     goal: 6.3,
   },
   {
@@ -85,7 +90,7 @@ export const SUITE: readonly Entry[] = [
     partitions: PARTITIONS,
     data: DISK,
     short: false,
-    cpuShare: LITTLE,
+    cpuShare: LOW_CPU_SHARE,
   },
   {
     name: "paxos",
@@ -119,11 +124,11 @@ export const SUITE: readonly Entry[] = [
     folder: `samples/rset/${rule}`,
     partitions: [],
     data: MEMORY,
-    short: rule === "functional" || rule === "co-hashing", // one that decouples, and one that partitions
-    // Few processes, and commands that take long: with less they would wait for more than their clients do.
-    // Where it is the three replicas that work, nine processes are busy at once, and not three.
+    short: rule === "functional" || rule === "co-hashing", // one decoupling rule and one partitioning rule
+    // These samples have few processes and expensive commands, so a lower share would exceed the clients' timeout.
+    // Where the three replicas do the work, nine processes are busy at once instead of three.
     cpuShare: rule === "dependencies" || rule === "partial" ? 0.14 : 0.3,
-    together: true, // their goals are a few hundredths below 2, and a shared machine changes by tenths from turn to turn
+    together: true, // the goals are within hundredths of 2, and a shared machine varies by tenths between trials
     goal,
   })),
   {

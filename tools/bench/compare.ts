@@ -1,4 +1,4 @@
-/** Compares systems under load: trial after trial, in turns, so that whatever else the machine does hits all of them. */
+/** Compares systems under load. Trials alternate between the systems, so that machine noise affects all of them. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { deploy } from "../../runtime/index.ts";
@@ -10,35 +10,40 @@ import { describeMachine } from "./machine.ts";
 import { MeasuredSystem } from "./measuredSystem.ts";
 import { printProgress } from "./progress.ts";
 import type { Comparison, ContenderSummary, Profile, Settings, Trial, Window } from "./result.ts";
-import { schedule, type Turn } from "./schedule.ts";
-import { middle } from "./summary.ts";
+import { schedule, type Step } from "./schedule.ts";
+import { medianWindow } from "./summary.ts";
 
 export interface CompareOptions {
   readonly name: string;
-  /** The first one is what the others are compared with. */
+  /** The first contender is the baseline. */
   readonly contenders: readonly Contender[];
   readonly settings: Settings;
-  /** Whether processes get a limit, if that can be done. */
+  /** Limits the CPU of each process if cgroups are available. */
   readonly limited: boolean;
-  /** The directory in which each contender gets one for its durable state; that for temporary files unless said. */
+  /**
+   * The parent of each contender's data directory.
+   * @defaultValue the system's temporary directory
+   */
   readonly data?: string | undefined;
-  /** What was typed, for the result. */
+  /** The command line to record in the result. */
   readonly command: string;
   readonly log: (line: string) => void;
   readonly progress: (text: string) => void;
-  /** Keeps what was measured so far: called after every trial, and at the end. */
+  /** Receives the results so far, after every trial and at the end. */
   readonly save: (comparison: Comparison) => void;
-  /** It ended early, and what was measured has been saved. After an interrupt, nothing of this process runs after this. */
+  /**
+   * Called after an early stop, once the results are saved. After an interrupt, the process exits when this returns.
+   */
   readonly onStopped: (reason: string) => void;
 }
 
 /**
- * @returns what was measured. When a process ends, or somebody interrupts this one, that is what was measured before; it
- *   says why it stopped. A signal takes effect after it has been saved.
+ * Runs all trials. If a process exits or a signal arrives, the result is partial and `stoppedBecause` gives the reason.
+ * Signals are deferred until the result is saved.
  */
 export async function compare(options: CompareOptions): Promise<Comparison> {
   const { contenders, settings, save } = options;
-  const { groups, refusal } = options.limited ? openGroups() : { groups: undefined, refusal: "no limit was asked for" };
+  const { groups, refusal } = options.limited ? openGroups() : { groups: undefined, refusal: "CPU limits are disabled" };
   const contest = new Contest(options, groups);
   const soFar = (stoppedBecause: string | null): Comparison => ({
     format: 1,
@@ -57,7 +62,7 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
     for (const planned of contest.planned) {
       signals.throwIfAny();
       await contest.perform(planned);
-      save(soFar("it is still being measured"));
+      save(soFar("the measurement was still in progress"));
     }
   } catch (error) {
     if (!(error instanceof Error) || error.constructor !== Error) throw error;
@@ -72,17 +77,17 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
   return soFar(problem);
 }
 
-/** The contenders of a comparison while they run, and what has been measured of them. */
+/** Owns the running contenders and collects their trials. */
 class Contest {
   readonly trials: Trial[] = [];
-  readonly planned: readonly Turn<Contender>[];
+  readonly planned: readonly Step<Contender>[];
   readonly #options: CompareOptions;
   readonly #groups: CpuGroups | undefined;
   readonly #systems = new Map<Contender, MeasuredSystem>();
   readonly #directories: string[] = [];
-  /** Of the turns that are over, in seconds. */
+  /** Durations of the completed steps, in seconds. */
   readonly #durations: number[] = [];
-  /** Of the trials that are being made. */
+  /** Windows of the current step. */
   #windows = new Map<Contender, Window[]>();
   #begun = 0;
 
@@ -92,14 +97,14 @@ class Contest {
     this.planned = schedule(options.contenders, options.settings);
   }
 
-  async perform({ contenders, stage, pair }: Turn<Contender>): Promise<void> {
+  async perform({ contenders, phase, pair }: Step<Contender>): Promise<void> {
     this.#windows = new Map(contenders.map((contender) => [contender, []]));
     this.#begun = performance.now();
     this.#show("starting");
     const systems = new Map<Contender, MeasuredSystem>();
     for (const one of contenders) systems.set(one, this.#systems.get(one) ?? (await this.#start(one)));
     const profiles = new Map<Contender, Profile | undefined>();
-    switch (stage) {
+    switch (phase) {
       case "preparation":
         for (const system of systems.values()) await system.prepare();
         break;
@@ -118,7 +123,7 @@ class Contest {
     }
   }
 
-  /** Leaves no process, no group and no file. */
+  /** Stops all processes and removes their cgroups and data directories. */
   async end(): Promise<void> {
     await Promise.all([...this.#systems.values()].map((system) => system.stop()));
     await this.#groups?.close();
@@ -145,7 +150,7 @@ class Contest {
 
   async #conclude(contender: Contender, system: MeasuredSystem): Promise<Profile | undefined> {
     const own = this.trials.filter((trial) => trial.contender === contender.name);
-    const [peak, cost] = [middle(own, "peak"), middle(own, "cost")];
+    const [peak, cost] = [medianWindow(own, "peak"), medianWindow(own, "cost")];
     if (peak !== undefined) await system.measureLatency(peak.commandsPerSecond);
     return cost && system.profile(cost.busiest.name);
   }

@@ -1,24 +1,24 @@
-/** Gives processes a part of a core each, by control groups of Linux: version 1 (`cpu.cfs_quota_us`) or 2 (`cpu.max`). */
+/** Limits processes to a share of a core with Linux cgroups, v1 (`cpu.cfs_quota_us`) or v2 (`cpu.max`). */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 
 export interface Hierarchy {
   readonly version: 1 | 2;
-  /** The directory in which groups can be made. */
+  /** The directory in which to create groups. */
   readonly directory: string;
 }
 
-/** In how many periods a process could run, and in how many of these it used up what it was given. */
+/** Counts the scheduler periods in which a process was runnable, and those in which it exhausted its quota. */
 export interface Throttling {
   readonly periods: number;
   readonly throttled: number;
 }
 
 const PREFIX = "riven-bench-";
-/** Less than this at a time is mostly overhead of starting and stopping. */
+/** Shorter time slices are dominated by scheduling overhead. */
 const SHORTEST_RUN_MICROSECONDS = 4_000;
-const PERIOD_MICROSECONDS = { least: 20_000, most: 100_000 };
+const PERIOD_MICROSECONDS = { min: 20_000, max: 100_000 };
 const REMOVAL_ATTEMPTS = 50;
 
 export class CpuGroups {
@@ -32,26 +32,26 @@ export class CpuGroups {
   }
 
   /**
-   * Makes a group for this process's groups.
+   * Creates the parent group for this process's groups.
    *
-   * @throws Error when this machine has no such groups, or we may not make any. The message ends without a full stop.
+   * @throws Error if cgroups are unavailable or not writable. The message has no final period, so it can be embedded.
    */
   static open(hierarchy: Hierarchy | undefined = findHierarchy()): CpuGroups {
-    if (hierarchy === undefined) throw new Error("this machine has no control groups for the CPU");
+    if (hierarchy === undefined) throw new Error("this machine has no CPU control groups");
     removeLeftovers(hierarchy.directory);
     const groups = new CpuGroups(hierarchy);
     try {
       mkdirSync(groups.#root);
-      if (hierarchy.version === 2) passOn(hierarchy.directory, groups.#root);
+      if (hierarchy.version === 2) enableController(hierarchy.directory, groups.#root);
       return groups;
     } catch (error) {
       groups.#removeNow();
       const reason = error instanceof Error ? error.message : String(error);
-      throw new Error(`control groups cannot be made in ${hierarchy.directory} (${reason})`, { cause: error });
+      throw new Error(`control groups cannot be created in ${hierarchy.directory} (${reason})`, { cause: error });
     }
   }
 
-  /** From now on these processes, by name, get `share` of a core each. */
+  /** Limits each process to `share` of a core. */
   limit(pids: ReadonlyMap<string, number>, share: number): void {
     const { quota, period } = quotaOf(share);
     for (const pid of pids.values()) {
@@ -59,30 +59,30 @@ export class CpuGroups {
       if (this.#hierarchy.version === 2) {
         writeFileSync(join(group, "cpu.max"), `${quota} ${period}`);
       } else {
-        writeFileSync(join(group, "cpu.cfs_quota_us"), "-1"); // the old one in the new period may be more than we have
+        writeFileSync(join(group, "cpu.cfs_quota_us"), "-1"); // the old quota in the new period could exceed the parent's limit
         writeFileSync(join(group, "cpu.cfs_period_us"), String(period));
         writeFileSync(join(group, "cpu.cfs_quota_us"), String(quota));
       }
     }
   }
 
-  /** From now on these processes have no limit. */
+  /** Removes the limits of the processes. */
   lift(pids: ReadonlyMap<string, number>): void {
     const [file, none] = this.#hierarchy.version === 2 ? ["cpu.max", "max"] : ["cpu.cfs_quota_us", "-1"];
     for (const pid of pids.values()) writeFileSync(join(this.#groupOf(pid), file), none);
   }
 
-  /** Of processes that have a limit, by name: since they first had one. */
+  /** Returns cumulative throttling counters by process name. */
   throttling(pids: ReadonlyMap<string, number>): ReadonlyMap<string, Throttling> {
     return new Map([...pids].map(([name, pid]) => [name, readThrottling(join(this.#groupOf(pid), "cpu.stat"))]));
   }
 
-  /** Leaves nothing behind. The processes must have ended. */
+  /** Removes all groups. The processes must have exited. */
   async close(): Promise<void> {
     for (const group of [...this.#groups, this.#root]) await removeWhenEmpty(group);
   }
 
-  /** A process stays in its group until it ends. */
+  /** Moves the process into its own group on first use. It stays there until it exits. */
   #groupOf(pid: number): string {
     const group = join(this.#root, String(pid));
     if (this.#groups.has(group)) return group;
@@ -97,24 +97,29 @@ export class CpuGroups {
   }
 }
 
-/** What the kernel is told. A small share gets a longer period, so that it can run for a while in each. */
+/**
+ * Returns the CFS quota and period in microseconds. A small share gets a longer period to keep its time slices useful.
+ */
 export function quotaOf(share: number): { readonly quota: number; readonly period: number } {
-  const wanted = SHORTEST_RUN_MICROSECONDS / share;
-  const period = Math.round(Math.min(Math.max(wanted, PERIOD_MICROSECONDS.least), PERIOD_MICROSECONDS.most));
+  const target = SHORTEST_RUN_MICROSECONDS / share;
+  const period = Math.round(Math.min(Math.max(target, PERIOD_MICROSECONDS.min), PERIOD_MICROSECONDS.max));
   return { quota: Math.round(period * share), period };
 }
 
-/** Where this process may hope to make groups: in its own one, or, as version 2 wants no processes beside groups, next to it. */
+/**
+ * Finds the directory for new groups: this process's group in v1, and its parent in v2, which forbids a group to
+ * contain both processes and subgroups.
+ */
 export function findHierarchy(
-  mounts = readIfThere("/proc/mounts"),
-  memberships = readIfThere("/proc/self/cgroup"),
+  mounts = readIfExists("/proc/mounts"),
+  memberships = readIfExists("/proc/self/cgroup"),
 ): Hierarchy | undefined {
   const mounted = mounts.split("\n").map((line) => line.split(" "));
-  const own = (isIt: (controllers: readonly string[]) => boolean): string =>
+  const own = (matches: (controllers: readonly string[]) => boolean): string =>
     memberships
       .split("\n")
       .map((line) => line.split(":"))
-      .find(([, controllers = ""]) => isIt(controllers.split(",")))
+      .find(([, controllers = ""]) => matches(controllers.split(",")))
       ?.slice(2)
       .join(":") ?? "/";
   const first = mounted.find(([, , type, options = ""]) => type === "cgroup" && options.split(",").includes("cpu"));
@@ -131,8 +136,8 @@ export function findHierarchy(
   return { version: 2, directory: resolve(second, `.${dirname(group)}`) };
 }
 
-/** Version 2 limits only in groups whose parents pass the controller on. */
-function passOn(...directories: readonly string[]): void {
+/** Enables the CPU controller for subgroups, as v2 requires. */
+function enableController(...directories: readonly string[]): void {
   for (const directory of directories) {
     const control = join(directory, "cgroup.subtree_control");
     if (!readFileSync(control, "utf8").split(/\s/).includes("cpu")) writeFileSync(control, "+cpu");
@@ -141,7 +146,7 @@ function passOn(...directories: readonly string[]): void {
 
 function readThrottling(file: string): Throttling {
   const figures = new Map(
-    readIfThere(file)
+    readIfExists(file)
       .split("\n")
       .map((line) => line.split(" "))
       .map(([key = "", value]) => [key, Number(value)]),
@@ -149,7 +154,7 @@ function readThrottling(file: string): Throttling {
   return { periods: figures.get("nr_periods") ?? 0, throttled: figures.get("nr_throttled") ?? 0 };
 }
 
-/** Those of processes that were killed before they could remove them. */
+/** Removes the groups of benchmark processes that were killed before they could clean up. */
 function removeLeftovers(directory: string): void {
   for (const name of readdirSync(directory)) {
     if (!name.startsWith(PREFIX) || existsSync(`/proc/${name.slice(PREFIX.length)}`)) continue;
@@ -160,12 +165,12 @@ function removeLeftovers(directory: string): void {
       }
       rmdirSync(root);
     } catch {
-      // Somebody else's, or still in use: it does no harm.
+      // The group belongs to another user or is still in use, and is harmless.
     }
   }
 }
 
-/** A group can be removed a moment after its last process has ended. */
+/** Retries the removal, because a group stays busy briefly after its last process exits. */
 async function removeWhenEmpty(group: string): Promise<void> {
   for (let attempt = 1; existsSync(group); attempt++) {
     try {
@@ -177,6 +182,6 @@ async function removeWhenEmpty(group: string): Promise<void> {
   }
 }
 
-function readIfThere(file: string): string {
+function readIfExists(file: string): string {
   return existsSync(file) ? readFileSync(file, "utf8") : "";
 }

@@ -1,6 +1,7 @@
 /**
- * A contender while it is compared with others. It is started once and rests between its turns: to start it and have its code
- * compiled takes a minute, in which a shared machine may become a third faster or slower, and a turn takes seconds.
+ * Drives one contender through a comparison. The system starts once and idles between its trials: startup and JIT
+ * compilation take a minute, during which the speed of a shared machine can change by a third, whereas a trial takes
+ * seconds.
  */
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
 import { RunningSystem } from "../cluster/supervisor/runningSystem.ts";
@@ -15,55 +16,56 @@ import { describeWindow } from "./window.ts";
 
 export interface MeasureOptions {
   readonly settings: Settings;
-  /** Undefined when processes cannot be limited. */
+  /** Undefined if processes cannot be limited. */
   readonly groups: CpuGroups | undefined;
-  /** Where durable state is kept; a directory of its own unless said. */
+  /** The directory for durable state; undefined selects a temporary one. */
   readonly data: string | undefined;
   readonly log: (line: string) => void;
-  /** Takes every window that is measured. */
   readonly onWindow: (window: Window) => void;
 }
 
-/** What a client waits for an answer, before it asks for something else: commands may be lost when leaders change. */
+/** A client abandons a command after this time, because a leader change can lose commands. */
 const GIVE_UP_SECONDS = 5;
-/** Commands in flight with which a system is started, and at most. */
-const SEARCH = { from: 128, most: 65_536 };
-/** In seconds. While a system is warmed up, so many are in flight that each takes about that long: its code runs often. */
+/** The initial and maximum number of commands in flight. */
+const SEARCH = { from: 128, max: 65_536 };
+/** The target latency during warm-up, in seconds. The load is raised to reach it, so that the code becomes hot. */
 const WARM_LATENCY = 0.25;
-const MOST_WARM_INFLIGHT = 2048;
-const MOST_WARM_UP_STEPS = 40;
-/** Without limits the machine is full, and at times half as fast: a load that takes longer then has timeouts send everything again. */
+const MAX_WARM_INFLIGHT = 2048;
+const MAX_WARM_UP_STEPS = 40;
+/**
+ * The latency bound of the cost search, in seconds. Without limits the machine is saturated and sometimes half as fast,
+ * so a slower load would trigger retransmissions.
+ */
 const LONGEST_COST_LATENCY = 0.45;
-/** Of the windows that only lead to others, and of the time that a new load gets to become the usual. */
+/** Scales the window length for search windows and for the settling time after a load change. */
 const SHORT = 0.5;
-/** Of the window of a peak: one collection of garbage takes a small machine most of a second. */
+/** Scales the window length for peak windows. One garbage collection takes a throttled process most of a second. */
 const LONG = 2;
-const MOST_IDLING_STEPS = 20;
-/** A process that takes less than this part of what it is given has nothing left to do. */
+const MAX_DRAIN_STEPS = 20;
+/** A process that uses less than this fraction of its limit is idle. */
 const IDLE = 0.5;
-/** One that takes less than this could do more. */
+/** A process that uses less than this fraction of its limit is not saturated. */
 const FULL = 0.95;
-/** When processes have little, commands come in batches. A window is so many times as long as one takes. */
+/** Throttled processes complete commands in batches, so a window lasts at least this many times the latency. */
 const BATCHES = 8;
-/** How often a window that does not count is measured at most. */
+/** The maximum number of attempts to obtain a window that is not discarded. */
 const REPETITIONS = 3;
-/** How many times its limit a process gets before it gets that. */
+/** The multiple of its limit that a process gets during the transition to that limit. */
 const LARGER = 4;
-const UNLOADED_PART = 0.02;
+const UNLOADED_FRACTION = 0.02;
 
-/** A system under a load. */
 interface Run {
   readonly system: MeasuredSystem;
   readonly load: ClientLoad;
-  /** How long a command will take, in seconds. */
+  /** The expected latency in seconds. */
   readonly latency: number;
 }
 
-/** Its methods throw an Error when a process ends, or this one is interrupted; it has to be stopped all the same. */
+/** Methods throw if a child process exits or a signal arrives. The caller must still call `stop`. */
 export class MeasuredSystem {
   readonly #running: RunningSystem;
   readonly #options: MeasureOptions;
-  /** The best windows of the searches without limits and with them. Rounds repeat their loads. */
+  /** The best windows of the unlimited and the limited search. Rounds repeat their loads. */
   #cheapest: Window | undefined;
   #fastest: Window | undefined;
   #last: Window | undefined;
@@ -74,7 +76,7 @@ export class MeasuredSystem {
     this.#options = options;
   }
 
-  /** @throws Error when a process cannot be started. None is left then. */
+  /** @throws Error if a process fails to start, after stopping the others. */
   static async start({ system, launch }: Contender, options: MeasureOptions): Promise<MeasuredSystem> {
     const { settings, data, log } = options;
     const running = await RunningSystem.start(system, {
@@ -90,8 +92,8 @@ export class MeasuredSystem {
   }
 
   /**
-   * Warms it up, and finds the loads at which a command is cheapest and at which most of them complete. What the searches have seen
-   * is not compared: the best of several windows is better than the system is.
+   * Warms the system up, then finds the loads with the lowest CPU cost and the highest throughput. The search windows
+   * are not reported as results, because the best of several noisy windows overestimates the system.
    */
   async prepare(): Promise<void> {
     const { warmUpSeconds, seconds, cpuShare } = this.#options.settings;
@@ -118,8 +120,8 @@ export class MeasuredSystem {
   }
 
   /**
-   * One round of these systems, all at once and in windows of one length. The cost comes first: a process that has rested
-   * touches its memory anew, and a small machine takes long for that.
+   * Measures one round of the systems concurrently, in windows of equal length. Cost is measured first, because a
+   * process that was idle must touch its memory again, which is slow under a limit.
    */
   static async measureRound(systems: readonly MeasuredSystem[]): Promise<void> {
     const runsLike = (best: (system: MeasuredSystem) => Window | undefined): readonly Run[] =>
@@ -131,27 +133,27 @@ export class MeasuredSystem {
     const peaks = runsLike((system) => system.#fastest);
     await allOf(costs, ({ system }) => system.#wake());
     await MeasuredSystem.#countingWindows("cost", costs);
-    await allOf(systems, (system) => system.#rest()); // what is in flight without limits is more than small machines get over
+    await allOf(systems, (system) => system.#rest()); // throttled processes could not drain the backlog of an unlimited run
     await allOf(peaks, ({ system, load }) => system.#slowDown(load));
     for (const { system } of peaks) system.#limit();
     await MeasuredSystem.#countingWindows("peak", peaks);
     await allOf(peaks, ({ system }) => system.#rest());
   }
 
-  /** At half the peak, and with next to no load. @param peak in commands per second */
+  /** Measures latency at half of `peak` (commands per second) and at a negligible load. */
   async measureLatency(peak: number): Promise<void> {
     await this.#slowDown(open(peak / 2));
-    for (const [purpose, part] of [
+    for (const [purpose, fraction] of [
       ["half", 1 / 2],
-      ["unloaded", UNLOADED_PART],
+      ["unloaded", UNLOADED_FRACTION],
     ] as const) {
       this.#limit();
-      await MeasuredSystem.#countingWindows(purpose, [{ system: this, load: open(peak * part), latency: 0 }]);
+      await MeasuredSystem.#countingWindows(purpose, [{ system: this, load: open(peak * fraction), latency: 0 }]);
       await this.#rest();
     }
   }
 
-  /** Of the process that needs most for a command. To be taken last, for a profiler changes what it looks at. */
+  /** Profiles a process. Call this last, because profiling perturbs the process. */
   async profile(process: string): Promise<Profile> {
     this.#running.load(this.#cheapest?.load ?? closed(SEARCH.from));
     const entries = await this.#running.profile(process, 2 * this.#options.settings.seconds);
@@ -159,7 +161,7 @@ export class MeasuredSystem {
     return { process, entries };
   }
 
-  /** Stops every process, for certain. */
+  /** Stops every process, even if removing the limits fails. */
   async stop(): Promise<void> {
     try {
       this.#lift();
@@ -168,7 +170,7 @@ export class MeasuredSystem {
     }
   }
 
-  /** @returns how many commands were in flight in the end. */
+  /** Returns the final number of commands in flight. */
   async #warmUp(): Promise<number> {
     const running = this.#running;
     let inflight = SEARCH.from;
@@ -178,20 +180,23 @@ export class MeasuredSystem {
       await running.elapse(this.#options.settings.seconds);
       const used = [...cpu().values()].reduce((sum, share) => sum + share, 0);
       const { commandsPerSecond } = await running.endWindow();
-      inflight = Math.min(Math.max(inflight, 2 * powerOfTwo(commandsPerSecond * WARM_LATENCY)), MOST_WARM_INFLIGHT);
+      inflight = Math.min(Math.max(inflight, 2 * powerOfTwo(commandsPerSecond * WARM_LATENCY)), MAX_WARM_INFLIGHT);
       running.load(closed(inflight));
       return commandsPerSecond === 0 ? undefined : used / commandsPerSecond;
-    }, MOST_WARM_UP_STEPS);
+    }, MAX_WARM_UP_STEPS);
     return inflight;
   }
 
-  /** A full load at once takes a system that has rested so long that its timeouts send everything again. */
+  /** Applies a light load first. A sudden full load would delay an idle system enough to trigger retransmissions. */
   async #wake(): Promise<void> {
     this.#running.load(closed(SEARCH.from));
     await this.#running.elapse(this.#options.settings.seconds * SHORT);
   }
 
-  /** On the way to small machines: on larger ones, the system gets used to a load, and does what a time without limits has left to be done. */
+  /**
+   * Applies the load under a looser limit, so that the system settles and finishes work deferred from the unlimited
+   * run.
+   */
   async #slowDown(load: ClientLoad): Promise<void> {
     const { groups, settings } = this.#options;
     this.#running.load(load);
@@ -199,7 +204,7 @@ export class MeasuredSystem {
     await this.#running.elapse(settings.seconds);
   }
 
-  /** Until it rests. */
+  /** Applies the CPU limit until the next drain. */
   #limit(): void {
     this.#options.groups?.limit(this.#protocolPids(), this.#options.settings.cpuShare);
     this.#limited = true;
@@ -210,13 +215,15 @@ export class MeasuredSystem {
     this.#limited = false;
   }
 
-  /** Ends the load and the limits, and waits until what was under way is done: it would take the time of whatever is measured next. */
+  /**
+   * Removes the load and the limits, and waits for the work in flight, which would otherwise distort the next window.
+   */
   async #rest(): Promise<void> {
     const { seconds, cpuShare } = this.#options.settings;
     this.#running.load(closed(0));
     this.#lift();
     this.#last = undefined;
-    for (let step = 0; step < MOST_IDLING_STEPS; step++) {
+    for (let step = 0; step < MAX_DRAIN_STEPS; step++) {
       const cpu = measureCpu(this.#protocolPids());
       await this.#running.elapse((seconds * SHORT) / 2);
       if (Math.max(...cpu().values()) < cpuShare * IDLE) return;
@@ -228,7 +235,10 @@ export class MeasuredSystem {
     return this.#window("ramp", closed(inflight), seconds / 4 + 2 * latency, Math.max(seconds, BATCHES * latency));
   }
 
-  /** Windows of the same time that all count, if they can be had. They are as long as all their turns would be. */
+  /**
+   * Measures concurrent windows, and repeats them while any is discarded. They last as long as sequential windows would
+   * in total.
+   */
   static async #countingWindows(purpose: Purpose, runs: readonly Run[]): Promise<void> {
     const latency = Math.max(...runs.map((run) => run.latency));
     for (let repetition = 0; repetition < REPETITIONS; repetition++) {
@@ -264,7 +274,7 @@ export class MeasuredSystem {
   }
 }
 
-/** Fails only when all have ended: none is stopped while it is still being measured. */
+/** Awaits all tasks even if one fails, so that no system is stopped during a measurement. */
 function allOf<T, R>(all: readonly T[], work: (one: T) => Promise<R>): Promise<readonly R[]> {
   const works = all.map(work);
   return Promise.all(works).finally(() => Promise.allSettled(works));
@@ -281,12 +291,12 @@ function since(before: Throttlings | undefined, now: Throttlings): Throttlings {
   );
 }
 
-/** The largest one that is no more than this, and 1 at least. */
-function powerOfTwo(most: number): number {
-  return 2 ** Math.max(0, Math.floor(Math.log2(most)));
+/** Rounds down to a power of two, at least 1. */
+function powerOfTwo(max: number): number {
+  return 2 ** Math.max(0, Math.floor(Math.log2(max)));
 }
 
-/** The median, in seconds; 0 before anything is known. */
+/** Returns the median latency in seconds, or 0 without a window. */
 function latencyOf(window: Window | undefined): number {
   return (window?.latency.p50Microseconds ?? 0) / 1e6;
 }

@@ -1,23 +1,23 @@
-/** The pictures of a comparison, as SVG. */
 import type { TopLevelSpec } from "vega-lite";
 import type { Comparison } from "./result.ts";
-import { middle, summarise } from "./summary.ts";
+import { medianWindow, summarise } from "./summary.ts";
 
 const WIDTH = 480;
 const HEIGHT = 280;
+const PANEL_HEIGHT = 180;
 
-/** By the name of the file, without its ending. Those for which nothing was measured are left out. */
+/** Returns SVG documents by base file name, omitting plots without data. */
 export async function renderPlots(comparison: Comparison): Promise<ReadonlyMap<string, string>> {
   const specs: readonly (readonly [string, TopLevelSpec, readonly object[]])[] = [
     ["peak", ...peakPlot(comparison)],
     ["latency", ...latencyPlot(comparison)],
     ["cpu", ...cpuPlot(comparison)],
   ];
-  const pictures = new Map<string, string>();
+  const plots = new Map<string, string>();
   for (const [name, spec, values] of specs) {
-    if (values.length > 0) pictures.set(name, await renderSvg({ ...spec, data: { values: [...values] } }));
+    if (values.length > 0) plots.set(name, await renderSvg({ ...spec, data: { values: [...values] } }));
   }
-  return pictures;
+  return plots;
 }
 
 /** Both libraries are large, and only those who want pictures load them. */
@@ -39,49 +39,70 @@ function peakPlot(comparison: Comparison): Plot {
   const x = { field: "contender", type: "nominal", sort: order, title: null, axis: { labelAngle: 0 } } as const;
   const spec: TopLevelSpec = {
     ...COMMON,
-    title: `${comparison.name}: peak, every process with the same small machine`,
+    title: `${comparison.name}: peak throughput under equal CPU limits`,
     layer: [
       { mark: "bar", encoding: { x, y: { field: "median", type: "quantitative", title: "commands per second" } } },
       {
         mark: { type: "rule", strokeWidth: 2 },
-        encoding: { x, y: { field: "least", type: "quantitative" }, y2: { field: "most" } },
+        encoding: { x, y: { field: "min", type: "quantitative" }, y2: { field: "max" } },
       },
     ],
   };
   return [spec, values];
 }
 
-/** First the open loops, with next to no load and half the peak; then the closed ones of the search. */
+/**
+ * Plots throughput and latency against the number of commands in flight, from the search for the peak. Throughput
+ * cannot serve as the x axis, because it falls again under overload.
+ */
 function latencyPlot({ name, trials, contenders }: Comparison): Plot {
-  const values = trials.flatMap(({ contender, windows }) =>
-    windows
-      .filter(({ limited, discarded, purpose }) => limited && discarded === null && purpose !== "peak")
-      .map(({ commandsPerSecond, latency, load }) => ({
-        contender,
-        commandsPerSecond,
-        milliseconds: latency.p50Microseconds / 1000,
-        rank: load.kind === "closed" ? load.inflight : -1 / load.perSecond,
-      })),
+  const points = trials.flatMap(({ contender, windows }) =>
+    windows.flatMap(({ purpose, limited, discarded, load, commandsPerSecond, latency }) =>
+      purpose === "ramp" && limited && discarded === null && load.kind === "closed"
+        ? { contender, inflight: load.inflight, commandsPerSecond, milliseconds: latency.p50Microseconds / 1000 }
+        : [],
+    ),
   );
+  const loads = [...new Set(points.map(({ inflight }) => inflight))];
+  // A search that restarts measures some loads twice, hence the aggregate.
+  const panel = (field: string, title: string, type: "linear" | "log") =>
+    ({
+      width: WIDTH,
+      height: PANEL_HEIGHT,
+      mark: { type: "line", point: true },
+      encoding: {
+        x: {
+          field: "inflight",
+          type: "quantitative",
+          title: "commands in flight",
+          scale: { type: "log", base: 2, nice: false, padding: 12 },
+          axis: { values: loads, format: "," },
+        },
+        y: { field, aggregate: "mean", type: "quantitative", title, scale: { type } },
+        color: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
+      },
+    }) as const;
   const spec: TopLevelSpec = {
-    ...COMMON,
-    title: `${name}: latency as load rises`,
-    mark: { type: "line", point: true },
-    encoding: {
-      x: { field: "commandsPerSecond", type: "quantitative", title: "commands per second", scale: { zero: true } },
-      y: { field: "milliseconds", type: "quantitative", title: "median latency, ms", scale: { type: "log" } },
-      color: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
-      order: { field: "rank", type: "quantitative" },
+    background: COMMON.background,
+    data: COMMON.data,
+    title: {
+      text: `${name}: latency and throughput by load`,
+      subtitle: "Single windows from the search for the peak: closed loop, equal CPU limits",
+      anchor: "medianWindow",
     },
+    vconcat: [
+      panel("milliseconds", "median latency, ms", "log"),
+      panel("commandsPerSecond", "commands per second", "linear"),
+    ],
   };
-  return [spec, values];
+  return [spec, points];
 }
 
-/** The processes from the busiest down, so that one sees which of them bounds the throughput, and how far the next one is. */
+/** Stacks the processes from the busiest down, which shows the bottleneck and its margin over the next process. */
 function cpuPlot({ name, trials, contenders }: Comparison): Plot {
   const values = contenders.flatMap(({ name: contender }) => {
     const own = trials.filter((trial) => trial.contender === contender);
-    const window = middle(own, "cost");
+    const window = medianWindow(own, "cost");
     return [...(window?.processes ?? [])]
       .sort((a, b) => b.microsecondsPerCommand - a.microsecondsPerCommand)
       .map((process, rank) => ({
@@ -93,7 +114,7 @@ function cpuPlot({ name, trials, contenders }: Comparison): Plot {
   });
   const spec: TopLevelSpec = {
     ...COMMON,
-    title: `${name}: CPU for each command, a piece for each process, the busiest first`,
+    title: `${name}: CPU time per command, by process, busiest first`,
     mark: { type: "bar", stroke: "white", strokeWidth: 0.5 },
     encoding: {
       y: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
@@ -105,7 +126,7 @@ function cpuPlot({ name, trials, contenders }: Comparison): Plot {
   return [spec, values];
 }
 
-/** `Leader/leader#collector.2` is one of `Leader.collector`. */
+/** Maps a process such as `Leader/leader#collector.2` to its component, `Leader.collector`. */
 function componentOf(process: string): string {
   return process.replace(/\/[^#]*#/, ".").replace(/\.\d+$/, "");
 }

@@ -1,16 +1,17 @@
-/** What people who wait are told. */
 import type { Settings } from "./result.ts";
-import type { Stage, Turn } from "./schedule.ts";
+import type { Phase, Step } from "./schedule.ts";
 
-/** As how many windows a trial is long, about. */
-const WINDOWS: Readonly<Record<Stage, number>> = { preparation: 25, round: 5, conclusion: 6 };
+/** The approximate duration of each phase, in windows. */
+const WINDOWS: Readonly<Record<Phase, number>> = { preparation: 25, round: 5, conclusion: 6 };
 
 /**
- * @param planned All turns.
- * @param done How many seconds the first of them took; the next one has been running for `elapsed` seconds.
+ * Formats the current step and the estimated remaining time.
+ *
+ * @param done The durations of the completed steps, in seconds.
+ * @param elapsed The time spent in the current step, in seconds.
  */
 export function printProgress(
-  planned: readonly Turn<{ readonly name: string }>[],
+  planned: readonly Step<{ readonly name: string }>[],
   done: readonly number[],
   settings: Settings,
   elapsed: number,
@@ -18,15 +19,15 @@ export function printProgress(
   const left = planned.slice(done.length);
   const [current] = left;
   if (current === undefined) return "done";
-  const expectedSeconds = (stage: Stage): number => {
-    const alike = done.filter((_, index) => planned[index]?.stage === stage);
-    if (alike.length === 0) return WINDOWS[stage] * settings.seconds;
+  const expectedSeconds = (phase: Phase): number => {
+    const alike = done.filter((_, index) => planned[index]?.phase === phase);
+    if (alike.length === 0) return WINDOWS[phase] * settings.seconds;
     return alike.reduce((sum, seconds) => sum + seconds, 0) / alike.length;
   };
-  const remaining = left.reduce((sum, { stage }) => sum + expectedSeconds(stage), 0);
-  const { contenders, stage, pair } = current;
-  const doing = stage === "round" ? `round ${String(pair)} of ${String(settings.pairs)}` : stage;
-  return `${contenders.map(({ name }) => name).join(" and ")}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(stage)))} left`;
+  const remaining = left.reduce((sum, { phase }) => sum + expectedSeconds(phase), 0);
+  const { contenders, phase, pair } = current;
+  const doing = phase === "round" ? `round ${String(pair)} of ${String(settings.pairs)}` : phase;
+  return `${contenders.map(({ name }) => name).join(" and ")}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(phase)))} left`;
 }
 
 export function printDuration(seconds: number): string {

@@ -1,19 +1,19 @@
-/** The table of a comparison, for a terminal or for a page. */
+/** Renders the table of a comparison as terminal text or Markdown. */
 import { renderTable } from "../../plugin/diagnostics/index.ts";
 import type { Comparison, Settings } from "./result.ts";
-import { summarise, type Latency, type Row, type Spread } from "./summary.ts";
+import { summarise, type Latency, type Row, type Estimate } from "./summary.ts";
 
 const HEADER = [
   "",
   "processes",
   "peak/s",
-  "factor",
+  "speedup",
   "µs CPU",
-  "factor",
+  "speedup",
   "busiest process",
-  "a write",
-  "p50, p99 ms",
-  "at half load",
+  "msgs/write",
+  "unloaded ms",
+  "half load ms",
 ];
 
 export function renderSummary(comparison: Comparison): string {
@@ -21,7 +21,6 @@ export function renderSummary(comparison: Comparison): string {
   return [renderTable([HEADER, ...rows.map(cellsOf)]), ...remarks(comparison, rows)].join("\n");
 }
 
-/** The same as Markdown. */
 export function renderMarkdown(comparison: Comparison): string {
   const rows = summarise(comparison);
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
@@ -33,10 +32,10 @@ function cellsOf(row: Row): readonly string[] {
   return [
     row.contender,
     String(row.processes),
-    printSpread(row.peak, 0),
-    printSpread(row.peakFactor, 2),
-    printSpread(row.cost, 1),
-    printSpread(row.costFactor, 2),
+    printEstimate(row.peak, 0),
+    printEstimate(row.peakSpeedup, 2),
+    printEstimate(row.cost, 1),
+    printEstimate(row.costSpeedup, 2),
     row.busiest?.name ?? "",
     row.busiest?.messagesPerWrite.toFixed(0) ?? "",
     printLatency(row.unloaded),
@@ -44,12 +43,12 @@ function cellsOf(row: Row): readonly string[] {
   ];
 }
 
-/** The median, and the range where there are several rounds. */
-export function printSpread(spread: Spread | undefined, digits: number): string {
-  if (spread === undefined) return "-";
-  const { median, least, most, rounds } = spread;
-  const middle = median.toFixed(digits);
-  return rounds === 1 ? middle : `${middle} (${least.toFixed(digits)} to ${most.toFixed(digits)})`;
+/** Formats the median, followed by the range if there were several rounds. */
+export function printEstimate(estimate: Estimate | undefined, digits: number): string {
+  if (estimate === undefined) return "-";
+  const { median, min, max, rounds } = estimate;
+  const text = median.toFixed(digits);
+  return rounds === 1 ? text : `${text} (${min.toFixed(digits)} to ${max.toFixed(digits)})`;
 }
 
 function printLatency(latency: Latency | undefined): string {
@@ -63,30 +62,34 @@ function remarks(comparison: Comparison, rows: readonly Row[]): readonly string[
   const windows = rows.reduce((sum, row) => sum + row.windows, 0);
   return [
     unlimitedBecause === null
-      ? `Peak: each process gets ${percent(settings.cpuShare)} of a core. µs CPU: of the busiest process for a command, without limits.`
-      : `There is no peak of equal machines, as ${unlimitedBecause}. µs CPU: of the busiest process for a command.`,
-    ...(settings.together === true ? ["In each round all of them ran at once."] : []),
+      ? `Peak: each process gets ${percent(settings.cpuShare)} of a core.`
+      : `Peak throughput was not measured, because ${unlimitedBecause}.`,
+    "µs CPU: per command in the busiest process, without limits. Latencies: p50, p99.",
+    ...(settings.together === true ? ["All configurations ran concurrently in each round."] : []),
     ...rows.filter(({ disagrees }) => disagrees).map((row) => explainDisagreement(row, rows[0] ?? row, settings)),
-    `${String(discarded)} of ${String(windows)} windows were thrown out${discarded === 0 ? "" : `: ${reasons(comparison)}`}.`,
-    ...(stoppedBecause === null ? [] : [`It was stopped early: ${stoppedBecause}`]),
+    `${String(discarded)} of ${String(windows)} windows were discarded${discarded === 0 ? "" : `: ${reasons(comparison)}`}.`,
+    ...(stoppedBecause === null ? [] : [`Stopped early: ${stoppedBecause}`]),
   ];
 }
 
-/** The peak is what the busiest process uses of its limit, over what a command costs it there: one of these two is the reason. */
+/**
+ * Reports the two possible causes of a disagreement. Peak throughput is the CPU that the busiest process uses under its
+ * limit, divided by its cost per command under that limit.
+ */
 function explainDisagreement(row: Row, base: Row, { cpuShare }: Settings): string {
-  const dearer = ({ busiestAtPeak, cost }: Row): string =>
+  const costRatio = ({ busiestAtPeak, cost }: Row): string =>
     ((busiestAtPeak?.microsecondsPerCommand ?? 0) / (cost?.median ?? 1)).toFixed(2);
   const used = ({ busiestAtPeak }: Row): string => percent((busiestAtPeak?.share ?? 0) / cpuShare);
   return (
-    `${row.contender}: the two factors differ by more than 20 %. At the peak its busiest process used ${used(row)} of its limit, ` +
-    `and a command cost ${dearer(row)} times as much as without limits; ${base.contender}, ${used(base)} and ${dearer(base)} times.`
+    `${row.contender}: the two speedups differ by more than 20 %. At the peak its busiest process used ${used(row)} of its limit, ` +
+    `and a command cost ${costRatio(row)} times as much as without limits (${base.contender}: ${used(base)} and ${costRatio(base)} times).`
   );
 }
 
-/** How many places of a profile are named. */
+/** The number of profile entries to show. */
 const PLACES = 8;
 
-/** Where the busiest processes spend their time, as a list in Markdown; no line when none was profiled. */
+/** Renders one Markdown list item per profile. */
 export function renderProfiles({ trials }: Comparison): readonly string[] {
   return trials.flatMap(({ contender, profile }) => {
     if (profile === undefined) return [];
@@ -96,8 +99,8 @@ export function renderProfiles({ trials }: Comparison): readonly string[] {
   });
 }
 
-function percent(part: number): string {
-  return `${(part * 100).toFixed(0)} %`;
+function percent(fraction: number): string {
+  return `${(fraction * 100).toFixed(0)} %`;
 }
 
 function reasons({ trials }: Comparison): string {

@@ -1,4 +1,4 @@
-/** Where a comparison is kept: `result.json`, and what is made from it. */
+/** Reads and writes `result.json`, and renders the page and plots beside it. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { renderPlots } from "./plots.ts";
@@ -6,10 +6,10 @@ import { renderMarkdown, renderProfiles } from "./renderSummary.ts";
 import type { Comparison } from "./result.ts";
 
 const RESULT = "result.json";
-/** Figures of more digits than that say nothing more, and files get long. */
+/** Further significant digits would be noise. */
 const DIGITS = 5;
 
-/** Replaces the file as a whole: whoever stops this process finds the last one or this one. */
+/** Replaces the file atomically, so that an interrupt leaves a complete result. */
 export function writeResult(directory: string, comparison: Comparison): void {
   mkdirSync(directory, { recursive: true });
   const unfinished = join(directory, `${RESULT}.new`);
@@ -17,7 +17,7 @@ export function writeResult(directory: string, comparison: Comparison): void {
   renameSync(unfinished, join(directory, RESULT));
 }
 
-/** A line for each window: readable, and what changes shows. */
+/** Prints one line per window, which keeps the file and its diffs readable. */
 function printResult({ trials, ...rest }: Comparison): string {
   const print = (value: unknown, indent?: number): string => JSON.stringify(value, shorten, indent);
   const lines = trials.map(({ windows, ...trial }) => {
@@ -31,18 +31,18 @@ function shorten(_: string, value: unknown): unknown {
   return typeof value === "number" && !Number.isInteger(value) ? Number(value.toPrecision(DIGITS)) : value;
 }
 
-/** @throws Error when there is none, or it is of another format. */
+/** @throws Error if the file is missing or has an unknown format. */
 export function readResult(directory: string): Comparison {
   const read = JSON.parse(readFileSync(join(directory, RESULT), "utf8")) as { readonly format: unknown };
-  if (read.format !== 1) throw new Error(`${join(directory, RESULT)} is of a format that is not known.`);
+  if (read.format !== 1) throw new Error(`${join(directory, RESULT)} has an unknown format.`);
   return read as Comparison;
 }
 
-/** Makes the table and the pictures of what is in the directory. @returns the files. */
+/** Renders the page and the plots for the result in `directory`, and returns the paths of all its files. */
 export async function renderResult(directory: string): Promise<readonly string[]> {
   const comparison = readResult(directory);
-  const pictures = await renderPlots(comparison);
-  const files = new Map([...pictures].map(([name, svg]) => [`${name}.svg`, svg]));
+  const plots = await renderPlots(comparison);
+  const files = new Map([...plots].map(([name, svg]) => [`${name}.svg`, svg]));
   const { machine, name } = comparison;
   const profiles = renderProfiles(comparison);
   const page = [
@@ -50,11 +50,11 @@ export async function renderResult(directory: string): Promise<readonly string[]
     "",
     renderMarkdown(comparison),
     "",
-    ...(profiles.length === 0 ? [] : ["Where the busiest process spends its time:", "", ...profiles, ""]),
+    ...(profiles.length === 0 ? [] : ["CPU profile of the busiest process:", "", ...profiles, ""]),
     ...[...files.keys()].map((file) => `![${file.replace(".svg", "")}](${file})`),
     "",
     `${machine.date.slice(0, 10)}, ${machine.processor}, ${String(machine.cores)} cores, ${machine.kernel}, Node ${machine.node}, ` +
-      `commit ${machine.commit}. Made from [${RESULT}](${RESULT}) by \`riven bench --render\`; the command was \`${machine.command}\`.`,
+      `commit ${machine.commit}. Rendered from [${RESULT}](${RESULT}) by \`riven bench --render\`. Measured with \`${machine.command}\`.`,
     "",
   ].join("\n");
   files.set("README.md", page);

@@ -1,57 +1,58 @@
-/** Drives a system to its own saturation: more and more commands in flight, until something that matters no longer gets better. */
+/** Finds the saturation point of a system by doubling the number of commands in flight. */
 
 export interface Search {
-  /** Commands in flight to begin with, and at most. */
+  /** The initial number of commands in flight. */
   readonly from: number;
-  readonly most: number;
+  readonly max: number;
 }
 
 interface Point {
   readonly latency: { readonly p50Microseconds: number };
-  /** Why it says nothing; null when it does. */
+  /** The reason that the point is invalid, or null if it is valid. */
   readonly discarded: string | null;
 }
 
-/** Less than this is not better. */
+/** The smallest ratio that counts as an improvement. */
 const GAIN = 1.05;
-/** Beyond this a system does not get busier, but sick: its own timeouts begin to send everything again. */
+/** Beyond this latency, the protocol's own timeouts trigger retransmissions. */
 const LONGEST_MEDIAN_MICROSECONDS = 1_000_000;
-/** With twice as many in flight, a system that is that slow already would be beyond it. */
+/** From this latency, doubling the load would exceed the bound above. */
 const LAST_MEDIAN_MICROSECONDS = 600_000;
-/** So many steps without a gain are the end: a shared machine is often slower for the time of two. */
+/** The search ends after this many steps without a gain. A shared machine is often slow for two steps. */
 const FLAT_STEPS = 3;
-/** While no step counts, more are tried: with few commands in flight, many processes wake up for every single message. */
+/** More steps are allowed until one is valid, because at a low load many processes wake up for every message. */
 const FUTILE_STEPS = 4;
 
 /**
- * @param measure Measures with so many commands in flight.
- * @param worth What is to get as high as it can.
- * @param hasRoom Whether the system had time left in a step: then any gain over that one counts, however small.
- * @returns the fewest commands in flight with which it was; undefined when no step counted. One in which commands take too long
- *   ends the search: those after it would be no better. When it is the first one, the search begins again with fewer.
+ * Doubles the load until the score stops improving or the latency is too high. If the first load is already too high,
+ * restarts from half of it.
+ *
+ * @param score The value to maximize.
+ * @param hasRoom Tests whether a point was unsaturated. Any gain over such a point counts, however small.
+ * @returns the lowest load that reached the best score, or undefined if no point was valid.
  */
 export async function saturate<P extends Point>(
   measure: (inflight: number) => Promise<P>,
-  worth: (point: P) => number,
-  { from, most }: Search,
+  score: (point: P) => number,
+  { from, max }: Search,
   hasRoom: (point: P) => boolean = () => false,
 ): Promise<{ readonly inflight: number; readonly point: P } | undefined> {
   let best: { readonly inflight: number; readonly point: P } | undefined;
-  for (let inflight = from, flat = 0, before = 0; inflight <= most; inflight *= 2) {
+  for (let inflight = from, flat = 0, before = 0; inflight <= max; inflight *= 2) {
     const point = await measure(inflight);
     if (point.latency.p50Microseconds > LONGEST_MEDIAN_MICROSECONDS) {
       if (inflight > from || from < 2) break;
-      return saturate(measure, worth, { from: Math.floor(from / 2), most }, hasRoom);
+      return saturate(measure, score, { from: Math.floor(from / 2), max }, hasRoom);
     }
     const gain = best !== undefined && hasRoom(best.point) ? 1 : GAIN;
-    if (point.discarded === null && (best === undefined || worth(point) > worth(best.point) * gain)) {
+    if (point.discarded === null && (best === undefined || score(point) > score(best.point) * gain)) {
       best = { inflight, point };
       flat = 0;
     } else {
       flat += 1;
       if (flat === (best === undefined ? FUTILE_STEPS : FLAT_STEPS)) break;
     }
-    // The step before has to say so too: one slow window may be the machine's doing.
+    // The previous step must agree, because one slow window may be machine noise.
     if (best !== undefined && Math.min(point.latency.p50Microseconds, 2 * before) > LAST_MEDIAN_MICROSECONDS) break;
     before = point.latency.p50Microseconds;
   }

@@ -1,12 +1,12 @@
-/** What a comparison says: medians over all rounds, and what each contender achieves beside the first one of the same round. */
+/** Summarises a comparison. Speedups are computed against the baseline of the same round, then aggregated. */
 import type { Comparison, ProcessWindow, Purpose, Trial, Window } from "./result.ts";
 import { median } from "./statistics.ts";
 
-/** The median of several rounds, and how far they are apart. */
-export interface Spread {
+/** The median and range of a value over several rounds. */
+export interface Estimate {
   readonly median: number;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   readonly rounds: number;
 }
 
@@ -19,61 +19,61 @@ export interface Row {
   readonly contender: string;
   readonly partitions: number;
   readonly processes: number;
-  /** Commands per second when each process has the same small machine; absent when none could be had. */
-  readonly peak: Spread | undefined;
-  /** Over that of the first contender. */
-  readonly peakFactor: Spread | undefined;
-  /** CPU microseconds that the busiest process needs for a command, without limits. */
-  readonly cost: Spread | undefined;
-  /** That of the first contender over it: the factor on machines of which each process has one. */
-  readonly costFactor: Spread | undefined;
-  /** The process that needed most in the round in the middle, and how many messages it wrote at a time. */
+  /** Commands per second under equal CPU limits; undefined if limits were unavailable. */
+  readonly peak: Estimate | undefined;
+  /** The peak divided by the baseline's peak. */
+  readonly peakSpeedup: Estimate | undefined;
+  /** CPU microseconds per command in the busiest process, without limits. */
+  readonly cost: Estimate | undefined;
+  /** The baseline's cost divided by this cost: the predicted speedup with one machine per process. */
+  readonly costSpeedup: Estimate | undefined;
+  /** The busiest process in the round with the median cost. */
   readonly busiest: ProcessWindow | undefined;
-  /** The same at the peak, with limits. */
+  /** The busiest process in the round with the median peak. */
   readonly busiestAtPeak: ProcessWindow | undefined;
   readonly unloaded: Latency | undefined;
   readonly half: Latency | undefined;
-  /** Whether the two factors are too far apart to be believed. */
+  /** True if the two speedups differ by more than the tolerance. */
   readonly disagrees: boolean;
-  /** Windows that were thrown out, of how many. */
+  /** The number of discarded windows. */
   readonly discarded: number;
   readonly windows: number;
 }
 
-/** Two ways to measure the same thing may differ by so much. */
-const AGREEMENT = 0.2;
+/** The tolerated relative difference between the two speedups. */
+const TOLERANCE = 0.2;
 
 export function summarise({ contenders, trials }: Comparison): readonly Row[] {
   const [first] = contenders;
   const baseline = trials.filter(({ contender }) => contender === first?.name);
   return contenders.map(({ name, partitions, processes }): Row => {
     const own = trials.filter(({ contender }) => contender === name);
-    const peakFactor = compareRounds(own, baseline, (trial) => peakOf(trial));
-    const costFactor = compareRounds(own, baseline, (trial) => inverse(costOf(trial)));
+    const peakSpeedup = compareRounds(own, baseline, (trial) => peakOf(trial));
+    const costSpeedup = compareRounds(own, baseline, (trial) => inverse(costOf(trial)));
     const windows = own.flatMap((trial) => trial.windows);
     return {
       contender: name,
       partitions,
       processes,
-      peak: spread(own.map(peakOf)),
-      peakFactor,
-      cost: spread(own.map(costOf)),
-      costFactor,
-      busiest: middle(own, "cost")?.busiest,
-      busiestAtPeak: middle(own, "peak")?.busiest,
-      unloaded: middle(own, "unloaded")?.latency,
-      half: middle(own, "half")?.latency,
+      peak: estimate(own.map(peakOf)),
+      peakSpeedup,
+      cost: estimate(own.map(costOf)),
+      costSpeedup,
+      busiest: medianWindow(own, "cost")?.busiest,
+      busiestAtPeak: medianWindow(own, "peak")?.busiest,
+      unloaded: medianWindow(own, "unloaded")?.latency,
+      half: medianWindow(own, "half")?.latency,
       disagrees:
-        peakFactor !== undefined &&
-        costFactor !== undefined &&
-        Math.abs(Math.log(peakFactor.median / costFactor.median)) > Math.log(1 + AGREEMENT),
+        peakSpeedup !== undefined &&
+        costSpeedup !== undefined &&
+        Math.abs(Math.log(peakSpeedup.median / costSpeedup.median)) > Math.log(1 + TOLERANCE),
       discarded: windows.filter(({ discarded }) => discarded !== null).length,
       windows: windows.length,
     };
   });
 }
 
-/** The last window of a kind that counts. */
+/** Returns the last valid window with the given purpose. */
 function windowOf({ windows }: Trial, purpose: Purpose): Window | undefined {
   return windows.findLast((window) => window.purpose === purpose && window.discarded === null);
 }
@@ -90,18 +90,17 @@ function inverse(value: number | undefined): number | undefined {
   return value === undefined ? undefined : 1 / value;
 }
 
-/** What the windows of each kind are measured for. */
-const WORTH: Readonly<Record<Exclude<Purpose, "ramp">, (window: Window) => number>> = {
+const METRICS: Readonly<Record<Exclude<Purpose, "ramp">, (window: Window) => number>> = {
   cost: ({ busiest }) => busiest.microsecondsPerCommand,
   peak: ({ commandsPerSecond }) => commandsPerSecond,
   half: ({ latency }) => latency.p50Microseconds,
   unloaded: ({ latency }) => latency.p50Microseconds,
 };
 
-/** Of the windows of a kind that count, the one in the middle. */
-export function middle(trials: readonly Trial[], purpose: keyof typeof WORTH): Window | undefined {
-  const worth = WORTH[purpose];
-  const windows = trials.flatMap((trial) => windowOf(trial, purpose) ?? []).sort((a, b) => worth(a) - worth(b));
+/** Returns the valid window with the median value of the purpose's metric. */
+export function medianWindow(trials: readonly Trial[], purpose: keyof typeof METRICS): Window | undefined {
+  const score = METRICS[purpose];
+  const windows = trials.flatMap((trial) => windowOf(trial, purpose) ?? []).sort((a, b) => score(a) - score(b));
   return windows[Math.floor((windows.length - 1) / 2)];
 }
 
@@ -109,8 +108,8 @@ function compareRounds(
   own: readonly Trial[],
   baseline: readonly Trial[],
   value: (trial: Trial) => number | undefined,
-): Spread | undefined {
-  return spread(
+): Estimate | undefined {
+  return estimate(
     own.map((trial) => {
       const other = baseline.find(({ pair }) => pair === trial.pair);
       const [mine, theirs] = [value(trial), other && value(other)];
@@ -119,8 +118,8 @@ function compareRounds(
   );
 }
 
-function spread(values: readonly (number | undefined)[]): Spread | undefined {
+function estimate(values: readonly (number | undefined)[]): Estimate | undefined {
   const known = values.filter((value) => value !== undefined);
   if (known.length === 0) return undefined;
-  return { median: median(known), least: Math.min(...known), most: Math.max(...known), rounds: known.length };
+  return { median: median(known), min: Math.min(...known), max: Math.max(...known), rounds: known.length };
 }

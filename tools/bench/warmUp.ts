@@ -1,20 +1,23 @@
-/** Lets a system run until its commands no longer get cheaper: node compiles what runs often, and forty processes on two cores take long for it. */
+/**
+ * Runs a system until its cost per command stops falling. JIT compilation is slow with forty processes on two cores.
+ */
 
-/** Less than this is not cheaper. */
+/** The largest cost ratio that counts as an improvement. */
 const GAIN = 0.95;
-/** So many steps without a gain are the end: a shared machine is often slower for the time of some. */
+/** Warm-up ends after this many steps without a gain. A shared machine is often slow for a few steps. */
 const FLAT_STEPS = 4;
 
 /**
- * @param costOfStep Lets the system run for a while, and tells what a command cost all processes together; no number when there was none.
- * @param mostSteps Goes on with a system that still gets faster after so many: what is measured then says that it varies.
+ * @param costOfStep Runs the system briefly and returns the total CPU cost per command, or undefined if none completed.
+ * @param maxSteps Ends the warm-up even if the system is still improving. The drift then shows in the range of the
+ *   results.
  */
-export async function warmUp(costOfStep: () => Promise<number | undefined>, mostSteps: number): Promise<void> {
-  let least = Infinity;
-  for (let step = 0, flat = 0; step < mostSteps && flat < FLAT_STEPS; step++) {
+export async function warmUp(costOfStep: () => Promise<number | undefined>, maxSteps: number): Promise<void> {
+  let min = Infinity;
+  for (let step = 0, flat = 0; step < maxSteps && flat < FLAT_STEPS; step++) {
     const cost = await costOfStep();
-    if (cost === undefined || cost < least * GAIN) flat = 0;
+    if (cost === undefined || cost < min * GAIN) flat = 0;
     else flat += 1;
-    least = Math.min(least, cost ?? Infinity);
+    min = Math.min(min, cost ?? Infinity);
   }
 }

@@ -1,4 +1,4 @@
-/** One measured window of a running system, and whether it says anything about that system. */
+/** Converts the readings of one measurement window into a result, and checks its validity. */
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
 import type { ProcessResult, RunResult } from "../cluster/runResult.ts";
 import type { Throttling } from "./cpuGroups.ts";
@@ -10,16 +10,19 @@ export interface WindowReading {
   readonly load: ClientLoad;
   readonly run: RunResult;
   readonly machine: MachineUse;
-  /** The part of a core that each process used, where that is known; else they say it themselves. */
+  /**
+   * The share of a core that each process used according to the kernel. Missing processes fall back to their own
+   * reports.
+   */
   readonly cpu: ReadonlyMap<string, number>;
-  /** By process; undefined when there was no limit. */
+  /** By process name; undefined without limits. */
   readonly throttling: ReadonlyMap<string, Throttling> | undefined;
 }
 
-/** What makes a window say something about clients or the machine instead. */
+/** Beyond these thresholds, a window measures the clients or the machine instead of the protocol. */
 const BUSY_CLIENT = 0.9;
-const LEAST_IDLE = 0.03;
-const MOST_STEAL = 0.05;
+const MIN_IDLE = 0.03;
+const MAX_STEAL = 0.05;
 
 export function describeWindow({ purpose, load, run, machine, cpu, throttling }: WindowReading): Window {
   const shareOf = ({ name, cpuMicroseconds, seconds }: ProcessResult): number =>
@@ -39,7 +42,7 @@ export function describeWindow({ purpose, load, run, machine, cpu, throttling }:
       };
     });
   const [first, ...others] = processes;
-  if (first === undefined) throw new Error("A system without processes was measured.");
+  if (first === undefined) throw new Error("The measured system has no processes.");
   const clientShare = Math.max(0, ...clients);
   return {
     purpose,
@@ -50,14 +53,16 @@ export function describeWindow({ purpose, load, run, machine, cpu, throttling }:
     latency: run.latency,
     ...machine,
     clientShare,
-    busiest: others.reduce((most, next) => (next.share > most.share ? next : most), first),
+    busiest: others.reduce((max, next) => (next.share > max.share ? next : max), first),
     ...(purpose !== "ramp" && { processes }),
-    discarded: whyNotToCount(run, machine, clientShare, throttling !== undefined),
+    discarded: findDiscardReason(run, machine, clientShare, throttling !== undefined),
   };
 }
 
-/** Without limits processes may wait for a core: then what they need of it is measured, and not how much they get done. */
-function whyNotToCount(
+/**
+ * Saturation invalidates only limited windows. Unlimited windows measure CPU cost, which excludes waiting for a core.
+ */
+function findDiscardReason(
   run: RunResult,
   { idle, steal }: MachineUse,
   clientShare: number,
@@ -67,8 +72,8 @@ function whyNotToCount(
   if (failed !== undefined) return `handlers of ${failed.name} failed`;
   if (run.processes.some(({ rejected = 0 }) => rejected > 0)) return "messages were rejected";
   if (run.commands === 0) return "no command completed";
-  if (limited && clientShare > BUSY_CLIENT) return "the clients had no time left";
-  if (limited && idle < LEAST_IDLE) return "the machine had no time left";
-  if (steal > MOST_STEAL) return "the machine was taken away";
+  if (limited && clientShare > BUSY_CLIENT) return "saturated clients";
+  if (limited && idle < MIN_IDLE) return "saturated machine";
+  if (steal > MAX_STEAL) return "high steal time";
   return null;
 }

@@ -6,68 +6,68 @@ interface Point {
   readonly latency: { readonly p50Microseconds: number };
 }
 
-/** A system that takes `capacity` commands per second, each of which needs a millisecond when there is nobody else. */
+/** Models a system that completes at most `capacity` commands per second, with an unloaded latency of 1 ms. */
 function systemOf(capacity: number, changes: (inflight: number) => Partial<Point> = () => ({})) {
-  const asked: number[] = [];
+  const loads: number[] = [];
   const measure = (inflight: number): Promise<Point> => {
-    asked.push(inflight);
+    loads.push(inflight);
     const rate = Math.min(inflight * 1000, capacity);
     const latency = { p50Microseconds: (inflight / rate) * 1e6 };
     return Promise.resolve({ rate, latency, discarded: null, ...changes(inflight) });
   };
   const find = (from = 1, hasRoom?: (point: Point) => boolean) =>
-    saturate(measure, ({ rate }) => rate, { from, most: 1024 }, hasRoom);
-  return { asked, find };
+    saturate(measure, ({ rate }) => rate, { from, max: 1024 }, hasRoom);
+  return { loads, find };
 }
 
-it("goes on until throughput stops rising, and gives the fewest commands in flight that achieve it", async () => {
-  const { asked, find } = systemOf(8000);
+it("returns the lowest load that reaches the peak throughput", async () => {
+  const { loads, find } = systemOf(8000);
   expect(await find()).toMatchObject({ inflight: 8, point: { rate: 8000 } });
-  expect(asked).toEqual([1, 2, 4, 8, 16, 32, 64]);
+  expect(loads).toEqual([1, 2, 4, 8, 16, 32, 64]);
 });
 
-it("does not take two steps that happen to be bad for the end", async () => {
+it("continues after two slow steps", async () => {
   const { find } = systemOf(64_000, (inflight) => (inflight === 8 || inflight === 16 ? { rate: 100 } : {}));
   expect(await find()).toMatchObject({ inflight: 64 });
 });
 
-it("passes over steps that say nothing, also the first ones", async () => {
-  const busy = (most: number) => (inflight: number) =>
-    inflight <= most ? { discarded: "the machine had no time left" } : {};
+it("skips discarded steps, including the first ones", async () => {
+  const busy = (max: number) => (inflight: number) =>
+    inflight <= max ? { discarded: "saturated machine" } : {};
   expect(await systemOf(64_000, busy(4)).find()).toMatchObject({ inflight: 64 });
 });
 
-it("ends when nothing says anything, and with the most there may be", async () => {
-  const { asked, find } = systemOf(1e9, () => ({ discarded: "nothing works" }));
+it("stops when every step is discarded, or at the maximum load", async () => {
+  const { loads, find } = systemOf(1e9, () => ({ discarded: "nothing works" }));
   expect(await find()).toBeUndefined();
-  expect(asked).toEqual([1, 2, 4, 8]);
+  expect(loads).toEqual([1, 2, 4, 8]);
   expect(await systemOf(1e9).find()).toMatchObject({ inflight: 1024 });
 });
 
-it("does not drive a system until its own timeouts make work", async () => {
+it("stops at a latency that would trigger the protocol's timeouts", async () => {
   const { find } = systemOf(1e9, (inflight) => (inflight > 16 ? { latency: { p50Microseconds: 2e6 } } : {}));
   expect(await find()).toMatchObject({ inflight: 16 });
 });
 
-it("does not try a load of which the one before says that it is too much", async () => {
-  const { asked, find } = systemOf(3);
+it("does not try a load that the previous step predicts to be too high", async () => {
+  const { loads, find } = systemOf(3);
   await find();
-  expect(asked).toEqual([1, 2]);
+  expect(loads).toEqual([1, 2]);
 });
 
-it.each([1, 8])("goes on after one window that is slow out of the blue, with %d in flight", async (slow) => {
+it.each([1, 8])("continues after an isolated slow window with %d in flight", async (slow) => {
   const { find } = systemOf(64_000, (inflight) => (inflight === slow ? { latency: { p50Microseconds: 7e5 } } : {}));
   expect(await find()).toMatchObject({ inflight: 64 });
 });
 
-it("begins again with fewer in flight when the first load is too much, as long as there can be fewer", async () => {
+it("restarts with a lower load when the first load is too high", async () => {
   expect(await systemOf(100).find(256)).toMatchObject({ inflight: 64 });
-  const { asked, find } = systemOf(0.5);
+  const { loads, find } = systemOf(0.5);
   expect(await find(4)).toBeUndefined();
-  expect(asked).toEqual([4, 2, 1]);
+  expect(loads).toEqual([4, 2, 1]);
 });
 
-it("takes a small gain only over a load that left the system time", async () => {
+it("accepts a small gain only over an unsaturated step", async () => {
   const { find } = systemOf(8200);
   expect(await find()).toMatchObject({ inflight: 8 });
   expect(await find(1, ({ rate }) => rate < 8200)).toMatchObject({ inflight: 16 });

@@ -1,4 +1,3 @@
-/** A comparison that is stopped, or of which a process dies, leaves what it has measured, and nothing else. */
 import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,7 +21,7 @@ function childrenOf(pid: number): readonly number[] {
   );
 }
 
-/** What this program has in the groups of the machine. */
+/** Lists the cgroups that the process created. */
 function groupsOf(pid: number): readonly string[] {
   const directory = findHierarchy()?.directory;
   return directory === undefined ? [] : readdirSync(directory).filter((name) => name === `riven-bench-${String(pid)}`);
@@ -41,7 +40,7 @@ test.each([
     /ended unexpectedly, by SIGKILL/,
     null,
   ],
-] as const)("when it %s", async (_, stop, reason, signal) => {
+] as const)("saves its results and cleans up when a comparison %s", async (_, stop, reason, signal) => {
   const program = spawn(
     process.execPath,
     [
@@ -53,15 +52,15 @@ test.each([
     ],
     { stdio: ["ignore", "ignore", "pipe"] },
   );
-  let said = "";
-  program.stderr.on("data", (text) => (said += String(text)));
+  let stderr = "";
+  program.stderr.on("data", (text) => (stderr += String(text)));
   const ended = new Promise((resolve) => program.once("exit", (_code, by) => resolve(by)));
   const pid = program.pid ?? 0;
   await until(() => existsSync(join(folder, "results", "result.json")) && childrenOf(pid).length > 3);
   const children = childrenOf(pid);
   stop(program, children);
   expect(await ended).toBe(signal);
-  expect(said).toMatch(reason);
+  expect(stderr).toMatch(reason);
   const { trials, stoppedBecause } = readResult(join(folder, "results"));
   expect(trials.length).toBeGreaterThan(0);
   expect(stoppedBecause).toMatch(reason);

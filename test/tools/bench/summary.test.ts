@@ -58,7 +58,7 @@ function comparison(trials: readonly Trial[], changes: Partial<Comparison> = {})
   };
 }
 
-describe("a summary", () => {
+describe("summarise", () => {
   const trials = [
     trial("as written", 1, 1000, 40),
     trial("3 partitions", 1, 3000, 10),
@@ -68,38 +68,38 @@ describe("a summary", () => {
     trial("3 partitions", 3, 3500, 10),
   ];
 
-  it("compares within a round, and takes the median of the factors", () => {
+  it("computes a speedup per round and takes the median", () => {
     const [base, rewritten] = summarise(comparison(trials));
-    expect(base).toMatchObject({ peak: { median: 1000, least: 1000, most: 2000 }, peakFactor: { median: 1 } });
+    expect(base).toMatchObject({ peak: { median: 1000, min: 1000, max: 2000 }, peakSpeedup: { median: 1 } });
     expect(rewritten).toMatchObject({
       peak: { median: 3500 },
-      peakFactor: { median: 3.5, least: 3, most: 4, rounds: 3 },
-      costFactor: { median: 4 },
+      peakSpeedup: { median: 3.5, min: 3, max: 4, rounds: 3 },
+      costSpeedup: { median: 4 },
       disagrees: false,
     });
   });
 
-  it("says when the two ways to measure do not agree", () => {
+  it("flags a disagreement between the two methods", () => {
     const [, rewritten] = summarise(comparison([trial("as written", 1, 1000, 40), trial("3 partitions", 1, 3000, 30)]));
     expect(rewritten?.disagrees).toBe(true);
   });
 
-  it("says what is different under the limit then", () => {
+  it("explains a disagreement by utilization and cost under the limit", () => {
     const limited = (contender: string, cost: number, atPeak: number): Trial => ({
       ...trial(contender, 1, 0, 0),
       windows: [windowFor("cost", 1, cost), windowFor("peak", 1e5 / atPeak, atPeak)],
     });
     expect(renderSummary(comparison([limited("as written", 40, 80), limited("3 partitions", 10, 11)]))).toContain(
-      "used 100 % of its limit, and a command cost 1.10 times as much as without limits; as written, 100 % and 2.00 times.",
+      "used 100 % of its limit, and a command cost 1.10 times as much as without limits (as written: 100 % and 2.00 times).",
     );
   });
 
-  it("takes nothing from the search, whose best window is too good", () => {
+  it("ignores the windows of the load search", () => {
     const search = { ...trial("as written", 0, 0, 0), windows: [windowFor("ramp", 9000, 1)] };
-    expect(summarise(comparison([search, ...trials]))[0]?.peak).toMatchObject({ most: 2000, rounds: 3 });
+    expect(summarise(comparison([search, ...trials]))[0]?.peak).toMatchObject({ max: 2000, rounds: 3 });
   });
 
-  it("says where the busiest process spends its time", () => {
+  it("renders the profile of the busiest process", () => {
     const entries = [
       { place: "voting/protocol.ts", samples: 30 },
       { place: "(garbage collector)", samples: 10 },
@@ -110,41 +110,41 @@ describe("a summary", () => {
     ]);
   });
 
-  it("counts what was thrown out, and takes the repetition", () => {
+  it("counts discarded windows and uses their repetitions", () => {
     const repeated: Trial = {
       contender: "as written",
       pair: 1,
       seconds: 1,
-      windows: [windowFor("peak", 9, 1, "the machine had no time left"), windowFor("peak", 1000, 1)],
+      windows: [windowFor("peak", 9, 1, "saturated machine"), windowFor("peak", 1000, 1)],
     };
     expect(summarise(comparison([repeated]))[0]).toMatchObject({ peak: { median: 1000 }, discarded: 1, windows: 2 });
     expect(renderSummary(comparison([repeated]))).toContain(
-      "1 of 2 windows were thrown out: the machine had no time left (1).",
+      "1 of 2 windows were discarded: saturated machine (1).",
     );
   });
 
-  it("has what there is when nothing could be limited, or it was stopped", () => {
+  it("reports missing CPU limits and an early stop", () => {
     const text = renderSummary(comparison([], { unlimitedBecause: "there are no groups", stoppedBecause: "Ctrl-C." }));
-    expect(text).toContain("There is no peak of equal machines, as there are no groups.");
-    expect(text).toContain("It was stopped early: Ctrl-C.");
+    expect(text).toContain("Peak throughput was not measured, because there are no groups.");
+    expect(text).toContain("Stopped early: Ctrl-C.");
   });
 });
 
-describe("rounds", () => {
+describe("schedule", () => {
   const planned = schedule(
     names.map((name) => ({ name })),
     { pairs: 2 },
   );
 
-  it("have all at once when asked to, but not while loads are searched and latency is measured", () => {
-    const turns = schedule(["a", "b"], { pairs: 2, together: true });
-    expect(turns.map(({ contenders }) => contenders.join(""))).toEqual(["a", "b", "ab", "ab", "a", "b"]);
+  it("runs contenders together only in rounds", () => {
+    const steps = schedule(["a", "b"], { pairs: 2, together: true });
+    expect(steps.map(({ contenders }) => contenders.join(""))).toEqual(["a", "b", "ab", "ab", "a", "b"]);
   });
 
-  it("begin when all are prepared, and alternate", () => {
+  it("prepares all contenders and then alternates between them", () => {
     expect(
       planned.map(
-        ({ contenders, stage, pair }) => `${contenders.map(({ name }) => name).join()}: ${stage} ${String(pair)}`,
+        ({ contenders, phase, pair }) => `${contenders.map(({ name }) => name).join()}: ${phase} ${String(pair)}`,
       ),
     ).toEqual([
       "as written: preparation 0",
@@ -158,7 +158,7 @@ describe("rounds", () => {
     ]);
   });
 
-  it("say how long they will take, by how long others of their stage took", () => {
+  it("estimates the remaining time from earlier steps of the same phase", () => {
     expect(printProgress(planned, [], settings, 0)).toBe("as written, preparation, about 82 s left");
     const done = [300, 300, 20];
     expect(printProgress(planned, done.slice(0, 1), settings, 60)).toBe("3 partitions, preparation, about 5 min left");

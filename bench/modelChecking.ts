@@ -1,7 +1,6 @@
 /**
- * How fast systems are explored, and how much memory a state takes: `npm run bench -- exploration` prints the table and writes
- * bench/results/exploration.json. Every model runs in a process of its own, one after another, with as much memory for
- * objects as the engine takes by itself.
+ * Measures the speed of the model checker and its memory per state. Each model runs in its own process, with Node's
+ * default heap limit. `npm run bench -- model-checking` prints the table and writes bench/results/model-checking.json.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -16,7 +15,7 @@ import { twoPhaseCommit } from "../test/fixtures/modelcheck/twoPhaseCommit.ts";
 import { rewrittenVoting, voting } from "../test/fixtures/verify/voting.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 
-/** As Stateright counts; see test/tools/simulator/modelcheck/counts.test.ts. */
+/** Options that reproduce Stateright's state counts; see test/tools/simulator/modelcheck/counts.test.ts. */
 const PUBLISHED: ModelCheckOptions = {
   operations: 2,
   issue: "eager",
@@ -30,7 +29,7 @@ const MODELS: readonly (readonly [name: string, system: SystemDefinition, option
   ["ABD, 2 clients, 3 servers", sharedRegister(3), { ...PUBLISHED, clients: 2 }],
   ["voting as written, 2 clients, 2 operations", voting, { clients: 2, operations: 2 }],
   ["voting rewritten, 2 clients, 2 operations", voting, { clients: 2, operations: 2, rewritten: rewrittenVoting }],
-  // The worst case: one instance, so that every state is a local one, and is run.
+  // The worst case: with one instance, every global state is a new local state, so no transition is cached.
   ["two-phase commit in one node, 4 managers", twoPhaseCommit(4), { clients: 1, operations: 0, firings: Infinity }],
 ];
 
@@ -94,7 +93,7 @@ if (own !== undefined) {
   const directory = new URL("results/", import.meta.url);
   mkdirSync(directory, { recursive: true });
   writeFileSync(
-    new URL("exploration.json", directory),
-    `${JSON.stringify({ machine: describeMachine("npm run bench -- exploration"), results }, null, 2)}\n`,
+    new URL("model-checking.json", directory),
+    `${JSON.stringify({ machine: describeMachine("npm run bench -- model-checking"), results }, null, 2)}\n`,
   );
 }

@@ -31,7 +31,7 @@ export function keepIdsFix(field: PropertyDeclaration, sources: readonly SourceF
     if (edit === "unclear") return undefined;
     if (edit !== "none") edits.push(edit);
   }
-  return { title: `Keep ids in ${field.getName()}`, edits };
+  return { title: `Store ids in \`${field.getName()}\``, edits };
 }
 
 function usesOf(field: PropertyDeclaration, sources: readonly SourceFile[]): readonly Node[] {

@@ -21,13 +21,13 @@ export const validateAssumptions: Validator = (check) => {
 function checkPromise(promise: RivenDecorator, method: MethodDeclaration, isHandler: boolean, { report }: Check): void {
   if (promise.computed !== undefined) return; // RVN119
   if (!isHandler) {
-    const message = `${method.getName()} has @Determines, a promise about messages, but is no message handler.`;
-    report("RVN147", message, promise.node);
+    const message = `\`${method.getName()}\` has \`@Determines\` but is not a message handler`;
+    report("RVN147", message, promise.node, { help: "add `@On()`, or remove `@Determines`." });
     return;
   }
   const [from, to] = promise.arguments;
   if (from === to) {
-    report("RVN147", `Every column determines itself.`, promise.node);
+    report("RVN147", "`@Determines` names the same column twice", promise.node);
     return;
   }
   const [payload] = method.getParameters();
@@ -35,9 +35,9 @@ function checkPromise(promise: RivenDecorator, method: MethodDeclaration, isHand
   promise.arguments.forEach((name, i) => {
     if (typeof name !== "string" || name === SENDER || columns.includes(name)) return;
     const meant = nearestName(name, [...columns, SENDER]);
-    const hint = meant === undefined ? "" : ` Did you mean "${meant}"?`;
-    const message = `The messages to ${method.getName()} have no column ${name}.${hint}`;
+    const help = meant === undefined ? {} : { help: `did you mean \`${meant}\`?` };
+    const message = `the payload of \`${method.getName()}\` has no column \`${name}\``;
     const place = promise.node.getArguments()[i];
-    report("RVN147", message, Node.isNode(place) ? place : promise.node);
+    report("RVN147", message, Node.isNode(place) ? place : promise.node, { label: "unknown column", ...help });
   });
 }

@@ -19,11 +19,7 @@ export const validateAsync: Validator = (check) => {
   for (const { method } of check.roles.flatMap(({ entries }) => entries)) {
     const star = method.getAsteriskToken();
     if (star === undefined) continue;
-    check.report(
-      "RVN101",
-      `${method.getName()} is a generator: its body would not run when the message arrives.`,
-      star,
-    );
+    check.report("RVN101", `\`${method.getName()}\` cannot be a generator`, star);
   }
 };
 
@@ -39,14 +35,14 @@ function isFunction(node: Node): node is PossiblyAsync {
 }
 
 function reportAsync(node: PossiblyAsync, { report }: Check): void {
-  const name = Node.isArrowFunction(node) ? "This function" : (node.getName() ?? "This function");
+  const name = Node.isArrowFunction(node) ? undefined : node.getName();
   const awaits = evaluatedIn(node).find((inner) => Node.isAwaitExpression(inner));
   const related =
-    awaits === undefined ? [] : [{ message: "Other messages would be handled while it waits here.", at: awaits }];
+    awaits === undefined ? [] : [{ message: "other messages could be handled during this wait", at: awaits }];
   const keyword = node.getFirstDescendantByKind(SyntaxKind.AsyncKeyword) ?? node;
   report(
     "RVN101",
-    `${name} is async. A handler runs to completion on one message, so nothing in it can wait.`,
+    name === undefined ? "a role cannot use an async function" : `\`${name}\` cannot be async`,
     keyword,
     { related },
   );
@@ -56,5 +52,5 @@ function checkPromise(node: Node, { report }: Check): void {
   const target = Node.isNewExpression(node) ? node.getExpression() : node;
   const external = externalName(target);
   if (external?.module !== undefined || external?.path[0] !== "Promise") return;
-  report("RVN101", "A promise is settled after the handler has returned, when its activation is over.", target);
+  report("RVN101", "a role cannot use `Promise`", target);
 }

@@ -19,26 +19,26 @@ function checkMethod(method: MethodDeclaration, code: RoleCode, check: Check): v
   for (const decorator of decorators) checkArguments(decorator, check);
   const [first, second] = decorators.filter(({ name }) => TRIGGERS.has(name));
   if (first !== undefined && second !== undefined) {
-    const message = `${method.getName()} has @${first.name} and @${second.name}. What starts it is one thing or the other.`;
-    check.report("RVN120", message, second.node, { related: [{ message: "The other one is here.", at: first.node }] });
+    const message = `\`${method.getName()}\` has two triggers, \`@${first.name}\` and \`@${second.name}\``;
+    check.report("RVN120", message, second.node, {
+      label: "the second trigger",
+      help: "keep one trigger per method, and share code through a private method.",
+      related: [{ message: "the first trigger", at: first.node }],
+    });
   }
   const invariant = decorators.find(({ name }) => name === "Invariant");
   if (invariant !== undefined && (!method.isStatic() || decorators.length > 1)) {
-    const why = method.isStatic() ? `@${other(decorators)} too, which is for methods of nodes` : "is not static";
-    check.report(
-      "RVN120",
-      `${method.getName()} has @Invariant and ${why}. An invariant is a static method, which takes a snapshot of all nodes.`,
-      invariant.node,
-    );
+    const why = method.isStatic() ? `cannot also have \`@${other(decorators)}\`` : "must be static";
+    check.report("RVN120", `the invariant \`${method.getName()}\` ${why}`, invariant.node, {
+      help: "declare it as a static method whose only decorator is `@Invariant`.",
+    });
   }
   const fifo = decorators.find(({ name }) => name === "Fifo");
   const trigger = code.entries.find((entry) => entry.method.getName() === method.getName())?.trigger;
   if (fifo !== undefined && trigger?.name !== "On") {
-    check.report(
-      "RVN120",
-      `${method.getName()} has @Fifo, which orders messages, but is no message handler.`,
-      fifo.node,
-    );
+    check.report("RVN120", `\`${method.getName()}\` has \`@Fifo\` but is not a message handler`, fifo.node, {
+      help: "add `@On()`, or remove `@Fifo`.",
+    });
   }
 }
 
@@ -48,19 +48,16 @@ function other(decorators: readonly RivenDecorator[]): string {
 
 function checkArguments(decorator: RivenDecorator, { report }: Check): void {
   if (decorator.computed !== undefined) {
-    report(
-      "RVN119",
-      `The argument of @${decorator.name} is computed. Decorators are read from the source, so write it out.`,
-      decorator.computed,
-    );
+    report("RVN119", `the argument of \`@${decorator.name}\` must be a literal`, decorator.computed);
     return;
   }
   const [first] = decorator.arguments;
   if (decorator.name === "Every" && !isPeriod(first)) {
     report(
       "RVN120",
-      "@Every needs a positive number of milliseconds.",
+      "`@Every` needs a positive number of milliseconds",
       decorator.node.getArguments()[0] ?? decorator.node,
+      { label: "invalid period", help: "use a finite period greater than zero." },
     );
   }
 }

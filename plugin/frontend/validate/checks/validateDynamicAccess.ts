@@ -14,11 +14,7 @@ function checkAccess(node: ElementAccessExpression, { ask, report }: Check): voi
   if (argument === undefined || !startsAtThis(object)) return;
   if (ask(argument, "is a literal", () => argument.getType().isLiteral())) return;
   if (Node.isThisExpression(object)) {
-    report(
-      "RVN129",
-      `Which member this[${argument.getText()}] is, is only known at run time, so it counts as all of them.`,
-      node,
-    );
+    report("RVN129", "a member of `this` is selected at run time", node);
     return;
   }
   const type = object.getType();
@@ -26,11 +22,7 @@ function checkAccess(node: ElementAccessExpression, { ask, report }: Check): voi
   const isRecord =
     type.isObject() && !type.isArray() && !type.isTuple() && type.getProperties().length > 0 && !isIndexed;
   if (isRecord) {
-    report(
-      "RVN129",
-      `Which property of ${object.getText()} this is, is only known at run time, so it counts as all of them.`,
-      node,
-    );
+    report("RVN129", `a property of ${quoteNode(object, "a record")} is selected at run time`, node);
   }
 }
 

@@ -21,14 +21,14 @@ export const validateForget: Validator = (check) => {
 function checkField(field: PropertyDeclaration, decorator: Node, { report, mutated }: Check): void {
   const name = field.getName();
   if (!hasEntries(field)) {
-    const message = `${name} has no entries that could be forgotten: it is no Map, record, GrowMap or Tally.`;
+    const message = `\`@Forget\` needs a \`Map\`, record, \`GrowMap\` or \`Tally\`, and \`${name}\` is none of these`;
     report("RVN145", message, decorator);
     return;
   }
   const change = mutated.get(field);
   if (change?.kind !== "variable") return;
-  report("RVN145", `${name} is assigned as a whole, and then any of its entries may have to be forgotten.`, decorator, {
-    related: [{ message: "It is assigned here.", at: change.node }],
+  report("RVN145", `\`${name}\` has \`@Forget\` but is assigned as a whole`, decorator, {
+    related: [{ message: "this assignment replaces every entry", at: change.node }],
   });
 }
 
@@ -38,17 +38,17 @@ function hasEntries(field: PropertyDeclaration): boolean {
 
 function checkCondition(field: PropertyDeclaration, condition: Node, { report }: Check): void {
   if (!Node.isArrowFunction(condition) || condition.getParameters().length !== 1 || condition.isAsync()) {
-    report("RVN146", "@Forget takes an arrow function over the value of an entry, written out here.", condition);
+    report("RVN146", "`@Forget` needs an inline, synchronous arrow function with one parameter", condition);
     return;
   }
   const self = someNode(condition, (node) => Node.isThisExpression(node));
   if (self) {
-    report("RVN146", "The condition of @Forget cannot ask the rest of the state: only the entry.", condition);
+    report("RVN146", "the condition of `@Forget` cannot use `this`", condition);
     return;
   }
   const [mutation] = mutationsIn(condition);
   if (mutation !== undefined) {
-    report("RVN146", "The condition of @Forget cannot change anything.", mutation.node);
+    report("RVN146", "the condition of `@Forget` cannot have side effects", mutation.node);
     return;
   }
   checkParameter(field, condition, report);
@@ -59,8 +59,8 @@ function checkParameter(field: PropertyDeclaration, condition: ArrowFunction, re
   const entry = entryType(field.getType());
   const [parameter] = condition.getParameters();
   if (entry === undefined || parameter === undefined || entry.isAssignableTo(parameter.getType())) return;
-  const message = `An entry of ${field.getName()} is of type ${entry.getText(field)}, which the condition of @Forget does not take.`;
-  report("RVN146", message, parameter);
+  const message = `the condition of \`@Forget\` does not accept the entries of \`${field.getName()}\``;
+  report("RVN146", message, parameter, { help: `give the parameter the type \`${entry.getText(field)}\`.` });
 }
 
 /** What handlers find under a key; undefined for a Tally, whose sets of sources no handler gets hold of. */

@@ -29,9 +29,12 @@ function checkModifiers(method: MethodDeclaration, decorator: string, { report, 
     const found = method.getModifiers().find((candidate) => candidate.getText() === modifier);
     if (found === undefined) continue;
     const edit = modifier === "abstract" ? undefined : removeModifier(method, modifier, open.root);
-    const fixes = edit === undefined ? [] : [{ title: `Remove ${modifier}`, edits: [edit] }];
-    const why = modifier === "abstract" ? "there is no code to run" : "nobody could send to it";
-    report("RVN117", `${method.getName()} is marked with @${decorator} and is ${modifier}: ${why}.`, found, { fixes });
+    const fixes = edit === undefined ? [] : [{ title: `Remove \`${modifier}\``, edits: [edit] }];
+    const help = modifier === "abstract" ? "implement the method, or remove the decorator." : `remove \`${modifier}\`.`;
+    report("RVN117", `\`${method.getName()}\` has \`@${decorator}\`, so it cannot be \`${modifier}\``, found, {
+      help,
+      fixes,
+    });
   }
 }
 
@@ -41,19 +44,13 @@ function checkHandler(method: MethodDeclaration, role: string, check: Check): vo
   checkHandlerName(method, role, check);
   const overload = method.getOverloads().find((declaration) => declaration !== method);
   if (overload !== undefined) {
-    report(
-      "RVN116",
-      `${name} has overloads. A message has one payload type; use a union where it may be one of several.`,
-      overload.getNameNode(),
-    );
+    report("RVN116", `the handler \`${name}\` cannot have overloads`, overload.getNameNode());
   }
   const typeParameter = method.getTypeParameters()[0];
   if (typeParameter !== undefined) {
-    report(
-      "RVN112",
-      `${name} is generic, but a message has one payload type, the same for every sender.`,
-      typeParameter,
-    );
+    report("RVN112", `the handler \`${name}\` cannot be generic`, typeParameter, {
+      help: "give the payload a concrete type.",
+    });
   }
   checkResult(method, check);
   const parameters = method.getParameters();
@@ -61,7 +58,7 @@ function checkHandler(method: MethodDeclaration, role: string, check: Check): vo
   if (third !== undefined) {
     report(
       "RVN112",
-      `${name} has ${String(parameters.length)} parameters. A handler takes one payload and, optionally, the sender.`,
+      `the handler \`${name}\` has ${String(parameters.length)} parameters, but at most 2 are allowed`,
       third,
     );
   }
@@ -77,43 +74,33 @@ function checkHandlerName(method: MethodDeclaration, role: string, { report }: C
   const node = method.getNameNode();
   const name = method.getName();
   if (!Node.isIdentifier(node)) {
-    report("RVN139", `${name} is not a plain name, so it cannot be routed.`, node);
+    report("RVN139", "the name of a handler must be an identifier", node);
   } else if (TAKEN_NAMES.has(name)) {
-    report("RVN139", `A handler cannot be called ${name}: every Ref<${role}> has something else of that name.`, node);
+    report("RVN139", `a handler cannot be named \`${name}\`, which is reserved on \`Ref<${role}>\``, node);
   }
 }
 
 function checkParameter(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
   const problem = parameter.isRestParameter()
-    ? "gathers several parameters"
+    ? "be a rest parameter"
     : parameter.hasInitializer()
-      ? "has a default"
+      ? "have a default value"
       : parameter.hasQuestionToken()
-        ? "is optional"
+        ? "be optional"
         : undefined;
   if (problem === undefined) return;
-  report(
-    "RVN112",
-    `${parameter.getName()} ${problem}, but a message to ${handler} always carries one payload.`,
-    parameter,
-  );
+  report("RVN112", `a parameter of the handler \`${handler}\` cannot ${problem}`, parameter);
 }
 
 function checkPayload(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
   const type = parameter.getType();
   const place = parameter.getTypeNode() ?? parameter;
   if (isRef(type)) {
-    report(
-      "RVN113",
-      `The first parameter of ${handler} is its payload, and this is a Ref: the sender comes second.`,
-      place,
-    );
+    report("RVN113", `the first parameter of \`${handler}\` must be the payload, not the sender`, place, {
+      help: "add a payload parameter, such as `_m: object`, before the sender.",
+    });
   } else if (!isObjectType(type)) {
-    report(
-      "RVN113",
-      `The payload of ${handler} is ${describe(type)}. A message carries one object, whose properties have names.`,
-      place,
-    );
+    report("RVN113", `the payload of \`${handler}\` must be an object`, place, { label: describe(type) });
   }
 }
 
@@ -131,25 +118,21 @@ function isObjectType(type: Type): boolean {
 }
 
 function describe(type: Type): string {
-  if (type.isAny()) return "of no known type";
-  if (type.isArray() || type.isReadonlyArray() || type.isTuple()) return "a list";
-  return `of type ${type.getText(undefined)}`;
+  if (type.isAny()) return "this has no known type";
+  if (type.isArray() || type.isReadonlyArray() || type.isTuple()) return "this is an array";
+  return `this has type \`${type.getText(undefined)}\``;
 }
 
 function checkSender(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
   const type = parameter.getType();
   const place = parameter.getTypeNode() ?? parameter;
   if (!isOnlyRef(type)) {
-    report(
-      "RVN114",
-      `The second parameter of ${handler} is its sender, so its type is Ref<...> of the roles that send it.`,
-      place,
-    );
+    report("RVN114", `the second parameter of \`${handler}\` is the sender, so it must be a \`Ref\``, place);
     return;
   }
   const targets = refTargets(type);
   if (targets === undefined || targets.some((target) => roleDeclaration(target) === undefined)) {
-    report("RVN114", `The sender of ${handler} is a role, and ${type.getText(parameter)} names something else.`, place);
+    report("RVN114", `the sender type of \`${handler}\` must name only roles`, place);
   }
 }
 
@@ -162,10 +145,13 @@ function checkResult(method: MethodDeclaration, { report, open }: Check): void {
   const fixes: Fix[] = [];
   if (annotation !== undefined && valued === undefined) {
     const span = spanBetween(method.getSourceFile(), annotation.getStart(), annotation.getEnd(), open.root);
-    fixes.push({ title: "Return nothing", edits: [{ span, newText: "void" }] });
+    fixes.push({ title: "Change the return type to `void`", edits: [{ span, newText: "void" }] });
   }
-  const message = `${method.getName()} returns ${type.getText(method)}, but a message has no answer: the sender has gone on long since.`;
-  report("RVN115", message, annotation ?? valued ?? method.getNameNode(), { fixes });
+  const message = `\`${method.getName()}\` cannot return a value`;
+  report("RVN115", message, annotation ?? valued ?? method.getNameNode(), {
+    fixes,
+    ...(fixes.length > 0 && { help: "change the return type to `void`." }),
+  });
 }
 
 function firstValuedReturn(method: MethodDeclaration): Node | undefined {
@@ -193,7 +179,7 @@ function checkTimer(method: MethodDeclaration, trigger: string, check: Check): v
   const fixes = isUsed ? [] : [{ title: "Remove the parameters", edits: [{ span, newText: "" }] }];
   report(
     "RVN118",
-    `${method.getName()} is run by @${trigger}, which has ${trigger === "After" ? "only the key of the timer" : "nothing"} to hand over: no payload, and no sender.`,
+    `\`${method.getName()}\` has \`@${trigger}\`, so it takes ${trigger === "After" ? "only the timer's key" : "no parameters"}`,
     span,
     { fixes },
   );

@@ -28,20 +28,21 @@ function checkField(field: PropertyDeclaration, role: string, { ask, report, ope
   const initializer = field.getInitializer();
   const isMade = initializer !== undefined && Node.isNewExpression(withoutAssertions(initializer));
   if (!isMade) {
-    report("RVN144", `${name} is a ${lattice}, which has to be made where the field is declared.`, field.getNameNode());
+    report(
+      "RVN144",
+      `the \`${lattice}\` in \`${name}\` must be created by the field's initializer`,
+      field.getNameNode(),
+    );
   } else if (!field.isReadonly()) {
     const change = mutated.get(field);
     const isAssigned = change?.kind === "variable";
-    const title = `Make ${field.getName()} readonly`;
-    report(
-      "RVN144",
-      `${name} is a ${lattice}, which only grows, so the field cannot be assigned.`,
-      field.getNameNode(),
-      {
-        related: isAssigned ? [{ message: "It is assigned here.", at: change.node }] : [],
-        fixes: isAssigned ? [] : [{ title, edits: [readonlyEdit(field, open.root)] }],
-      },
-    );
+    const title = `Make \`${field.getName()}\` readonly`;
+    report("RVN144", `\`${name}\` holds a \`${lattice}\`, so it must be \`readonly\``, field.getNameNode(), {
+      label: "this field can be reassigned",
+      help: isAssigned ? "remove the assignment, and declare the field `readonly`." : "declare the field `readonly`.",
+      related: isAssigned ? [{ message: "the field is assigned here", at: change.node }] : [],
+      fixes: isAssigned ? [] : [{ title, edits: [readonlyEdit(field, open.root)] }],
+    });
   }
 }
 
@@ -55,7 +56,7 @@ function readonlyEdit(field: PropertyDeclaration, root: string): ReturnType<type
 function checkParameter(parameter: ParameterDeclaration, { report }: Check): void {
   const lattice = latticeOf(parameter.getType());
   if (lattice !== undefined) {
-    const message = `The topology cannot give a ${lattice} to a node. Make it where the field is declared.`;
+    const message = `a \`${lattice}\` cannot be a constructor parameter`;
     report("RVN144", message, parameter.getNameNode());
   }
 }
@@ -64,7 +65,7 @@ function checkMaking(making: NewExpression, { ask, report }: Check): void {
   if (!ask(making, "is a lattice", () => latticeOf(making.getType()) !== undefined)) return;
   const lattice = latticeOf(making.getType());
   if (lattice === undefined || isWhereItBelongs(making)) return;
-  report("RVN144", `This ${lattice} is not made by the initialiser of a field. ${instead(lattice)}`, making);
+  report("RVN144", `this \`${lattice}\` is created outside a field initializer`, making, { help: instead(lattice) });
 }
 
 function isWhereItBelongs(making: NewExpression): boolean {
@@ -77,5 +78,5 @@ function isWhereItBelongs(making: NewExpression): boolean {
 }
 
 function instead(lattice: Lattice): string {
-  return `For a ${lattice} per key, keep a GrowMap and ask it for the one \`at\` a key.`;
+  return `create it in a \`readonly\` field; for one \`${lattice}\` per key, use \`GrowMap.at(key)\`.`;
 }

@@ -42,28 +42,16 @@ function isStatic(member: ClassMemberTypes): boolean {
 
 function checkStatic(member: ClassMemberTypes, { role }: RoleCode, { report, mutated }: Check): void {
   if (Node.isClassStaticBlockDeclaration(member)) {
-    report(
-      "RVN106",
-      `${role.name} has a static block. It runs once per process, not once per node.`,
-      member.getFirstChildOrThrow(),
-    );
+    report("RVN106", `the role \`${role.name}\` cannot have a static block`, member.getFirstChildOrThrow());
     return;
   }
   if (Node.isConstructorDeclaration(member) || rivenDecorators(member).length > 0) return; // RVN117 has more to say
   const name = member.getName();
   const isState = Node.isPropertyDeclaration(member) && (!member.isReadonly() || mutated.has(member));
   if (isState) {
-    report(
-      "RVN106",
-      `${role.name}.${name} is shared by all nodes of one process, and not with those in other processes.`,
-      member.getNameNode(),
-    );
+    report("RVN106", `\`${role.name}.${name}\` is mutable static state`, member.getNameNode());
   } else {
-    report(
-      "RVN107",
-      `${role.name}.${name} is static, and every component of a rewritten ${role.name} is another class, so it is not rewritten.`,
-      member.getNameNode(),
-    );
+    report("RVN107", `the static member \`${name}\` prevents rewriting \`${role.name}\``, member.getNameNode());
   }
 }
 
@@ -84,7 +72,7 @@ function checkVisibility(
   // An abstract method is judged by what implements it.
   if (member.isAbstract() || entries.has(name) || rivenDecorators(member).length > 0) return;
   const fixes = hidingFixes(member, name, node, code, check);
-  const message = `${code.role.name}.${name} is public, but neither a handler nor a timer. Other roles would take it for a message.`;
+  const message = `\`${code.role.name}.${name}\` is public but is not a handler`;
   check.report("RVN110", message, member.getNameNode(), { fixes });
 }
 
@@ -95,7 +83,7 @@ function reportPublicField(
   check: Check,
 ): void {
   const name = field.getName();
-  const message = `${code.role.name}.${name} is state that others could change without a message.`;
+  const message = `the mutable field \`${code.role.name}.${name}\` is public`;
   check.report("RVN111", message, field.getNameNode(), { fixes: hidingFixes(field, name, node, code, check) });
 }
 
@@ -109,7 +97,7 @@ function hidingFixes(
 ): readonly Fix[] {
   if (node.getImplements().length > 0) return [];
   const scope = node === role.node ? "private" : "protected";
-  return [{ title: `Make ${name} ${scope}`, edits: [hide(member, scope, open.root)] }];
+  return [{ title: `Make \`${name}\` ${scope}`, edits: [hide(member, scope, open.root)] }];
 }
 
 function isHashNamed(member: ClassMemberTypes): boolean {
@@ -119,7 +107,7 @@ function isHashNamed(member: ClassMemberTypes): boolean {
 function checkHashNames(node: ClassDeclaration, { role }: RoleCode, { report, open }: Check): void {
   for (const member of node.getMembers()) {
     if (!Node.hasName(member) || !isHashNamed(member)) continue;
-    const message = `${role.name}.${member.getName()} cannot be seen by the recorder, which the checks of a rewrite rely on.`;
+    const message = `the role \`${role.name}\` cannot have the \`#\` member \`${member.getName()}\``;
     report("RVN109", message, member.getNameNode(), { fixes: hashFix(node, member, open.root) });
   }
 }
@@ -140,7 +128,7 @@ function hashFix(node: ClassDeclaration, member: ClassMemberTypes & Node, root: 
     return { span, newText: span.start === modifier.span.start ? `private ${bare}` : bare };
   });
   const hasOwnPlace = edits.every(({ span }) => span.start !== modifier.span.start);
-  return [{ title: `Rename ${name} to private ${bare}`, edits: hasOwnPlace ? [modifier, ...edits] : edits }];
+  return [{ title: `Replace \`${name}\` with \`private ${bare}\``, edits: hasOwnPlace ? [modifier, ...edits] : edits }];
 }
 
 function hashUses(node: ClassDeclaration, name: string): readonly PrivateIdentifier[] {

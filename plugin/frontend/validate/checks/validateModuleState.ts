@@ -13,11 +13,11 @@ export const validateModuleState: Validator = ({ find, mutated, report }) => {
     const change = mutation?.node ?? statefulUse(node, variable);
     if (change === undefined) continue;
     reported.add(variable);
-    const message = `${variable.getName()} belongs to the module, so all nodes of one process share it, and nodes in different processes do not.`;
+    const message = `a role cannot use the mutable module variable \`${variable.getName()}\``;
     report("RVN108", message, node, {
       related: [
-        { message: "It is declared here.", at: variable.getNameNode() },
-        { message: "It is changed here.", at: change },
+        { message: "declared here", at: variable.getNameNode() },
+        { message: "modified here", at: change },
       ],
     });
   }

@@ -108,15 +108,15 @@ function checkElement(node: Node, lists: StateLists, check: Check): void {
 }
 
 function observed(place: Node, collection: Node, { report }: Check): void {
-  report("RVN127", `This depends on the order in which the entries of ${collection.getText()} arrived.`, place);
+  report("RVN127", `this value depends on the insertion order of ${quoteNode(collection, "a collection")}`, place);
 }
 
 function checkLoop(loop: ForOfStatement, { ask, mutations, report }: Check): void {
-  const collection = loop.getExpression().getText();
+  const collection = quoteNode(loop.getExpression(), "a collection");
   const body = ownIn(loop.getStatement());
   const sends = body.flatMap((node) => sendAt(node, ask) ?? []);
   for (const send of sends.filter((candidate) => isOrdered(candidate, ask) && !dependsOn(candidate.receiver, loop))) {
-    const message = `${send.message} relies on the order of its messages, and these leave in the order in which the entries of ${collection} arrived.`;
+    const message = `the ordered messages \`${send.message}\` are sent in the insertion order of ${collection}`;
     report("RVN127", message, send.call);
   }
   const returns = body.filter((node) => Node.isReturnStatement(node));
@@ -130,11 +130,7 @@ function checkLoop(loop: ForOfStatement, { ask, mutations, report }: Check): voi
       .in(loop.getStatement())
       .some((mutation) => !isCount(mutation.node) && !isDeclaredIn(mutation.target, loop));
   if (!isOneThatMatters) return;
-  report(
-    "RVN127",
-    `Which entries of ${collection} this loop reaches depends on the order in which they arrived.`,
-    exit,
-  );
+  report("RVN127", `this loop exits early, so its result depends on the insertion order of ${collection}`, exit);
 }
 
 function isCount(node: Node): boolean {

@@ -15,7 +15,7 @@ function checkNode(node: Node, check: Check): void {
   if (Node.isCallExpression(node)) checkCall(node, check);
   if (Node.isNewExpression(node)) checkDate(node, check);
   if (Node.isWithStatement(node))
-    check.report("RVN128", "with makes every name inside depend on a value.", node.getFirstChildOrThrow());
+    check.report("RVN128", "a role cannot use a `with` statement", node.getFirstChildOrThrow());
 }
 
 /** Whether this is a name as far as it goes: `Date.now` of `Date.now()`, and not also the `Date` in it. */
@@ -35,7 +35,7 @@ function checkName(node: Node, { report }: Check): void {
   const name = externalName(node);
   if (name === undefined) return;
   const objection = objectionTo(name);
-  if (objection !== undefined) report(objection.code, `${printExternal(name)} ${objection.because}.`, node);
+  if (objection !== undefined) report(objection.code, `\`${printExternal(name)}\` ${objection.because}`, node);
 }
 
 /** `new Date()` and `Date()` read the clock; `new Date(m.at)` does not. */
@@ -43,13 +43,9 @@ function checkDate(node: NewExpression | CallExpression, { report }: Check): voi
   const name = externalName(node.getExpression());
   if (name?.module !== undefined || name?.path.join(".") !== "Date") return;
   if (Node.isCallExpression(node) || node.getArguments().length === 0) {
-    report(
-      "RVN102",
-      `${node.getText()} reads the clock of the machine it runs on, so the handler cannot be replayed.`,
-      node,
-    );
+    report("RVN102", `\`${Node.isCallExpression(node) ? "Date()" : "new Date()"}\` reads the clock`, node);
   } else if (node.getArguments().length > 1) {
-    report("RVN105", "A date made of years, months and days depends on the time zone of the machine.", node);
+    report("RVN105", "a `Date` built from calendar fields depends on the machine's time zone", node);
   }
 }
 
@@ -59,7 +55,7 @@ const LOCAL_DATE_METHOD =
 function checkCall(node: CallExpression, check: Check): void {
   checkDate(node, check);
   if (node.getExpression().getKind() === SyntaxKind.ImportKeyword) {
-    check.report("RVN128", "import() loads code after the handler has returned.", node);
+    check.report("RVN128", "`import()` loads code at run time", node);
     return;
   }
   const callee = node.getExpression();
@@ -69,16 +65,20 @@ function checkCall(node: CallExpression, check: Check): void {
   if (name !== "localeCompare" && !name.startsWith("toLocale") && !LOCAL_DATE_METHOD.test(name)) return;
   const declarations = method.getSymbol()?.getDeclarations() ?? [];
   if (!declarations.some((declaration) => declaration.getSourceFile().isDeclarationFile())) return;
-  const message = `${name} gives different results on machines with different languages or time zones.`;
+  const message = `\`${name}\` depends on the machine's locale or time zone`;
   if (name === "localeCompare" && node.getArguments().length === 1) {
     const end = node.getEnd() - 1;
     const edits = [{ span: spanBetween(node.getSourceFile(), end, end, check.open.root), newText: `, "en"` }];
-    check.report("RVN105", message, method, { fixes: [{ title: `Compare as in English`, edits }] });
+    check.report("RVN105", message, method, {
+      help: "pass an explicit locale.",
+      fixes: [{ title: 'Pass the locale "en"', edits }],
+    });
   } else if (name === "toLocaleUpperCase" || name === "toLocaleLowerCase") {
     const plain = name.replace("Locale", "");
     const span = spanBetween(node.getSourceFile(), method.getStart(), node.getEnd(), check.open.root);
     check.report("RVN105", message, method, {
-      fixes: [{ title: `Use ${plain}`, edits: [{ span, newText: `${plain}()` }] }],
+      help: `use \`${plain}\`, which ignores the locale.`,
+      fixes: [{ title: `Use \`${plain}\``, edits: [{ span, newText: `${plain}()` }] }],
     });
   } else if (name.startsWith("toLocale")) {
     check.report("RVN105", message, method);

@@ -1,5 +1,5 @@
 import { Node, type Expression, type Type } from "ts-morph";
-import { excerpt } from "../../syntax/source/excerpt.ts";
+import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { withoutAssertions } from "../../syntax/literalOf.ts";
 import type { Mutation } from "../../syntax/mutations.ts";
 import type { Check, Validator } from "../check.ts";
@@ -26,7 +26,7 @@ function checkMutation(mutation: Mutation, kept: readonly Kept[], { origins, rep
     if (kind === "payload") {
       report(
         "RVN123",
-        `${excerpt(mutation.node)} changes the payload of a message, which is frozen, so it throws.`,
+        `cannot modify ${quoteNode(mutation.target, "this object")}, which belongs to a message payload`,
         mutation.node,
       );
       return;
@@ -35,10 +35,10 @@ function checkMutation(mutation: Mutation, kept: readonly Kept[], { origins, rep
     if (alias === undefined) continue;
     report(
       "RVN136",
-      `${excerpt(mutation.node)} changes state that is part of a payload, which is frozen, so it throws.`,
+      `modifying ${quoteNode(mutation.target, "this state")} throws when it holds an object from a payload`,
       mutation.node,
       {
-        related: [{ message: "The payload becomes part of the state here.", at: alias.at }],
+        related: [{ message: "the frozen object is stored here", at: alias.at }],
       },
     );
     return;

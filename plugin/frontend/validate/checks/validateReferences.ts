@@ -48,12 +48,7 @@ function pairFixes(left: Node, right: Node, check: Check): readonly Fix[] {
 }
 
 function report(node: Node, fixes: readonly Fix[], check: Check): void {
-  check.report(
-    "RVN124",
-    `${node.getText()} compares references: two references to one node need not be the same object.`,
-    node,
-    { fixes },
-  );
+  check.report("RVN124", "cannot compare `Ref` values by identity", node, { fixes });
 }
 
 function isOptional(type: Type): boolean {

@@ -16,7 +16,7 @@ export const validateRoles: Validator = (check) => {
 
 function checkName({ role: { node, name } }: RoleCode, first: Map<string, ClassDeclaration>, { report }: Check): void {
   if (node.getName() === undefined) {
-    report("RVN133", "A role is named after its class, and this class has no name.", keywordOf(node));
+    report("RVN133", "the class of a role must have a name", keywordOf(node));
     return;
   }
   const earlier = first.get(name);
@@ -24,20 +24,15 @@ function checkName({ role: { node, name } }: RoleCode, first: Map<string, ClassD
     first.set(name, node);
     return;
   }
-  report(
-    "RVN133",
-    `There are two roles called ${name}. Messages are addressed by the name of the role.`,
-    nameOf(node),
-    {
-      related: [{ message: `The first ${name} is here.`, at: nameOf(earlier) }],
-    },
-  );
+  report("RVN133", `two roles are named \`${name}\``, nameOf(node), {
+    related: [{ message: `the first \`${name}\``, at: nameOf(earlier) }],
+  });
 }
 
 function checkExport({ role: { node, name } }: RoleCode, { report, open }: Check): void {
   if (node.isExported()) return;
-  const fixes = [{ title: `Export ${name}`, edits: [addModifier(node, "export", open.root)] }];
-  report("RVN130", `${name} is not exported, so nothing that Riven generates can refer to it.`, nameOf(node), {
+  const fixes = [{ title: `Export \`${name}\``, edits: [addModifier(node, "export", open.root)] }];
+  report("RVN130", `the role \`${name}\` is not exported`, nameOf(node), {
     fixes,
   });
 }
@@ -46,36 +41,31 @@ function checkExternal({ role: { node, name }, classes }: RoleCode, { report, op
   if (!node.isAbstract()) {
     const fixes = [
       {
-        title: `Make ${name} abstract`,
+        title: `Make \`${name}\` abstract`,
         edits: [insertBefore(keywordOf(node), "abstract ", open.root)],
       },
     ];
-    report(
-      "RVN131",
-      `${name} is external, so its class has to be abstract: the application supplies what happens there.`,
-      nameOf(node),
-      { fixes },
-    );
+    report("RVN131", `the external role \`${name}\` must be abstract`, nameOf(node), {
+      label: "this class is concrete",
+      help: "make the class abstract.",
+      fixes,
+    });
   }
   for (const member of classes.flatMap((declaration) => declaration.getMembers())) {
     const isHandler = Node.isMethodDeclaration(member) && member.isAbstract();
     if (isHandler) continue;
-    const what = Node.hasName(member) ? member.getName() : "a constructor";
+
     const place = Node.hasName(member) ? member.getNameNode() : member.getFirstChildOrThrow();
-    report(
-      "RVN131",
-      `${name} is external, so it may only have abstract methods, the messages that it receives; this declares ${what}.`,
-      place,
-    );
+    report("RVN131", `the external role \`${name}\` can declare only abstract methods`, place);
   }
 }
 
 function checkInternal({ role: { node, name }, foreignBase }: RoleCode, { report }: Check): void {
   if (node.isAbstract()) {
-    report("RVN134", `${name} is abstract, so no node of it can run.`, nameOf(node));
+    report("RVN134", `the role \`${name}\` is abstract but not external`, nameOf(node));
   }
   if (foreignBase !== undefined) {
-    const message = `${name} extends ${foreignBase.getText()}, whose source is not part of this project, so what its handlers do is not known.`;
+    const message = `\`${name}\` extends ${quoteNode(foreignBase, "a class")}, whose source is not in the project`;
     report("RVN138", message, foreignBase);
   }
 }

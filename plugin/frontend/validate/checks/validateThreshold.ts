@@ -36,15 +36,10 @@ function checkIf(statement: IfStatement, { ask, origins, mutations, report }: Ch
       mutations.in(body).some((mutation) => changesState(mutation.target, origins)),
     );
     if (!sends || remembers || others.some(asksState) || isGuarded(statement)) continue;
-    const name = size.getExpression().getText();
-    report(
-      "RVN132",
-      `When a message arrives twice, ${name} does not grow, and ${condition.getText()} comes out the same a second time.`,
-      condition,
-      {
-        related: [{ message: "The second time, this adds nothing.", at: addition }],
-      },
-    );
+    const name = quoteNode(size.getExpression(), "a collection");
+    report("RVN132", `a duplicate message triggers the threshold on ${name} again`, condition, {
+      related: [{ message: "a duplicate leaves the size unchanged", at: addition }],
+    });
   }
 }
 

@@ -42,14 +42,17 @@ export class GrowMap<K extends LatticeKey, L extends Lattice>
     return this[CONTENT].get(key) as L | undefined;
   }
 
+  /** Tests whether `key` has an entry. */
   has(key: K): boolean {
     return this[CONTENT].has(key);
   }
 
+  /** The number of entries. */
   get size(): number {
     return this[CONTENT].size;
   }
 
+  /** Iterates over the keys in insertion order, which a rewrite may change. */
   keys(): IterableIterator<K> {
     return this[CONTENT].keys() as IterableIterator<K>;
   }

@@ -25,10 +25,12 @@ export class GrowSet<T extends LatticeKey> extends Lattice<Set<unknown>> impleme
     return this;
   }
 
+  /** Tests whether `member` is present. */
   has(member: T): boolean {
     return this[CONTENT].has(member);
   }
 
+  /** The number of members. */
   get size(): number {
     return this[CONTENT].size;
   }

@@ -65,7 +65,7 @@ export function latticeOver(lattice: Lattice, content: LatticeContent): Lattice 
  */
 export function reviveLattice(initial: Lattice, content: unknown): Lattice {
   if (typeof content !== "object" || content === null || kindOfContent(content) !== kindOfContent(initial[CONTENT])) {
-    throw new TypeError(`What is stored for a ${initial.constructor.name} is not the content of one.`);
+    throw new TypeError(`The stored value is not valid content for a ${initial.constructor.name}.`);
   }
   return initial[REVIVE](content as LatticeContent);
 }

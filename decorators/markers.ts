@@ -21,6 +21,7 @@ export interface RoleDescription {
   readonly external: boolean;
 }
 
+/** The options of {@link Role}. */
 export interface RoleOptions {
   /**
    * Places the role outside the system. The messages that external roles send and receive form the observable history,
@@ -309,7 +310,7 @@ function markField(decorator: string, mark: Mark): FieldMarker {
   return (target: object | undefined, context: MemberContext): void => {
     const isStandard = typeof context === "object";
     if (isStandard ? context.static : typeof target === "function") {
-      throw new TypeError(`${decorator} belongs on a field of an instance, not on a static one.`);
+      throw new TypeError(`${decorator} belongs on a field of an instance, not on a static field.`);
     }
     const name = memberName(decorator, context);
     if (isStandard && context.kind !== "field") {

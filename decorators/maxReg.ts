@@ -30,6 +30,7 @@ export class MaxReg<T extends Ordered> extends Lattice<Record<string, unknown>> 
     super({ value: keep(initial) });
   }
 
+  /** The greatest value so far. */
   get value(): Widened<T> {
     return this[CONTENT]["value"] as Widened<T>;
   }

@@ -59,7 +59,7 @@ export function marksToExtend(
   const metadata: unknown = context.metadata;
   if (typeof metadata !== "object" || metadata === null) {
     throw new TypeError(
-      `${decorator} needs decorator metadata, and what compiled this class gives none. ` +
+      `${decorator} needs decorator metadata, but this class was compiled without it. ` +
         "Use tsx, esbuild, swc, or tsc 5.2 or later; or experimentalDecorators.",
     );
   }
@@ -75,7 +75,7 @@ export function marksToExtend(
  */
 export function memberName(decorator: string, context: MemberContext): string {
   const name = typeof context === "object" ? context.name : context;
-  if (typeof name !== "string") throw new TypeError(`A member with ${decorator} has a name, not a symbol.`);
+  if (typeof name !== "string") throw new TypeError(`${decorator} cannot be used on a member named by a symbol.`);
   return name;
 }
 

@@ -43,8 +43,8 @@ export type Key<R = object> =
 /** One component of a role. */
 export interface ComponentStep<R = object> {
   /**
-   * The code to move into this component: handlers (`"voted"`), fields (`"votes"`) or single sends (`"propose ->
-   * Participant.vote"`). The suffix `#2` selects the handler's second send of that message.
+   * The code to move into this component: handlers (`"voted"`), fields (`"votes"`) or single sends
+   * (`"propose -> Participant.vote"`). The suffix `#2` selects the handler's second send of that message.
    *
    * When this is omitted, the step describes the code that remains at the role's address.
    */

@@ -24,7 +24,9 @@ export type Ref<R> = { readonly id: string } & Messages<R>;
 
 /** The configured membership of a role. It is fixed for a run and has the same order on every node. */
 export interface Peers<R> extends Iterable<Ref<R>> {
+  /** The number of members. */
   readonly size: number;
+  /** The members' ids, in iteration order. */
   readonly ids: readonly string[];
   /** All members except the current node. */
   readonly others: Peers<R>;

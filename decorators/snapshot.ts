@@ -8,6 +8,7 @@ export interface ExternalEvent {
   readonly node: { readonly role: string; readonly id: string };
   /** The node at the other end. */
   readonly other: { readonly role: string; readonly id: string };
+  /** The name of the handler. */
   readonly message: string;
   readonly payload: unknown;
 }
@@ -18,6 +19,7 @@ export interface ExternalEvent {
  */
 export type NodeSnapshot<Role extends object> = Role & { readonly id: string };
 
+/** The state of a whole system between two steps, as an `@Invariant()` method receives it. */
 export interface Snapshot {
   /**
    * Returns the nodes of a role, in the order in which the system lists them. They are valid only until the invariant

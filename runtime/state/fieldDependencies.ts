@@ -1,22 +1,21 @@
 /**
- * Which durable records an activation depends on, hence what its messages have to wait for. Records are numbered in
- * the order in which they are appended; every field, durable or not, remembers the last record that its content
- * depends on. An activation that reads what another one wrote depends on what that one depended on: a crash that loses
- * a record so loses everything that followed from it, and nobody has heard of any of that.
+ * Tracks the log record on which an activation depends, and for which its messages must therefore wait.
  *
- * A field stands for all that is reachable from it. When a container has come to hang in two places that no longer
- * tells the truth, and from then on all fields count as one.
+ * Records are numbered in append order. Every field, durable or not, stores the last record on which its content
+ * depends. An activation inherits the dependencies of the writes that it reads. A crash that loses a record thus loses
+ * all of its consequences before any message has revealed them.
+ *
+ * A field stands for everything reachable from it. Once a container may be reachable from two fields, that is unsound,
+ * and all fields are treated as one.
  */
 import type { FieldSlot } from "./membraneFields.ts";
 
 export class FieldDependencies {
-  /** Whether some container may be reachable from two fields. */
+  /** True once a container may be reachable from two fields. */
   shared = false;
-  /** The fields that the running activation has touched. */
   readonly #touched: FieldSlot[] = [];
   #count = 0;
   #activation = 1;
-  /** The latest record that any field depends on. */
   #latest = 0;
 
   touch(slot: FieldSlot): void {
@@ -30,12 +29,12 @@ export class FieldDependencies {
     this.#count = 0;
   }
 
-  /** The latest record that any field depends on. */
+  /** The latest record on which any field depends. */
   get latest(): number {
     return this.#latest;
   }
 
-  /** The record that what the activation has touched depends on; 0 when there is none. */
+  /** The latest record on which the activation's touched fields depend, or 0 if there is none. */
   get position(): number {
     if (this.#count === 0) return 0;
     if (this.shared) return this.#latest;
@@ -44,7 +43,7 @@ export class FieldDependencies {
     return latest;
   }
 
-  /** The activation wrote something, and itself depends on `position`: so does what it touched. */
+  /** Makes every touched field depend on `position`, after an activation that wrote state. */
   advance(position: number): void {
     for (let i = 0; i < this.#count; i++) {
       const slot = this.#touched[i];

@@ -1,6 +1,6 @@
 /**
- * `@Forget`: when a handler has returned, entries that it wrote are deleted where the condition holds, in the same
- * activation. What is asked about them, and the deletion, go through the membrane like anything that a handler does.
+ * Implements `@Forget`. The conditions and deletions run inside the activation and go through the membrane, like the
+ * handler itself.
  */
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
 import type { ForgetCondition } from "../../decorators/markers.ts";
@@ -8,12 +8,12 @@ import type { FieldSlot } from "./membraneFields.ts";
 import type { ChangeListener, StateActivity } from "./membraneTracker.ts";
 import type { CellPath, CellStep } from "./stateObserver.ts";
 
-/** What the running activation has done to the state, and where containers hang in it. */
+/** The running activation's changes, with a way to locate the changed containers. */
 export interface WatchedState extends StateActivity {
   pathsOf(container: object): readonly CellPath[];
 }
 
-/** Asks the conditions about the entries that the running activation has written. */
+/** Deletes the entries that the running activation wrote and that satisfy their field's condition. */
 export function forgetEntries(
   conditions: ReadonlyMap<string, ForgetCondition>,
   view: object,
@@ -44,17 +44,17 @@ function forgetIn(container: unknown, keys: Iterable<CellStep>, condition: Forge
   }
 }
 
-/** The container of a field, or the one that its lattice consists of. */
+/** Unwraps a lattice to its container, and returns any other value unchanged. */
 export function containerOf(value: unknown): unknown {
   return typeof value === "object" && value !== null && isLattice(value) ? contentOf(value) : value;
 }
 
-/** Which entries of these fields were written, however deep inside. */
+/** Collects the top-level entries of the `@Forget` fields that were written at any depth. */
 class WrittenEntries implements ChangeListener {
   readonly #fields: ReadonlyMap<string, ForgetCondition>;
   readonly #state: WatchedState;
   readonly #keys = new Map<string, Set<CellStep>>();
-  /** Fields that were assigned: all of their entries are new. */
+  /** All entries of an assigned field count as written. */
   readonly #assigned = new Set<string>();
 
   constructor(fields: ReadonlyMap<string, ForgetCondition>, state: WatchedState) {
@@ -93,12 +93,12 @@ class WrittenEntries implements ChangeListener {
     this.inside(array);
   }
 
-  /** What `container` holds under `key` was written. */
+  /** Records a write to `container` under `key`. */
   piece(container: object, key: CellStep): void {
     for (const { field, keys } of this.#state.pathsOf(container)) this.#note(field, keys.length === 0 ? key : keys[0]);
   }
 
-  /** Something in `container` was written. */
+  /** Records a write to `container` under an unspecified key. */
   inside(container: object): void {
     for (const { field, keys } of this.#state.pathsOf(container)) if (keys.length > 0) this.#note(field, keys[0]);
   }

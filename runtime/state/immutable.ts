@@ -1,19 +1,19 @@
 /**
- * Records in which nothing can ever be changed, mostly what came in a message: they need no view, and nobody has to tell one from
- * another that is like it.
+ * Recognizes deeply immutable records, which mostly come from messages. They need no view, and their identity is
+ * irrelevant.
  */
 import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 
-/** How many more properties are looked at: few, for this is done at each access. */
+/** The number of properties that may still be inspected. The budget is small because the test runs on every access. */
 let left = 0;
 
 /**
- * Whether a value is a small record that is frozen, as is everything in it. Collections and bytes never count, nor does a property that
- * is there and undefined, which no message has.
+ * Tests whether a value is a small, deeply frozen record. Collections and bytes never qualify, nor does a record with
+ * an explicitly undefined property, which no message contains.
  */
 export function isImmutable(value: object): boolean {
   if (lastRead.indexOf(value) >= 0) return true;
-  if (Object.getPrototypeOf(value) !== Object.prototype) return false; // as most others are
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
   left = FEW_PROPERTIES;
   return isFrozenThroughout(value);
 }

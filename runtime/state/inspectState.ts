@@ -1,37 +1,37 @@
 /**
- * A node as others may look at it between two activations: with the fields and the methods of its class, and nothing that
- * could be changed. The membrane is not involved, so nobody observes what is read here.
+ * Builds the read-only view of a node that invariants receive between activations. It bypasses the membrane, so reads
+ * are not observed.
  *
- * What a field holds is copied when it is read for the first time, into collections that refuse changes and frozen objects:
- * a look costs what it looks at. Bytes, which cannot be frozen, are copies. Memberships and references are as the node has
- * them, for nothing can be sent with them outside of a handler.
+ * Each field is copied into frozen containers on its first read, so an invariant pays only for the fields that it uses.
+ * Bytes cannot be frozen and are only copied. Memberships and references are shared with the node, because they cannot
+ * send outside a handler.
  */
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import type { FieldSlot } from "./membraneFields.ts";
 
-/** @param slots the fields of the instance that are state */
+/** @param slots The instance's state fields. */
 export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
   const { constructor } = instance;
   const of = constructor.name;
-  const view = Object.create(constructor.prototype as object) as object; // not the prototype that makes fields of assignments
+  const view = Object.create(constructor.prototype as object) as object; // bypasses the late-field prototype
   for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(instance))) {
     const slot = slots.get(name);
     const held: unknown = property.value;
-    const set = (): never => refuse(`${of}.${name} was assigned by an invariant, which only looks at nodes.`);
+    const set = (): never => refuse(`${of}.${name} was assigned by an invariant, but invariants are read-only.`);
     if (slot !== undefined) {
       Object.defineProperty(view, name, { enumerable: true, get: onFirstUse(() => copy(slot.value)), set });
     } else if (typeof held === "function") {
-      // It has captured the node itself.
-      const get = (): never => refuse(`${of}.${name} is a function in a field. Invariants can call methods.`);
+      // The closure has captured the real, mutable node.
+      const get = (): never => refuse(`${of}.${name} is a function in a field. Invariants can call only methods.`);
       Object.defineProperty(view, name, { get, set });
     } else {
       Object.defineProperty(view, name, { enumerable: true, get: () => held, set });
     }
   }
   if (!("id" in view)) {
-    const set = (): never => refuse("The id of a node was assigned by an invariant, which only looks at nodes.");
+    const set = (): never => refuse("The id of a node was assigned by an invariant, but invariants are read-only.");
     Object.defineProperty(view, "id", { get: () => id, set });
   }
   return Object.freeze(view);
@@ -61,6 +61,6 @@ function copy(value: unknown): unknown {
     case "bytes":
       return (value as Uint8Array).slice();
     case "other":
-      return value; // no handler can read that either, unless it never changes
+      return value; // handlers can read it only if it is immutable
   }
 }

@@ -1,24 +1,24 @@
 import type { FieldSlot } from "./membraneFields.ts";
 
 export interface Membrane {
-  /** `this` of handlers. */
+  /** The `this` of handlers. */
   readonly view: object;
-  /** Before a handler runs. Whatever happened before can no longer be undone. */
+  /** Starts an activation. Earlier changes can no longer be undone. */
   begin(): void;
-  /** After it has returned, as part of the activation: what it did to the state is known from then on. */
+  /** Collects the handler's changes after it has returned. The activation can still be rolled back. */
   conclude(): void;
-  /** After that: what it did stays. */
+  /** Makes the activation's changes permanent. */
   commit(): void;
-  /** After it has thrown: everything since {@link begin} is undone. */
+  /** Undoes all changes since {@link begin}. */
   rollback(): void;
 }
 
-/** The membrane of an instance with state that can be looked at. */
+/** A membrane that also gives the runtime unobserved access to the state. */
 export interface StateMembrane extends Membrane {
-  /** What a field holds, not to be changed. Nobody observes that, and nothing comes to depend on it. */
+  /** Returns a field's value without recording a read or a dependency. The caller must not modify it. */
   peek(field: string): unknown;
-  /** The instance as it is between two activations, to be looked at only; unobserved as well. */
+  /** Returns a read-only view of the instance between two activations. */
   inspect(id: string): object;
-  /** The fields that are state, with what they hold; not to be changed. */
+  /** Lists the state fields. The caller must not modify them. */
   readonly fields: () => Iterable<FieldSlot>;
 }

@@ -1,14 +1,14 @@
-/** Fields of a role as accessors, also fields that a handler is the first to assign. */
+/** Turns the fields of a role into accessors, including fields that a handler is the first to assign. */
 import toFastProperties from "to-fast-properties";
 import { isLattice } from "../../decorators/lattice.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 import { quickViewOf, rawOf } from "./membraneViews.ts";
 
-/** What a field holds. */
+/** The storage behind a field's accessor. */
 export class FieldSlot {
-  /** The durable record that its content depends on; see FieldDependencies. */
+  /** The log record on which the value depends; see `FieldDependencies`. */
   position = 0;
-  /** The last activation that has touched it. */
+  /** The last activation that accessed the field. */
   touchedBy = 0;
 
   constructor(
@@ -37,7 +37,7 @@ export function installField(instance: object, name: string, value: unknown, tra
   const slot = new FieldSlot(name, value);
   tracker.slots.set(name, slot);
   const { observer, dependencies } = tracker;
-  // Most fields hold one collection for life, and that has one view.
+  // Most fields always hold the same collection, so its view is cached.
   let viewed: unknown;
   let view: unknown;
   const lend = (container: object): unknown => {
@@ -65,11 +65,13 @@ export function installField(instance: object, name: string, value: unknown, tra
   return slot;
 }
 
-/** A lattice only grows, and what replaces it might be less. */
+/** Rejects an assignment to a lattice field, which could break monotonicity. */
 function refuseForLattice({ name, value }: FieldSlot, next: unknown): void {
   if (typeof value !== "object" || value === null || !isLattice(value)) return;
   if (typeof next === "object" && next !== null && rawOf(next) === value) return;
-  throw new TypeError(`${name} is a ${value.constructor.name}, which only grows. It cannot be assigned.`);
+  throw new TypeError(
+    `${name} is a ${value.constructor.name} and cannot be reassigned, because lattices are monotone.`,
+  );
 }
 
 function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
@@ -87,13 +89,15 @@ const trackers = new WeakMap<object, StateTracker>();
 const prototypes = new WeakMap<object, object>();
 
 /**
- * A field without an initialiser does not exist before it is assigned, when a class was compiled without
- * `useDefineForClassFields`. So the search for a property that is neither on the instance nor on its class ends at a
- * Proxy, which makes it a field. Methods are copied in front of it, and cost nothing extra.
+ * Intercepts the first assignment to a field that does not exist yet. Without `useDefineForClassFields`, that is true
+ * of every field without an initialiser.
+ *
+ * The prototype chain ends in a Proxy that installs such fields. Methods are copied in front of the Proxy, so calls do
+ * not pay for it.
  */
 export function installLateFields(instance: object, tracker: StateTracker): void {
   trackers.set(instance, tracker);
-  toFastProperties(instance); // which it had before its fields were redefined; without them, each access takes five times as long
+  toFastProperties(instance); // Redefining fields put V8 in dictionary mode, which is five times slower.
   const prototype: unknown = Object.getPrototypeOf(instance);
   if (typeof prototype !== "object" || prototype === null) return;
   const known = prototypes.get(prototype) ?? lateFieldPrototype(prototype);
@@ -124,7 +128,7 @@ function lateFieldPrototype(prototype: object): object {
   return toFastProperties(methods);
 }
 
-/** A prototype and what it inherits from, short of Object.prototype. */
+/** Lists a prototype and its ancestors, excluding `Object.prototype`. */
 function chainOf(prototype: object): object[] {
   const chain: object[] = [];
   for (let next: unknown = prototype; next !== null && next !== Object.prototype; next = Object.getPrototypeOf(next)) {

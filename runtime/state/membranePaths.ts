@@ -1,17 +1,17 @@
-/** Where a container hangs in the state, so that an observer can be told the path of what a handler touched. */
+/** Locates containers in the state, so that accesses can be reported by path. */
 import { contentOf as contentOfLattice, isLattice } from "../../decorators/lattice.ts";
 import { FieldSlot } from "./membraneFields.ts";
 import type { CellPath, CellStep } from "./stateObserver.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { viewOf } from "./membraneViews.ts";
 
-/** A container that holds, or held, another one. */
+/** A current or former parent of a container. */
 export interface Holder {
   readonly holder: object;
   readonly key: CellStep;
 }
 
-/** All paths that lead to a container now. A container that was taken out of the state has none. */
+/** Returns all current paths to a container. A container that was removed from the state has none. */
 export function pathsTo(container: object, holders: WeakMap<object, Holder[]>): CellPath[] {
   const paths: CellPath[] = [];
   for (const { holder, key } of holders.get(container) ?? []) {
@@ -20,7 +20,7 @@ export function pathsTo(container: object, holders: WeakMap<object, Holder[]>): 
       continue;
     }
     if (isLattice(holder)) {
-      // What a lattice consists of is found where the lattice is.
+      // A lattice's container has the same path as the lattice.
       if (contentOfLattice(holder) === container) paths.push(...pathsTo(holder, holders));
       continue;
     }
@@ -31,7 +31,7 @@ export function pathsTo(container: object, holders: WeakMap<object, Holder[]>): 
   return paths;
 }
 
-/** Under which key `holder` has `container` now; elements of an array move, others stay where they are or leave. */
+/** Returns the current key of `container` in `holder`. Only array elements can change their key. */
 function currentKey(holder: object, key: CellStep, container: object): { readonly key: CellStep } | undefined {
   if (Array.isArray(holder)) {
     const index = holder.indexOf(container);

@@ -1,19 +1,20 @@
-/** Makes a container that an activation created part of the state. */
+/** Incorporates the containers that an activation created into the state. */
 import { lastRead } from "../wire/codec/lastRead.ts";
 import type { CellStep } from "./stateObserver.ts";
 
-/** What the state knows of its containers; see StateTracker. */
+/** The subset of `StateTracker` that {@link settle} needs. */
 export interface Settler {
-  /** The container of the state that a value stands for, which `holder` has under `key` from now on; undefined when it is new. */
+  /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
   reclaim(value: object, holder: object, key: CellStep): object | undefined;
 }
 
 /**
- * Replaces the views that a handler put into a container of its own by what they stand for, at any depth. Until the
- * activation ends they stay, so that what the handler does to them through that container is seen.
+ * Replaces the views inside a new container with their raw containers, at any depth. This runs only at commit, so that
+ * accesses through the new container are tracked during the activation.
  */
 export function settle(container: object, state: Settler): void {
-  // No recursion: this runs after the activation has succeeded, and new state may be deep or cyclic.
+  // The walk is iterative because it must not fail after the activation has succeeded, and new state may be deep or
+  // cyclic.
   const pending: object[] = [];
   let seen: Set<object> | undefined;
   let visits = 0;
@@ -26,7 +27,7 @@ export function settle(container: object, state: Settler): void {
   }
 }
 
-/** Up to this many containers, visiting one twice is cheaper than remembering them. */
+/** Below this count, visiting a container twice is cheaper than tracking visits. */
 const FEW_CONTAINERS = 64;
 
 function settleOne(container: object, state: Settler, pending: object[]): void {
@@ -46,7 +47,7 @@ function settleOne(container: object, state: Settler, pending: object[]): void {
   }
 }
 
-/** @returns what has to take its place, if anything. */
+/** Returns the replacement for `value`, if it needs one. */
 function settleValue(
   value: unknown,
   holder: object,

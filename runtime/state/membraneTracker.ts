@@ -1,4 +1,4 @@
-/** The undo log of one node's state, the views of its containers, and what an observer is told about them. */
+/** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
 import { BOUND } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
@@ -27,10 +27,10 @@ import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
 
-/** One change that can be taken back. Changes are taken back in reverse order. */
+/** An entry of the undo log. Changes are undone in reverse order. */
 export interface Change {
   undo(): void;
-  /** Says which piece of state was changed. What it holds now is there to be looked up. */
+  /** Reports the changed location. The listener reads the new value from the state. */
   report(to: ChangeListener): void;
 }
 
@@ -39,48 +39,45 @@ export interface ChangeListener {
   entry(map: Map<unknown, unknown>, key: unknown): void;
   member(set: Set<unknown>, member: unknown): void;
   property(record: Record<string, unknown>, name: string): void;
-  /** A property was removed; when it is there, it has come back behind all others. */
+  /** Reports a deleted property. If the property exists, it was re-added at the end. */
   removal(record: Record<string, unknown>, name: string): void;
-  /** Elements from `from` up to, and without, `to`; the length may have changed too. */
+  /** Reports the elements in `[from, to)`. The length may also have changed. */
   elements(array: unknown[], from: number, to: number): void;
 }
 
-/** What an activation has done to the state so far. */
+/** The changes that the running activation has made so far. */
 export interface StateActivity {
   readonly changes: readonly Change[];
-  /** Collections with removals, and insertions after them, that are not carried out yet. */
+  /** Collections with pending removals and subsequent insertions. */
   readonly overlaid: readonly TrackedCollection[];
-  /** Bytes that the activation could change, and what they held before. */
+  /** Maps each byte array that the activation could modify to its previous content. */
   readonly bytes: ReadonlyMap<Uint8Array, Uint8Array>;
 }
 
 const FEW_CHANGES = 16;
 
-/** Whether the topology gave this value to the node: configuration, hence not state. */
+/** Tests whether a value came from the topology, and so is configuration instead of state. */
 export function isBound(value: unknown): boolean {
   return typeof value === "object" && value !== null && BOUND in value;
 }
 
 export class StateTracker implements WatchedState {
-  /** The fields that are state, by name; also those that a handler was the first to assign. */
+  /** The state fields by name, including those that a handler was the first to assign. */
   readonly slots = new Map<string, FieldSlot>();
   readonly changes: Change[] = [];
   /** Containers that this activation created and stored. */
   private readonly fresh = new SmallSet<object>();
-  /** Views of records and arrays, and records that were handed out as they are. */
+  /** This activation's views of records and arrays. An open record is its own view. */
   private readonly lent = new LentViews();
   private readonly opened = new OpenRecords();
-  /** Collections with removals (and what followed them) that are not carried out until the activation succeeds. */
   readonly overlaid: TrackedCollection[] = [];
-  /** What bytes held before this activation could change them. */
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   private readonly holders = new WeakMap<object, Holder[]>();
-  /** Containers that lattices consist of. */
   private readonly latticeContents = new WeakSet<object>();
 
   /**
-   * @param dependencies there when the component has durable state
-   * @param knowsPlaces whether {@link pathsOf} is asked, by an observer or by somebody else
+   * @param dependencies Present when the component has durable state.
+   * @param tracksPaths Must be true if {@link pathsOf} will be called.
    */
   constructor(
     readonly observer: StateObserver | undefined,
@@ -88,7 +85,6 @@ export class StateTracker implements WatchedState {
     readonly knowsPlaces = observer !== undefined,
   ) {}
 
-  /** All paths that lead to a container now. */
   pathsOf(container: object): readonly CellPath[] {
     return pathsTo(container, this.holders);
   }
@@ -111,17 +107,17 @@ export class StateTracker implements WatchedState {
     };
   }
 
-  /** Remembers how to take back a change that has just been made. */
+  /** Appends a change that has just been made to the undo log. */
   record(change: Change): void {
     this.changes.push(change);
   }
 
-  /** Remembers that a collection has to carry out, or forget, its overlay when the activation ends. */
+  /** Registers a collection whose overlay must be applied or dropped when the activation ends. */
   recordOverlay(collection: TrackedCollection): void {
     this.overlaid.push(collection);
   }
 
-  /** What a handler gets for a value of the state that is held by `holder` under `key`. */
+  /** Returns the handler's view of the value that `holder` stores under `key`. */
   lend(value: unknown, holder: object, key: CellStep): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (this.knowsPlaces) this.noteHolder(value, holder, key);
@@ -129,18 +125,18 @@ export class StateTracker implements WatchedState {
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder);
   }
 
-  /** A container that is lent for the first time in this activation, or never needs a view. */
+  /** Lends a container that has no view in this activation yet. */
   private lendOther(value: object, holder: object): object {
     if (!this.knowsPlaces && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
-      // A lattice keeps the view of its content.
+      // A lattice retains the view of its content across activations, so that record cannot be opened.
       const isOpen = !this.knowsPlaces && !isLattice(holder) && this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
     }
     return viewOf(value) ?? this.wrap(value, holder);
   }
 
-  /** What the state keeps of a value that a handler stores: never a view. */
+  /** Returns the raw value to store when a handler writes `value`, which may be a view. */
   adopt(value: unknown, holder: object, key: CellStep): unknown {
     if (typeof value !== "object" || value === null) return value;
     const raw = this.reclaim(value, holder, key);
@@ -151,7 +147,7 @@ export class StateTracker implements WatchedState {
     return value;
   }
 
-  /** The container of the state that a value stands for, which `holder` has under `key` from now on; undefined when it is new. */
+  /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
   reclaim(value: object, holder: object, key: CellStep): object | undefined {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
     if (raw === undefined) return undefined;
@@ -160,31 +156,31 @@ export class StateTracker implements WatchedState {
     return raw;
   }
 
-  /** Whether this activation has got a record of the state as it is. */
+  /** Tests whether this activation received the record without a proxy. */
   private isOpen(value: object): boolean {
     return this.lent.get(value) === value;
   }
 
-  /** A handler observed what `container` holds under `key`. Called only when there is an observer. */
+  /** Reports a read of one entry. Callers first check that there is an observer. */
   noteRead(container: object, key: CellStep, value: unknown): void {
     for (const { field, keys } of pathsTo(container, this.holders)) {
       this.observer?.onRead({ field, keys: [...keys, key] }, "value", value);
     }
   }
 
-  /** A handler replaced what `container` holds under `key`. Called only when there is an observer. */
+  /** Reports a write of one entry. Callers first check that there is an observer. */
   noteWrite(container: object, key: CellStep, value: unknown): void {
     for (const { field, keys } of pathsTo(container, this.holders)) {
       this.observer?.onWrite({ field, keys: [...keys, key] }, "value", value, false);
     }
   }
 
-  /** A handler observed the size, the order or (of bytes) the content of `container`. */
+  /** Reports a read of a container's size or order, or of a byte array's content. */
   noteReadOf(container: object, aspect: CellAspect, value: unknown): void {
     for (const path of pathsTo(container, this.holders)) this.observer?.onRead(path, aspect, value);
   }
 
-  /** A handler changed the size, the order or (of bytes) the content of `container`. */
+  /** Reports a change to a container's size or order, or to a byte array's content. */
   noteWriteOf(container: object, aspect: CellAspect, value: unknown, commutes: boolean): void {
     for (const path of pathsTo(container, this.holders)) this.observer?.onWrite(path, aspect, value, commutes);
   }
@@ -207,7 +203,7 @@ export class StateTracker implements WatchedState {
 
   private finish(): void {
     if (this.opened.size !== 0) this.opened.close(this);
-    // One by one, which keeps the room for the next ones, as long as there are few.
+    // Popping preserves the array's capacity, whereas resetting its length releases it.
     if (this.changes.length > FEW_CHANGES) this.changes.length = 0;
     else while (this.changes.length !== 0) this.changes.pop();
     while (this.overlaid.length !== 0) this.overlaid.pop();
@@ -238,7 +234,7 @@ export class StateTracker implements WatchedState {
     }
   }
 
-  /** A lattice does what it does to its container, so its view is one that works on the view of its container. */
+  /** Builds a lattice over the view of its container, through which all of its accesses go. */
   private wrapLattice(lattice: Lattice, holder: object): object {
     this.checkPlace(lattice, holder);
     const content = contentOf(lattice);
@@ -246,17 +242,17 @@ export class StateTracker implements WatchedState {
     return rememberLattice(lattice, latticeOver(lattice, this.lend(content, lattice, undefined) as LatticeContent));
   }
 
-  /** Where a lattice stands must be known before anything is restored, and must not change. */
+  /** Rejects a misplaced lattice. Recovery must know where lattices are before it restores anything. */
   private checkPlace(lattice: Lattice, holder: object): void {
     if (holder instanceof FieldSlot ? holder.value === lattice : this.latticeContents.has(holder)) return;
     throw new TypeError(
-      `A ${lattice.constructor.name} can be kept in a field, where its initialiser makes it, or in a GrowMap, and nowhere else.`,
+      `A ${lattice.constructor.name} can be stored only in the field whose initialiser creates it, or in a GrowMap.`,
     );
   }
 
   private lendBytes(bytes: Uint8Array): Uint8Array {
     if (this.observer !== undefined) this.noteReadOf(bytes, "value", bytes);
-    if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // the slice of a Buffer is no copy
+    if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // `Buffer.slice` would not copy
     return bytes;
   }
 
@@ -267,16 +263,18 @@ export class StateTracker implements WatchedState {
   }
 
   private noteHolder(value: object, holder: object, step: CellStep): void {
-    const key = Array.isArray(holder) ? undefined : step; // elements move
+    const key = Array.isArray(holder) ? undefined : step; // array indices can shift
     const known = this.holders.get(value);
     if (known === undefined) this.holders.set(value, [{ holder, key }]);
     else if (!known.some((other) => other.holder === holder && Object.is(other.key, key))) known.push({ holder, key });
   }
 }
 
-/** Instances of the library that have no state: in a field that nobody assigns they are configuration. */
+/**
+ * Tests for stateless instances of standard classes, which count as configuration in a field that is never assigned.
+ */
 function isUnchanging(value: object): boolean {
-  if (value instanceof RegExp) return !value.global && !value.sticky; // those remember where they stopped
+  if (value instanceof RegExp) return !value.global && !value.sticky; // these have a `lastIndex`
   const prototype = Object.getPrototypeOf(value) as { readonly constructor?: { readonly name: string } } | null;
   return /^(TextEncoder|TextDecoder|\w*KeyObject)$/.test(prototype?.constructor?.name ?? "");
 }

@@ -1,27 +1,30 @@
-/** Which view stands for which container. */
+/** Associates containers with their views. */
 import { BOUND } from "../../decorators/binding.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { TrackedCollection } from "./trackedCollection.ts";
 
-/** On a Map or Set itself: twenty times faster to look up than a WeakMap, and nothing enumerates their properties. */
+/**
+ * Stores the view on the Map or Set itself. This is twenty times faster than a WeakMap, and nothing enumerates a
+ * collection's properties.
+ */
 const VIEW = Symbol("riven.view");
 type Viewed = { [VIEW]?: object };
 
-/** Views of collections that cannot be extended, and of lattices. */
+/** The views of lattices and of non-extensible collections. */
 const views = new WeakMap<object, object>();
 const lattices = new WeakMap<object, object>();
 
-/** The view that a collection or lattice has for as long as it lives; undefined for others, which are {@link LentViews lent}. */
+/** Returns the permanent view of a collection or lattice. Other containers have {@link LentViews temporary views}. */
 export function viewOf(raw: object): object | undefined {
   return quickViewOf(raw) ?? views.get(raw);
 }
 
-/** The same for most collections, and undefined for all others. */
+/** The fast path of {@link viewOf}, which covers only extensible collections. */
 export function quickViewOf(raw: object): object | undefined {
   return (raw as Viewed)[VIEW];
 }
 
-/** The container behind a view; undefined when `value` is no view. */
+/** Returns the container behind a view, or undefined if `value` is not a view. */
 export function rawOf(value: object): object | undefined {
   return (value as { readonly [VIEWED]?: object })[VIEWED] ?? lattices.get(value);
 }
@@ -30,7 +33,7 @@ function isView(value: object): boolean {
   return (value as { readonly [VIEWED]?: object })[VIEWED] !== undefined;
 }
 
-/** Most records: neither a view, nor what the topology gave to a node, nor of another realm. */
+/** Tests for the common kind of record: one of this realm that is neither a view nor from the topology. */
 export function isPlainRecord(value: object): value is Record<string, unknown> {
   return Object.getPrototypeOf(value) === Object.prototype && !isView(value) && !(BOUND in value);
 }
@@ -47,12 +50,12 @@ export function rememberLattice(raw: object, view: object): object {
   return view;
 }
 
-/** More than that, and a Map finds them faster. */
+/** Above this size, a Map is faster than a linear search. */
 const FEW = 12;
 
 /**
- * The views of records and arrays that one activation has got. Nothing of them can outlive it, and most records do not live long
- * either: to remember their views in a WeakMap costs the garbage collector more than to make them again.
+ * The views of records and arrays for one activation. They cannot outlive it, and most records are short-lived too, so
+ * recreating a view costs less than the garbage collector's work for a WeakMap.
  */
 export class LentViews {
   readonly #raws: object[] = [];
@@ -66,7 +69,6 @@ export class LentViews {
     return at < 0 ? undefined : this.#views[at];
   }
 
-  /** @returns the view. */
   remember(raw: object, view: object): object {
     this.#raws.push(raw);
     this.#views.push(view);
@@ -81,7 +83,7 @@ export class LentViews {
       this.#raws.length = 0;
       this.#views.length = 0;
     }
-    // One by one, which keeps the room for the next ones.
+    // Popping preserves the arrays' capacity.
     while (this.#raws.length !== 0) {
       this.#raws.pop();
       this.#views.pop();

@@ -1,32 +1,29 @@
 /**
- * Small records are handed to a handler as they are: what they held is remembered, and compared with what they hold when the handler
- * has returned. Behind a Proxy, each access to a property would cost more than all of that together.
+ * A handler receives small records without a proxy. Their content is saved first and compared when the handler returns,
+ * which is cheaper than a proxy trap on every property access.
  */
 import { isImmutable } from "./immutable.ts";
 import type { Change } from "./membraneTracker.ts";
 import { rawOf } from "./membraneViews.ts";
 import { Overwritten, restoreRecord, Restructured, type RawRecord } from "./trackedRecord.ts";
 
-/** All of them are looked at, however few a handler asks for. */
+/** Opening a record costs time for each property, however few the handler uses. */
 const MOST_PROPERTIES = 16;
 
 const FROZEN =
-  "A record that is state cannot be frozen, nor sealed: that could not be taken back. Freeze a copy of it.";
+  "A record in the state cannot be frozen or sealed, because that cannot be rolled back. Freeze a copy instead.";
 
-/** What the state does with what it holds; see StateTracker. */
+/** The subset of `StateTracker` that open records need. */
 export interface Keeper {
-  /** What a handler gets for a container that `holder` has under `key`. */
   lend(container: object, holder: object, key: string): unknown;
-  /** What the state keeps of what a handler stored. */
   adopt(value: unknown, holder: object, key: string): unknown;
-  /** Remembers how to take back a change that has been made. */
   record(change: Change): void;
 }
 
-/** The records that one activation has got as they are. */
+/** The records that the running activation received without a proxy. */
 export class OpenRecords {
   readonly #records: RawRecord[] = [];
-  /** What each of them held: names and values in turns. */
+  /** The saved content of each record, as alternating names and values. */
   readonly #contents: (readonly unknown[])[] = [];
 
   get size(): number {
@@ -34,8 +31,8 @@ export class OpenRecords {
   }
 
   /**
-   * Opens a record, unless it is large or holds containers other than collections, which have to be views before anybody sees
-   * them. Collections have one view for life; it takes their place until the record is closed.
+   * Opens a record, and returns false if it is too large or contains mutable containers other than collections. A
+   * collection has a permanent view, which replaces it in the record until the record is closed.
    */
   open(record: RawRecord, keeper: Keeper): boolean {
     if (!Object.isExtensible(record)) return false;
@@ -60,9 +57,9 @@ export class OpenRecords {
   }
 
   /**
-   * Makes changes that can be taken back of what the handler did to the records. They hold no views afterwards.
+   * Turns the handler's modifications into undo log entries, and removes the views from the records.
    *
-   * @throws TypeError when one of them was frozen, which cannot be taken back; the activation has to be undone.
+   * @throws TypeError when the handler froze a record. The activation must then be rolled back.
    */
   close(keeper: Keeper): void {
     for (const [index, record] of this.#records.entries()) {
@@ -75,16 +72,16 @@ export class OpenRecords {
   }
 
   /**
-   * Takes back what the handler did to the records.
+   * Restores the saved content of the records.
    *
-   * @throws Error when one was changed and then frozen: the process must not go on with what it holds now.
+   * @throws Error when a record was modified and then frozen. It cannot be restored, so the process must stop.
    */
   restore(): void {
     for (const [index, record] of this.#records.entries()) {
       const content = this.#contents[index] ?? [];
       if (Object.isExtensible(record)) restoreRecord(record, content);
       else if (!holds(record, content))
-        throw new Error(`${FROZEN} It was changed before, by an activation that failed.`);
+        throw new Error(`${FROZEN} A failed activation modified it before freezing it.`);
     }
     this.#clear();
   }
@@ -101,7 +98,7 @@ function isCollection(value: unknown): value is object {
   return value instanceof Map || value instanceof Set;
 }
 
-/** Whether a record still has the properties of these names and values, in their order. */
+/** Tests whether a record still has the saved property names, in the same order. */
 function hasNames(record: RawRecord, content: readonly unknown[]): boolean {
   let at = 0;
   for (const name in record) {
@@ -111,7 +108,7 @@ function hasNames(record: RawRecord, content: readonly unknown[]): boolean {
   return at === content.length;
 }
 
-/** Whether a record holds these names and values, or what handlers see in place of them. */
+/** Tests whether a record still has the saved content, allowing for views. */
 function holds(record: RawRecord, content: readonly unknown[]): boolean {
   const values = Object.values(record);
   return (
@@ -136,7 +133,7 @@ function closeRecord(record: RawRecord, content: readonly unknown[], keeper: Kee
   }
 }
 
-/** Properties have come or gone. */
+/** Closes a record whose property names have changed. */
 function closeRestructured(record: RawRecord, content: readonly unknown[], keeper: Keeper): void {
   const before = new Map<unknown, unknown>();
   for (let at = 0; at < content.length; at += 2) before.set(content[at], content[at + 1]);
@@ -149,7 +146,7 @@ function closeRestructured(record: RawRecord, content: readonly unknown[], keepe
   keeper.record(new Restructured(record, content));
 }
 
-/** Whether a value is the view of a collection. */
+/** Tests whether `value` is the view of `collection`. */
 function standsFor(value: unknown, collection: unknown): boolean {
   return isCollection(value) && isCollection(collection) && rawOf(value) === collection;
 }

@@ -2,14 +2,14 @@ import type { FieldSlot } from "./membraneFields.ts";
 import type { ChangeListener } from "./membraneTracker.ts";
 
 /**
- * Something that the runtime itself keeps in the log of an instance, as if it were one more durable field. Its name begins
- * with `#`, which no field of a class does.
+ * Runtime state that is stored in an instance's write-ahead log like a durable field. Its name begins with `#`, which
+ * no durable field's name can.
  */
 export interface OwnState {
-  /** What it holds, as of the last activation; what an earlier life left, from when that is recovered. */
+  /** The value as of the last activation or, just after recovery, as the previous incarnation stored it. */
   readonly slot: FieldSlot;
-  /** Says what has changed since the last record, when that is worth one: the record of an activation is being written. */
+  /** Reports the changes since the last log record. It is called while an activation's record is written. */
   report(to: ChangeListener): void;
-  /** What was reported, or all of it, is in a record. */
+  /** Signals that the reported changes, or the whole value, are in a log record. */
   written(): void;
 }

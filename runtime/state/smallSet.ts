@@ -1,9 +1,9 @@
-/** More than that, and a Set finds them faster. */
+/** Above this size, a Set is faster than a linear search. */
 const FEW = 12;
 
 /**
- * A set for what one activation does, mostly to one or two things: an array is made, searched and thrown away in a fraction of the
- * time that a Set takes. Its members are told apart as a Set does it, and come in the order in which they were added.
+ * A set optimized for the one or two members that an activation typically has, where an array is much cheaper than a
+ * Set. Equality and iteration order are those of a Set.
  */
 export class SmallSet<T> implements Iterable<T> {
   #few: T[] = [];

@@ -1,8 +1,8 @@
-/** The view of an array that is state: the generic methods of Array run on it, element by element. */
+/** The view of an array in the state. The generic Array methods run on it element by element. */
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
-/** Elements from `from` on, and the length, as they were. */
+/** Saves a range of elements and the array's length. */
 class Changed implements Change {
   private readonly length: number;
   private readonly elements: unknown[];
@@ -13,7 +13,7 @@ class Changed implements Change {
     private readonly to: number,
   ) {
     this.length = array.length;
-    this.elements = array.slice(from, to); // keeps holes
+    this.elements = array.slice(from, to); // preserves holes
   }
 
   undo(): void {
@@ -30,7 +30,10 @@ class Changed implements Change {
   }
 }
 
-/** The traps. The target is a stand-in, since a Proxy over a frozen array could not hand out views of its elements. */
+/**
+ * The proxy's traps. The target is a placeholder, because a proxy of a frozen array could not return views of its
+ * elements.
+ */
 export class TrackedArray implements ProxyHandler<unknown[]> {
   private constructor(
     private readonly raw: unknown[],
@@ -77,7 +80,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (property === "length") return this.setLength(value);
     const index = indexOf(property);
     if (index < 0)
-      throw new TypeError(`An array that is state has no property ${String(property)}; keep it in a field.`);
+      throw new TypeError(`An array in the state cannot have a property ${String(property)}. Store it in a field.`);
     const { raw, tracker } = this;
     const next = tracker.adopt(value, raw, index);
     const before = raw[index];
@@ -138,13 +141,13 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", this.raw.length);
   }
 
-  /** Where an element goes depends on the length, so changes of the length never commute. */
+  /** Reports a length change. It never commutes, because the length determines where the next element goes. */
   private noteLengthWrite(): void {
     if (this.tracker.observer !== undefined) this.tracker.noteWriteOf(this.raw, "size", this.raw.length, false);
   }
 }
 
-/** The element that a property names; -1 when it names none. */
+/** Returns the array index that a property name denotes, or -1. */
 function indexOf(property: string | symbol): number {
   if (typeof property !== "string" || property.length > 10) return -1;
   const first = property.charCodeAt(0);

@@ -1,4 +1,4 @@
-/** What the views of Map and Set have in common. */
+/** The common base of the Map and Set views. */
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { StateTracker } from "./membraneTracker.ts";
@@ -7,20 +7,20 @@ import type { CellStep } from "./stateObserver.ts";
 export type RawCollection = Map<unknown, unknown> | Set<unknown>;
 
 /**
- * Removals, and the insertions that follow them, wait here until the activation succeeds: a Map cannot put an entry
- * back where it was, and copying the whole order at each removal would make removing linear.
+ * Buffers removals, and the insertions that follow them, until the activation commits. A Map cannot reinsert an entry
+ * at its old position, and saving the order at each removal would take linear time.
  */
 export interface Overlay<C extends RawCollection> {
   readonly removed: SmallSet<unknown>;
-  /** Comes after everything in the collection itself. Nobody can change it while it is {@link TrackedCollection.noTail}. */
+  /** Entries that follow those of the raw collection. It starts as the frozen {@link TrackedCollection.noTail}. */
   tail: C;
 }
 
 const ITERATOR_PROTOTYPE: unknown = Object.getPrototypeOf(Object.getPrototypeOf([][Symbol.iterator]()));
 
 /**
- * Not a subclass of Map or Set: an empty Map underneath would silently answer to what bypasses our methods
- * (structuredClone, for instance), whereas this way such calls throw. {@link standFor} makes `instanceof` hold.
+ * Views do not extend Map or Set, because code that bypasses their methods, such as `structuredClone`, would silently
+ * see an empty collection instead of throwing. {@link impersonate} makes `instanceof` hold.
  */
 export abstract class TrackedCollection<C extends RawCollection = RawCollection> {
   overlay: Overlay<C> | undefined = undefined;
@@ -30,14 +30,14 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     protected readonly tracker: StateTracker,
   ) {}
 
-  /** What the observer is told that `key` holds. */
+  /** Returns the value to report to the observer for `key`. */
   protected abstract contentOf(key: unknown): unknown;
-  /** What most overlays have for their tail, so it is made only once. */
+  /** A shared empty tail, which saves an allocation for most overlays. */
   protected abstract readonly noTail: C;
   protected abstract createTail(): C;
   protected abstract moveTail(tail: C): void;
 
-  /** Tells the encoder, and the membrane itself, what this stands for. */
+  /** Exposes the raw collection to the encoder and the membrane. */
   get [VIEWED](): C {
     return this.raw;
   }
@@ -74,7 +74,6 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     tracker.noteWriteOf(raw, "order", undefined, false);
   }
 
-  /** After the activation has succeeded. */
   applyOverlay(): void {
     const { overlay } = this;
     if (overlay === undefined) return;
@@ -83,7 +82,6 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     if (overlay.tail !== this.noTail) this.moveTail(overlay.tail);
   }
 
-  /** After the activation has failed: what the overlay held never happened. */
   dropOverlay(): void {
     this.overlay = undefined;
   }
@@ -99,7 +97,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     return overlay === undefined ? raw.size : raw.size - overlay.removed.size + overlay.tail.size;
   }
 
-  /** What the collection holds keys of, in order, without telling the observer. */
+  /** Lists the keys in order without notifying the observer. */
   currentKeys(): unknown[] {
     const { overlay, raw } = this;
     if (overlay === undefined) return [...raw.keys()];
@@ -112,7 +110,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.tracker.noteWriteOf(this.raw, "order", key, false);
   }
 
-  /** Live iteration, with the semantics of Map and Set: what is added on the way is visited, what is removed is not. */
+  /** Iterates live, like Map and Set: entries added during the iteration are visited, and removed ones are skipped. */
   protected iterate<T>(project: (key: unknown) => T): CollectionIterator<T> {
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "order", this.currentKeys());
     return new CollectionIterator(
@@ -137,21 +135,20 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     if (overlay.tail.size === 0 || !overlay.tail.delete(key)) overlay.removed.add(key);
   }
 
-  /** The tail, to insert something. */
   protected growingTail(overlay: Overlay<C>): C {
     if (overlay.tail === this.noTail) overlay.tail = this.createTail();
     return overlay.tail;
   }
 
   private startOverlay(): Overlay<C> {
-    if (Object.isFrozen(this.raw)) this.raw.clear(); // part of a received message: refuses, and says why
+    if (Object.isFrozen(this.raw)) this.raw.clear(); // a received collection throws a helpful error
     this.overlay = { removed: new SmallSet(), tail: this.noTail };
     this.tracker.recordOverlay(this);
     return this.overlay;
   }
 }
 
-/** Iterates over a collection and then over its tail. Like the iterators of Map and Set it can be resumed after a break. */
+/** Iterates over a collection and then its tail. Like a native iterator, it can be resumed after a `break`. */
 export class CollectionIterator<T> implements IterableIterator<T> {
   private inTail = false;
 
@@ -181,7 +178,10 @@ export class CollectionIterator<T> implements IterableIterator<T> {
 }
 Object.setPrototypeOf(CollectionIterator.prototype, ITERATOR_PROTOTYPE as object);
 
-/** Makes the views of a class instances of `original` too: what we do not implement is found there, and throws. */
+/**
+ * Makes the instances of `view` pass `instanceof original`. Methods that the view lacks resolve to the native ones,
+ * which throw.
+ */
 export function standFor(
   view: { readonly prototype: TrackedCollection },
   original: MapConstructor | SetConstructor,

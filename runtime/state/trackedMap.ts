@@ -1,4 +1,4 @@
-/** The view of a Map that is state. */
+/** The view of a Map in the state. */
 import { inspect } from "node:util";
 import { frozenMap } from "../wire/codec/frozenCollections.ts";
 import type { Change, ChangeListener } from "./membraneTracker.ts";
@@ -41,7 +41,7 @@ class Overwritten implements Change {
 }
 
 export class TrackedMap extends TrackedCollection<RawMap> {
-  /** What the map holds, without telling the observer. */
+  /** Reads an entry without notifying the observer. */
   peek(key: unknown): unknown {
     const { overlay, raw } = this;
     if (overlay === undefined) return raw.get(key);
@@ -96,7 +96,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     for (const [key, value] of this.entries()) visit.call(thisValue, value, key, this);
   }
 
-  /** For console.log: the entries, unseen by the observer. */
+  /** Shows the entries to `console.log` without notifying the observer. */
   [inspect.custom](): RawMap {
     return new Map(this.currentKeys().map((key) => [key, this.peek(key)]));
   }

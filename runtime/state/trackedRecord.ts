@@ -1,4 +1,4 @@
-/** The view of a plain record that is state. */
+/** The view of a plain record in the state. */
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
@@ -35,7 +35,10 @@ export class Overwritten implements Change {
   }
 }
 
-/** A deletion remembers all properties, to restore their order. Collections with many entries belong in a Map. */
+/**
+ * Saves all properties in order to restore their order, so deletion takes linear time. Large collections belong in a
+ * Map.
+ */
 class Deleted implements Change {
   private readonly content: readonly unknown[];
 
@@ -55,9 +58,9 @@ class Deleted implements Change {
   }
 }
 
-/** Any number of properties have come, gone or changed. */
+/** Any combination of added, deleted and overwritten properties. */
 export class Restructured implements Change {
-  /** @param content what the record held: names and values in turns */
+  /** @param content The previous content, as alternating names and values. */
   constructor(
     private readonly record: RawRecord,
     private readonly content: readonly unknown[],
@@ -67,28 +70,31 @@ export class Restructured implements Change {
     restoreRecord(this.record, this.content);
   }
 
-  /** What is there takes a new place behind what is not, which keeps the order. */
+  /** Reports every old property as removed and every current one as written, which reproduces their order. */
   report(to: ChangeListener): void {
     for (let at = 0; at < this.content.length; at += 2) to.removal(this.record, String(this.content[at]));
     for (const name of Object.keys(this.record)) to.property(this.record, name);
   }
 }
 
-/** Gives a record these names and values, which come in turns, and their order. */
+/** Replaces a record's properties with `content`, a list of alternating names and values. */
 export function restoreRecord(record: RawRecord, content: readonly unknown[]): void {
   for (const name of Object.keys(record)) Reflect.deleteProperty(record, name);
   for (let at = 0; at < content.length; at += 2) define(record, String(content[at]), content[at + 1]);
 }
 
-/** Not an assignment, which would take `__proto__` for the prototype. */
+/** Defines an own property. An assignment to `__proto__` would set the prototype instead. */
 export function define(record: RawRecord, name: string, value: unknown): boolean {
   return Reflect.defineProperty(record, name, { value, writable: true, enumerable: true, configurable: true });
 }
 
-/** One for all: every trap that could change it changes the record. */
+/** All proxies can share one target, because no trap modifies it. */
 const STAND_IN: RawRecord = {};
 
-/** The traps. The target is a stand-in, since a Proxy over a frozen record could not hand out views of its properties. */
+/**
+ * The proxy's traps. The target is a placeholder, because a proxy of a frozen record could not return views of its
+ * properties.
+ */
 export class TrackedRecord implements ProxyHandler<RawRecord> {
   private constructor(
     private readonly raw: RawRecord,
@@ -106,7 +112,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (typeof name === "symbol") return name === VIEWED ? raw : Reflect.get(raw, name);
     if (tracker.observer === undefined) {
       const held = raw[name];
-      if (typeof held !== "object" || held === null) return held; // inherited or not
+      if (typeof held !== "object" || held === null) return held; // own or inherited
     }
     if (!Object.hasOwn(raw, name)) {
       if (tracker.observer !== undefined) tracker.noteRead(raw, name, undefined);
@@ -138,7 +144,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   set(_target: RawRecord, name: string | symbol, value: unknown): boolean {
     if (typeof name === "symbol" || name === "__proto__") {
-      throw new TypeError(`A record that is state cannot have a property ${String(name)}.`);
+      throw new TypeError(`A record in the state cannot have a property ${String(name)}.`);
     }
     const { raw, tracker } = this;
     const next = tracker.adopt(value, raw, name);
@@ -148,7 +154,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   deleteProperty(_target: RawRecord, name: string | symbol): boolean {
     const { raw, tracker } = this;
     if (typeof name === "symbol") return Reflect.deleteProperty(raw, name);
-    // Deleting what is not there changes nothing: that it was not there has been observed.
+    // Deleting an absent property changes nothing, but still observes its absence.
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     if (!Object.hasOwn(raw, name)) return Reflect.deleteProperty(raw, name);
     const change = new Deleted(raw, name);
@@ -190,7 +196,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     return true;
   }
 
-  /** A property has come or gone. */
+  /** Reports an added or deleted property. */
   private noteEntry(name: string, value: unknown): void {
     const { tracker, raw } = this;
     if (tracker.observer === undefined) return;

@@ -1,4 +1,4 @@
-/** The view of a Set that is state. */
+/** The view of a Set in the state. */
 import { inspect } from "node:util";
 import { frozenSet } from "../wire/codec/frozenCollections.ts";
 import type { Change, ChangeListener } from "./membraneTracker.ts";
@@ -28,7 +28,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
   add(member: unknown): this {
     const { tracker } = this;
     if (this.contains(member)) {
-      // Nothing changes here, but a removal of the same member elsewhere does not commute with it.
+      // The set is unchanged, but this still conflicts with a removal of the same member.
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);
       return this;
     }
@@ -66,7 +66,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     for (const member of this) visit.call(thisValue, member, member, this);
   }
 
-  /** For console.log: the members, unseen by the observer. */
+  /** Shows the members to `console.log` without notifying the observer. */
   [inspect.custom](): RawSet {
     return new Set(this.currentKeys());
   }
@@ -89,7 +89,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
 }
 standFor(TrackedSet, Set);
 
-/** What newer engines compute between sets: they find the members of their argument by its methods, of `this` not. */
+/** The set operations of newer engines require a native Set as `this`, so they run on a copy. */
 for (const name of [
   "union",
   "intersection",

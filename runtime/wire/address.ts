@@ -1,34 +1,34 @@
-/** Names of nodes and of the processes that they consist of. */
+/** Addresses of nodes and of their instances. */
 
-/** The logical address of a node: what messages are sent to and come from. It never changes. */
+/** The address of a node as protocols see it. Rewrites do not change it. */
 export interface LogicalAddress {
   readonly role: string;
   readonly id: string;
 }
 
-/** One running part of a node: a partition of one of its components. */
+/** The address of one partition of one component of a node. */
 export interface InstanceAddress extends LogicalAddress {
   readonly component: string;
   readonly partition: number;
 }
 
-/** A node of a deployment. Everybody in a run gives it the same number, which is what travels. */
+/** A node with the number that identifies it on the wire. All processes of a deployment agree on the numbers. */
 export interface DeployedNode extends LogicalAddress {
   readonly number: number;
 }
 
-/** An instance of a deployment, numbered like the nodes. */
+/** An instance with the number that identifies it on the wire. */
 export interface DeployedInstance extends InstanceAddress {
   readonly number: number;
   readonly node: DeployedNode;
 }
 
-/** `Leader/leader-1#collector.2` */
+/** Formats an instance as `Leader/leader-1#collector.2`. */
 export function printInstance(address: InstanceAddress): string {
   return `${printLogical(address)}#${address.component}.${String(address.partition)}`;
 }
 
-/** `Leader/leader-1` */
+/** Formats a node as `Leader/leader-1`. */
 export function printLogical(address: LogicalAddress): string {
   return `${address.role}/${address.id}`;
 }

@@ -1,6 +1,6 @@
 /**
- * What the runtime keeps, told as plain values, so that states can be compared: two instances whose descriptions are the
- * same do the same from then on. What is told is told in an order that makes no difference, or that does make one.
+ * A canonical form of runtime state for model checking. Two instances with equal descriptions behave identically from
+ * then on.
  */
 import { printLogical } from "./address.ts";
 import type { Incoming, Outgoing } from "./message.ts";
@@ -8,12 +8,12 @@ import type { Incoming, Outgoing } from "./message.ts";
 export type Description = string | number | bigint | boolean | null | undefined | readonly Description[];
 
 /**
- * Activations are counted from when a host was made, and only which of them came first ever matters: gives the place of an
- * activation among those that something still waits for.
+ * Maps an activation number to its rank among the activations that are still awaited. Only their relative order
+ * matters, so ranks make equivalent states compare equal.
  */
 export type Rank = (activation: number) => number;
 
-/** All that a message is to whoever handles it. */
+/** Serializes every property of a message that can affect its receiver. */
 export function describeMessage(message: Incoming | Outgoing): string {
   const { handler, from, payload, stamp, round, fragment } = message;
   const parts = "fragmentsOf" in message ? message.fragmentsOf?.map(describeMessage) : undefined;

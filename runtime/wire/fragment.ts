@@ -1,18 +1,17 @@
 /**
- * A replicated handler of a component that runs in several partitions may send a list of all that the component holds.
- * Then each partition sends its part, and the runtime of whoever receives the message puts the parts together, before
- * anything else looks at it.
+ * Identifies one partition's share of a sealed message. When a replicated handler sends a collection of partitioned
+ * state, each partition sends a fragment, and the receiver's runtime merges the fragments before delivery.
  */
 export interface Fragment {
-  /** The incarnation of the sending node: rounds are counted anew in each, unless the component has durable state. */
+  /** The incarnation of the sending node. Round numbers restart in each, unless the component has durable state. */
   readonly epoch: number;
-  /** The round in which it was sent, from 1 on. */
+  /** The coordination round that sent it, starting at 1. */
   readonly round: number;
-  /** Which of the messages that are put together it belongs to, of all that its activation sends; from 1 on. */
+  /** The message's position among the sealed messages of its activation, starting at 1. */
   readonly ordinal: number;
-  /** The partition that sends it, and how many there are. */
+  /** The sending partition, out of `partitions`. */
   readonly part: number;
   readonly of: number;
-  /** The replicated handler, or timer, that sends it: its route says how to put it together. */
+  /** The replicated handler or timer that sent it. That handler's route specifies the merge. */
   readonly by: string;
 }

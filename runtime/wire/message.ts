@@ -1,26 +1,25 @@
-/** Messages between nodes, as they travel: payloads are encoded at the send statement, on every transport. */
+/** Messages in flight. Every transport carries payloads that were encoded at the send statement. */
 import type { Stamp } from "./stamp.ts";
 import type { Fragment } from "./fragment.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "./address.ts";
 
-/** A message that an activation sends. It leaves when the handler has returned. */
+/** A message that an activation sends. It is released after the handler has returned. */
 export interface Outgoing {
-  /** The instance that takes it, by the routing table. */
   readonly destination: DeployedInstance;
   readonly handler: string;
-  /** The logical sender; on an internal forward the sender of the message that is being handled. */
+  /** The logical sender. A forward carries the sender of the original message. */
   readonly from: DeployedNode;
   readonly payload: Uint8Array;
-  /** On an internal channel of one node: a fragment of the current activation, not a new one. */
+  /** True for a forward, which continues the current activation instead of starting a new one. */
   readonly internal: boolean;
-  /** On stateful channels only. */
+  /** Present only on stateful channels. */
   readonly stamp?: Stamp | undefined;
   /**
-   * From a coordinator to a partition, and back: the round that it is about, from 1 on. A message of the protocol that has
-   * one is its commit: the partition handles it now, as its part of the replicated activation.
+   * The coordination round, starting at 1, on messages between a coordinator and a partition. A protocol message with a
+   * round is that round's commit: the partition handles it immediately, as its fragment of the replicated activation.
    */
   readonly round?: number | undefined;
-  /** Only a part of a message, which the receiver's runtime puts together with others. */
+  /** Present on a fragment of a sealed message. */
   readonly fragment?: Fragment | undefined;
 }
 
@@ -29,11 +28,11 @@ export interface Incoming {
   readonly handler: string;
   readonly from: LogicalAddress;
   readonly payload: Uint8Array;
-  /** On stateful channels only. */
+  /** Present only on stateful channels. */
   readonly stamp?: Stamp | undefined;
-  /** Between a coordinator and a partition; see {@link Outgoing}. */
+  /** See {@link Outgoing.round}. */
   readonly round?: number | undefined;
   readonly fragment?: Fragment | undefined;
-  /** On a message that was put together: its parts, by partition, as they came in (or as what `keep` has made of them). */
+  /** On a merged message, its fragments by partition, as they were received or as the host retained them. */
   readonly fragmentsOf?: readonly Incoming[] | undefined;
 }

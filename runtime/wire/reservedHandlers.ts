@@ -1,24 +1,26 @@
 /**
- * The handlers by which a coordinator and the partitions of its component talk to each other, on ordered channels. No
- * author can write such a name. The message that is coordinated travels under its own.
+ * Names the handlers that a coordinator and its partitions use on their ordered channels. These names cannot collide
+ * with a protocol's handlers. The coordinated message itself uses its ordinary handler name.
  */
 
 /**
- * - `prepare`: the coordinator asks a partition to handle nothing but the message of this round from now on
- * - `vote`: the partition does so, and says it
- * - `release`: the coordinator has repeated all that was decided in earlier lives; a partition that has just started may
- *   begin to handle messages
+ * The control messages of the barrier.
+ *
+ * - `prepare`: the coordinator asks a partition to handle nothing until this round's message arrives.
+ * - `vote`: the partition confirms that it is frozen.
+ * - `release`: the coordinator has retransmitted all decisions of earlier incarnations, so a restarted partition may
+ *   begin to handle messages.
  */
 export type CoordinationKind = "prepare" | "vote" | "release";
 
 const PREFIX = "#";
 
-/** @param component the component whose partitions are coordinated */
+/** @param component The partitioned component, not its coordinator. */
 export function coordinationHandler(kind: CoordinationKind, component: string): string {
   return `${PREFIX}${kind} ${component}`;
 }
 
-/** What kind of handler of the runtime this is; undefined when it is one of the protocol. */
+/** Returns the kind of a coordination handler, or undefined for a protocol's handler. */
 export function coordinationKind(handler: string): CoordinationKind | undefined {
   if (!handler.startsWith(PREFIX)) return undefined;
   return handler.slice(PREFIX.length).split(" ", 1)[0] as CoordinationKind;

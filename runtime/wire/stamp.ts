@@ -1,24 +1,27 @@
-/** What travels on the stateful channels inside a node, besides the forwards themselves. */
+/** The metadata of the stateful channels inside a node. */
 import type { InternalChannel } from "../routing/routingTable.ts";
 
 /**
- * The place of a forward in its stream. A stream leads from one instance to another over one kind of channel, and lives
- * as long as the incarnation of their node.
+ * The position of a forward in its stream. A stream connects two instances over one kind of channel, and lasts for one
+ * incarnation of their node.
  */
 export interface Stamp {
   readonly channel: InternalChannel;
-  /** The number of the instance that forwarded. */
+  /** The number of the forwarding instance. */
   readonly sender: number;
-  /** From 1 on, without gaps. */
+  /** Consecutive, starting at 1. */
   readonly sequence: number;
 }
 
-/** All forwards of a stream up to `sequence` have been applied, and what applying them wrote is on stable storage. */
+/**
+ * Confirms that all forwards of a stream up to `sequence` have been applied, and that their writes are on stable
+ * storage.
+ */
 export interface Acknowledgement {
   readonly channel: InternalChannel;
-  /** The number of the instance that forwarded: where this goes. */
+  /** The number of the forwarding instance, to which the acknowledgement is sent. */
   readonly sender: number;
-  /** The number of the instance that applied. */
+  /** The number of the instance that applied the forwards. */
   readonly receiver: number;
   readonly sequence: number;
 }

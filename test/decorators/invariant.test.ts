@@ -3,10 +3,10 @@ import { describeInvariants } from "../../decorators/invariant.ts";
 
 const nothing: Snapshot = { all: () => [], history: [] };
 
-// The classes below are nothing but invariants.
+// The classes below contain only invariants.
 /* oxlint-disable typescript/no-extraneous-class */
 
-test("invariants are found with those of base classes, and an override takes the place of what it overrides", () => {
+test("lists inherited invariants, and replaces overridden ones", () => {
   class Base {
     @Invariant() static first(): boolean {
       return this.limit() === 1;
@@ -36,7 +36,7 @@ test("invariants are found with those of base classes, and an override takes the
   ]);
 });
 
-test("an invariant that an override no longer marks is none", () => {
+test("drops an invariant whose override is unmarked", () => {
   class Base {
     @Invariant() static only(): boolean {
       return false;
@@ -50,7 +50,7 @@ test("an invariant that an override no longer marks is none", () => {
   expect(describeInvariants(Derived)).toEqual([]);
 });
 
-test("a method of nodes is no invariant, in either decorator mode", () => {
+test("rejects an instance method in both decorator modes", () => {
   const mark = Invariant();
   const method = (): boolean => true;
   const context = { kind: "method", static: false } as ClassMethodDecoratorContext;

@@ -9,7 +9,7 @@ function ledgerAfter(steps: readonly Step[]): Ledger {
   return ledger;
 }
 
-/** A new ledger that holds what these two do. */
+/** Returns a new ledger that is the join of both. */
 function joined(a: Ledger, b: Ledger): Ledger {
   const both = new Ledger();
   for (const one of [a, b]) {
@@ -27,8 +27,8 @@ function joined(a: Ledger, b: Ledger): Ledger {
 
 const ledgers = latticeSteps.map(ledgerAfter);
 
-describe("merging", () => {
-  it("does not depend on which comes first", () => {
+describe("merge", () => {
+  it("is commutative", () => {
     fc.assert(
       fc.property(ledgers, ledgers, (a, b) => {
         expect(contentsOf(joined(a, b))).toEqual(contentsOf(joined(b, a)));
@@ -36,7 +36,7 @@ describe("merging", () => {
     );
   });
 
-  it("does not depend on how it is grouped", () => {
+  it("is associative", () => {
     fc.assert(
       fc.property(ledgers, ledgers, ledgers, (a, b, c) => {
         expect(contentsOf(joined(joined(a, b), c))).toEqual(contentsOf(joined(a, joined(b, c))));
@@ -44,7 +44,7 @@ describe("merging", () => {
     );
   });
 
-  it("changes nothing the second time", () => {
+  it("is idempotent", () => {
     fc.assert(
       fc.property(ledgers, ledgers, (a, b) => {
         const both = joined(a, b);
@@ -54,7 +54,7 @@ describe("merging", () => {
     );
   });
 
-  it("leaves the other one alone", () => {
+  it("does not modify its argument", () => {
     fc.assert(
       fc.property(ledgers, ledgers, latticeSteps, (a, b, later) => {
         const before = contentsOf(a);
@@ -67,7 +67,7 @@ describe("merging", () => {
 });
 
 describe("operations", () => {
-  it("lead to the same in any order, and when some are repeated", () => {
+  it("give the same result when reordered or repeated", () => {
     const shuffled = latticeSteps.chain((steps) =>
       fc.tuple(
         fc.constant(steps),
@@ -82,7 +82,7 @@ describe("operations", () => {
     );
   });
 
-  it("are no more than merging what they say", () => {
+  it("are equivalent to merges", () => {
     fc.assert(
       fc.property(latticeSteps, latticeSteps, (first, second) => {
         const together = contentsOf(ledgerAfter([...first, ...second]));
@@ -101,7 +101,7 @@ describe("the order of a MaxReg", () => {
   );
   const ordered: fc.Arbitrary<Ordered> = fc.oneof(part, fc.array(part, { maxLength: 3 }));
 
-  it("is total: antisymmetric and transitive over everything", () => {
+  it("is total, antisymmetric and transitive", () => {
     fc.assert(
       fc.property(ordered, ordered, ordered, (a, b, c) => {
         expect(Math.sign(compareOrdered(a, b)) + Math.sign(compareOrdered(b, a))).toBe(0);
@@ -111,7 +111,7 @@ describe("the order of a MaxReg", () => {
     );
   });
 
-  it("makes the greatest one the value, whatever comes first", () => {
+  it("selects the greatest value in any arrival order", () => {
     fc.assert(
       fc.property(ordered, ordered, ordered, (a, b, c) => {
         const values = [
@@ -130,7 +130,7 @@ describe("the order of a MaxReg", () => {
     );
   });
 
-  it("compares tuples part by part", () => {
+  it("compares tuples lexicographically", () => {
     const register = new MaxReg<readonly [number, string]>([1, "b"]);
     register.merge([1, "a"]);
     expect(register.value).toEqual([1, "b"]);
@@ -138,7 +138,7 @@ describe("the order of a MaxReg", () => {
     expect(register.value).toEqual([2, "a"]);
   });
 
-  it("keeps a copy that nobody can change", () => {
+  it("stores a frozen copy of a tuple", () => {
     const given: [number, string] = [1, "a"];
     const register = new MaxReg<readonly [number, string]>([0, ""]);
     register.merge(given);
@@ -177,7 +177,7 @@ describe("each lattice", () => {
     expect([counter.value, counter.of("a"), counter.of("b")]).toEqual([3, 3, 0]);
   });
 
-  it("Counter has one sum, in whatever order fractions arrive", () => {
+  it("Counter sums fractions independently of arrival order", () => {
     const sumOf = (amounts: readonly number[]): number => {
       const counter = new Counter<number>();
       amounts.forEach((amount, source) => counter.add(source, amount));
@@ -193,7 +193,7 @@ describe("each lattice", () => {
     expect(acts).toEqual([1, 2]);
   });
 
-  it("GrowMap makes an entry when it is asked for", () => {
+  it("GrowMap creates an entry on first access", () => {
     const map = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
     expect([map.has("a"), map.get("a")]).toEqual([false, undefined]);
     map.at("a").add("x");
@@ -204,7 +204,7 @@ describe("each lattice", () => {
     ]);
   });
 
-  it("GrowSet takes what it starts with, and what another one holds", () => {
+  it("GrowSet contains its initial and merged members", () => {
     const set = new GrowSet<string>(["a"]);
     set.merge(new GrowSet<string>(["b", "a"]));
     expect([...set.add("c")]).toEqual(["a", "b", "c"]);

@@ -74,7 +74,7 @@ const MARKED = {
   count: 7,
 };
 
-/** The value of a handler says whether it is `@Fifo`. */
+/** Maps each handler to true if it is `@Fifo`. */
 const WRAPPED = {
   described: [
     {
@@ -150,7 +150,7 @@ describe.each([
 });
 
 describe("markers", () => {
-  it("describe nothing that is not marked", () => {
+  it("ignore unmarked classes and methods", () => {
     class Plain {
       method(): void {
         // Not a handler.
@@ -170,7 +170,7 @@ describe("markers", () => {
     expect([Base, Derived, Renamed].map((target) => describeRole(target)?.name)).toEqual(["Base", "Base", "Renamed"]);
   });
 
-  it("inherit the handlers of undecorated classes in between", () => {
+  it("inherit handlers through undecorated intermediate classes", () => {
     class Base {
       @On() ping(): void {
         // A handler.
@@ -180,7 +180,7 @@ describe("markers", () => {
     expect([...describeHandlers(Derived).keys()]).toEqual(["ping"]);
   });
 
-  it("say which fields are durable, once each, those of base classes first", () => {
+  it("list each durable field once, with inherited ones first", () => {
     class Base {
       @Durable() protected ballot = 0;
     }
@@ -195,18 +195,18 @@ describe("markers", () => {
     expect([Base, Derived, Sibling].map(describeDurable)).toEqual([["ballot"], ["ballot", "log"], ["ballot"]]);
   });
 
-  it("refuse a field that is not one of an instance, and a compiler without metadata", () => {
+  it("reject a static field, and a compiler without decorator metadata", () => {
     const context = { kind: "field", name: "log", metadata: undefined } as unknown as ClassFieldDecoratorContext;
     expect(() => {
       Durable()(undefined, context);
     }).toThrow(/needs decorator metadata/);
   });
 
-  it("refuse a timer without a name", () => {
+  it("reject a timer without a name", () => {
     expect(() => After("")).toThrow(/needs the name of a timer/);
   });
 
-  it.each([0, -1, Number.NaN, Number.POSITIVE_INFINITY])("refuse a period of %d milliseconds", (milliseconds) => {
+  it.each([0, -1, Number.NaN, Number.POSITIVE_INFINITY])("reject a period of %d milliseconds", (milliseconds) => {
     expect(() => Every(milliseconds)).toThrow(RangeError);
   });
 });

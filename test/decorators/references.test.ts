@@ -22,11 +22,11 @@ describe("references", () => {
     ["peer", () => peer(() => Leader)],
     ["self", () => self()],
     ["component", () => component("broadcaster")],
-  ])("need a node around them: %s", (name, call) => {
+  ])("throw outside a node: %s", (name, call) => {
     expect(call).toThrow(new RegExp(`^${name}\\(\\) was called outside a Riven node`));
   });
 
-  it("come from the node that constructs, and from no other", () => {
+  it("come from the node under construction", () => {
     const outer = bindingWith({ id: "a" });
     const inner = { ...bindingWith({ id: "b" }), selfId: "you" };
     const ids = withBinding(outer, () => {
@@ -37,7 +37,7 @@ describe("references", () => {
     expect(() => self()).toThrow();
   });
 
-  it("let go of the node when its constructor throws", () => {
+  it("release the binding when the constructor throws", () => {
     expect(() =>
       withBinding(bindingWith(), () => {
         throw new Error("no");
@@ -53,7 +53,7 @@ describe("references", () => {
     );
   });
 
-  it("give journals and timers", () => {
+  it("provide journals and timers", () => {
     expect(withBinding(bindingWith(), () => [journal(), timers()])).toEqual([{ journal: true }, { timers: true }]);
     expect(() => journal()).toThrow(/journal\(\) was called outside a Riven node/);
   });
@@ -64,8 +64,8 @@ describe("references", () => {
   });
 });
 
-describe("plans and promises", () => {
-  it("are what they say, and nothing more", () => {
+describe("plans and assumptions", () => {
+  it("return their arguments unchanged", () => {
     const components = { collector: { moves: ["voted"], by: "id", into: 3 } };
     expect(plan(Leader, components)).toEqual({ role: Leader, components });
     const half = (n: number): number => n / 2;

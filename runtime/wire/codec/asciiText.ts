@@ -1,12 +1,12 @@
 /**
- * Short text from bytes. For each length there is a function that makes it from as many characters at once: text that is put
- * together from pieces is copied when it becomes a key, and ids do.
+ * Decodes short ASCII strings. Each length has a generated function that builds the string in one call, because V8 must
+ * flatten a concatenated string when it becomes a key, as ids do.
  */
 import { compile } from "./learnedShapes.ts";
 
 const LONGEST_AT_ONCE = 32;
 
-/** The text of `length` bytes from `start` on; undefined when one of them is not ASCII. */
+/** Decodes `length` bytes at `start`. Returns undefined if any of them is not ASCII. */
 export function asciiText(source: Uint8Array, start: number, length: number): string | undefined {
   const read = READERS[length];
   return read === undefined ? fromUnits(source, start, length) : read(source, start);

@@ -1,31 +1,23 @@
 /**
- * Frames on a byte stream: four bytes of length (big-endian, itself not counted), then the body. The first frame in
- * each direction is a handshake; every later one is one of these, numbers as varints:
+ * Reads and writes length-prefixed frames. docs/reference/wire-format.md specifies their layout.
  *
- *     message          handler, instance, node of the logical sender, payload (the rest)
- *     forward          FORWARD + channel, sequence, sending instance, and a message
- *     coordination     COORDINATION, round, and a forward
- *     fragment         FRAGMENT, epoch, round, ordinal, part, parts, handler that sends it, and a message
- *     acknowledgement  ACKNOWLEDGEMENT, channel, sequence, sending instance of the forwards, their receiver
- *     rejection        REJECTION, the reason why a message of a client was rejected (UTF-8, the rest)
- *
- * The numbers are those of the deployment, which the handshake makes sure both ends agree on. Handlers have smaller
- * numbers than all of these.
+ * The first varint of a body is either a handler number or one of the larger marker values below. Handlers, nodes and
+ * instances are numbered by the deployment, on which the handshake ensures agreement.
  */
 import type { Acknowledgement, Stamp } from "../stamp.ts";
 import type { Fragment } from "../fragment.ts";
 import type { InternalChannel } from "../../routing/routingTable.ts";
 
 export const LENGTH_BYTES = 4;
-/** A frame larger than this is refused by default: one message cannot exhaust a process. */
+/** The default frame size limit, which prevents one message from exhausting a process's memory. */
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 /**
- * A payload larger than this is not sent, nor taken from a client. It leaves room for what a frame says besides, whatever
- * kind of frame the payload travels on next: a forward that no frame can carry would be sent again for ever.
+ * The largest payload that is sent or accepted. It leaves room for the header of any frame that may carry the payload
+ * next, because a forward that fits no frame would be retransmitted for ever.
  */
 export const MAX_PAYLOAD_BYTES = MAX_FRAME_BYTES - 1024;
 
-/** Bytes that are not a frame: the connection they came on is not worth keeping. */
+/** A malformed frame. The receiver closes the connection. */
 export class FrameError extends Error {
   override readonly name = "FrameError";
 }
@@ -37,13 +29,13 @@ export interface MessageFrame {
   readonly from: number;
   readonly payload: Uint8Array;
   readonly stamp: Stamp | undefined;
-  /** Between a coordinator and a partition; on forwards only. */
+  /** Present only on forwards between a coordinator and a partition. */
   readonly round: number | undefined;
-  /** On what is no forward only. */
+  /** Never present on a forward. */
   readonly fragment: FrameFragment | undefined;
 }
 
-/** With the number of the handler that sends it. */
+/** A fragment whose sending handler is identified by number. */
 export type FrameFragment = Omit<Fragment, "by"> & { readonly by: number };
 
 export type Frame =
@@ -51,27 +43,27 @@ export type Frame =
   | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement }
   | { readonly kind: "rejection"; readonly reason: string };
 
-/** In the order of their numbers on the wire. */
+/** A channel's index is its number on the wire. */
 const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
-/** The largest numbers that take two bytes. */
+/** The markers are the largest two-byte varints. */
 const ACKNOWLEDGEMENT = 0x3fff;
 const FORWARD = ACKNOWLEDGEMENT - CHANNELS.length;
 const COORDINATION = FORWARD - 1;
 const FRAGMENT = FORWARD - 2;
 const REJECTION = FORWARD - 3;
-/** There are fewer handlers than this. */
+/** Handler numbers must be below all markers. */
 export const MAX_HANDLERS = REJECTION;
 
-/** Takes the body of a frame: the bytes from `start` to `end`, which stay as they are as long as anybody holds them. */
+/** Receives a frame's body, from `start` to `end`. The bytes are never overwritten, so the callback may retain them. */
 export type OnBody = (bytes: Uint8Array, start: number, end: number) => void;
 
-/** Cuts a byte stream into the bodies of frames. */
+/** Splits a byte stream into frame bodies. */
 export class FrameReader {
   readonly #maxBytes: number;
   readonly #onBody: OnBody;
   #parts: Uint8Array[] = [];
   #held = 0;
-  /** How many bytes there must be before another frame can be complete. */
+  /** The number of buffered bytes needed before another frame can be complete. */
   #needed = LENGTH_BYTES;
 
   constructor(maxBytes: number, onBody: OnBody) {
@@ -79,7 +71,11 @@ export class FrameReader {
     this.#onBody = onBody;
   }
 
-  /** Takes the next bytes. @throws FrameError when a frame is too large; whatever `onBody` throws. */
+  /**
+   * Consumes the next chunk of the stream. Errors from `onBody` propagate.
+   *
+   * @throws FrameError when a frame is too large.
+   */
   push(arrived: Uint8Array): void {
     this.#held += arrived.length;
     if (this.#held < this.#needed) {
@@ -92,7 +88,7 @@ export class FrameReader {
     this.#parts = this.#held === 0 ? [] : [bytes.subarray(position)];
   }
 
-  /** Hands over the complete frames; returns where the first incomplete one begins. */
+  /** Delivers the complete frames, and returns the offset of the first incomplete one. */
   #cut(bytes: Uint8Array): number {
     let position = 0;
     this.#needed = LENGTH_BYTES;
@@ -113,7 +109,7 @@ export class FrameReader {
   }
 }
 
-/** Frames that wait for one write: they are laid out one after another in one buffer. */
+/** Batches frames in one buffer for a single write. */
 export class FrameBuffer {
   #bytes: Buffer;
   #length = 0;
@@ -142,7 +138,7 @@ export class FrameBuffer {
     writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
   }
 
-  /** @param round of what passes between a coordinator and a partition */
+  /** @param round Present on forwards between a coordinator and a partition. */
   appendForward(
     handler: number,
     to: number,
@@ -212,7 +208,7 @@ export class FrameBuffer {
     this.#length = copy(this.#bytes, this.#length + LENGTH_BYTES, body);
   }
 
-  /** What was appended: a view, which stays as it is until {@link clear}. */
+  /** Returns a view of the appended frames, which is valid until {@link clear}. */
   contents(): Buffer {
     return this.#bytes.subarray(0, this.#length);
   }
@@ -230,7 +226,11 @@ export class FrameBuffer {
   }
 }
 
-/** Reads the frame whose body goes from `start` to `end`. @throws FrameError when its numbers make no sense. */
+/**
+ * Parses the frame body from `start` to `end`.
+ *
+ * @throws FrameError when its header is malformed.
+ */
 export function readFrame(bytes: Uint8Array, start: number, end: number): Frame {
   cursor = start;
   const first = readVarint(bytes, end);
@@ -285,11 +285,11 @@ function channelOf(number: number): InternalChannel {
   return channel;
 }
 
-/** Enough for 28 bits, and there are never so many instances. */
+/** Holds 28 bits, which exceeds any number of instances. */
 const MAX_VARINT_BYTES = 4;
-/** Enough for all integers that a double holds exactly: a stream never ends for lack of numbers. */
+/** Holds every safe integer, so a stream never runs out of sequence numbers. */
 const MAX_SEQUENCE_BYTES = 8;
-/** From here on one call copies faster than a loop. */
+/** Above this length, a native copy is faster than a loop. */
 const SHORT_COPY = 12;
 
 let cursor = 0;
@@ -315,7 +315,7 @@ function writeVarint(bytes: Uint8Array, start: number, value: number): number {
   return position;
 }
 
-/** As a varint, of more bits than bit operations take. */
+/** Reads a positive varint that may exceed the 32 bits of bitwise operators. */
 function readSequence(bytes: Uint8Array, end: number): number {
   let value = 0;
   let scale = 1;

@@ -1,15 +1,14 @@
 /**
- * Collections inside of what is only to be looked at: a received payload, a node that an invariant is shown. `Object.freeze`
- * does not stop `Map.prototype.set`, so these refuse it.
+ * Read-only collections for received payloads and for the nodes that invariants inspect. `Object.freeze` alone does not
+ * stop `Map.prototype.set`.
  */
 
 function refuse(): never {
   throw new TypeError(
-    "A received message, or a node that an invariant looks at, must not be changed. Copy the collection first: new Map(m.entries).",
+    "A received message, or a node inspected by an invariant, must not be changed. Copy the collection first: new Map(m.entries).",
   );
 }
 
-/** A map that nobody can change once {@link frozenMap} has filled it. */
 class FrozenMap extends Map<unknown, unknown> {
   override set(): never {
     return refuse();
@@ -22,7 +21,6 @@ class FrozenMap extends Map<unknown, unknown> {
   }
 }
 
-/** A set that nobody can change once {@link frozenSet} has filled it. */
 class FrozenSet extends Set<unknown> {
   override add(): never {
     return refuse();
@@ -47,7 +45,7 @@ export function frozenSet(members: Iterable<unknown>): ReadonlySet<unknown> {
   return Object.freeze(set);
 }
 
-/** Whether this is one of the collections above: plain data although its class is not `Map` or `Set` itself. */
+/** Tests for a frozen collection, which counts as plain data although it is a subclass of Map or Set. */
 export function isFrozenCollection(value: object): boolean {
   return value instanceof FrozenMap || value instanceof FrozenSet;
 }

@@ -1,15 +1,16 @@
 /**
- * The small records of the payload that was decoded last, and where their bytes are. Handlers pass on, and store, much of what
- * they get: nothing in such a record can have changed, so its bytes are copied instead of being made again. Only that payload
- * is remembered, so records that are kept hold on to no bytes. What a foreign encoder has spelled longer than ours
- * would is passed on as it came, and means the same.
+ * Caches the byte ranges of the small records in the most recently decoded payload. Handlers often forward or store
+ * these records, and since they are immutable, the encoder can copy their bytes instead of encoding them again.
+ *
+ * Only one payload is cached, so stored records retain no buffers. A non-minimal encoding from another encoder is
+ * copied as it is, and has the same meaning.
  */
 
-/** A record is small when it has no more properties than this, those of the records in it included. */
+/** The most properties that a small record can have, counting those of nested records. */
 export const FEW_PROPERTIES = 24;
-/** Every record that is written is looked for among them. */
+/** The cache is small because the encoder searches it for every object. */
 const MOST_RECORDS = 8;
-/** From here on one call copies faster than a loop. */
+/** Above this length, a native copy is faster than a loop. */
 const SHORT_COPY = 48;
 
 const NO_RECORD = {};
@@ -21,13 +22,13 @@ class LastRead {
   readonly #starts = new Uint32Array(MOST_RECORDS);
   readonly #ends = new Uint32Array(MOST_RECORDS);
 
-  /** Another payload is being decoded. */
+  /** Resets the cache for a new payload. */
   begin(source: Uint8Array): void {
     this.#source = source;
     this.#count = 0;
   }
 
-  /** @param record small, frozen, and with nothing in it but such records and primitives other than undefined */
+  /** @param record A small, frozen record that contains only such records and primitives other than undefined. */
   add(record: object, start: number, end: number): void {
     if (this.#count === MOST_RECORDS) return;
     this.#records[this.#count] = record;
@@ -35,19 +36,19 @@ class LastRead {
     this.#ends[this.#count++] = end;
   }
 
-  /** Which of them a value is; -1 when it is none. */
+  /** Returns the index of a cached record, or -1. */
   indexOf(value: object): number {
     let index = this.#count - 1;
     while (index >= 0 && this.#records[index] !== value) index--;
     return index;
   }
 
-  /** How many bytes one of them has. */
+  /** Returns the encoded length of a cached record. */
   lengthOf(index: number): number {
     return (this.#ends[index] ?? 0) - (this.#starts[index] ?? 0);
   }
 
-  /** Copies the bytes of one of them. */
+  /** Copies the bytes of a cached record to `target`. */
   copy(index: number, target: Uint8Array, position: number): void {
     const source = this.#source;
     const start = this.#starts[index] ?? 0;

@@ -1,19 +1,20 @@
 /**
- * Code of their own for records that come again and again: nearly all records at one place of a payload have the same
- * properties, and code that is made for these need not look at each of them as if it were the first. It is made after a
- * while, by what has been seen, so every message has it, also one that no compiler knows. What does not fit is handled as
- * before: on the wire, and in what comes out, there is no difference.
+ * Generates specialized codecs for recurring record shapes. Nearly all records at one site of a payload have the same
+ * properties, so generated code can skip the generic per-property work.
+ *
+ * Shapes are learned at run time, so this needs no help from the compiler. Other records take the generic path, which
+ * produces the same bytes and values.
  */
 
-/** After so many records of the same properties, one after another, code is made for them. */
+/** The number of consecutive records of one shape after which code is generated. */
 const ENOUGH = 16;
-/** After so many others it is thrown away. */
+/** The number of mismatches after which generated code is discarded. */
 const TOO_MANY_OTHERS = 256;
-/** How many pieces of code are made in the life of a process: nobody can make it busy, or full, with that. */
+/** Limits code generation per process, so that a peer cannot use it to exhaust CPU time or memory. */
 const MOST = 4_096;
-/** Records with more properties, or longer names, are not worth it. */
+/** Larger records do not benefit from generated code. */
 const MOST_PROPERTIES = 24;
-/** What may become part of code. `__proto__` is none: in a literal it is the prototype. */
+/** Matches names that are safe to embed in code. `__proto__` is excluded because it sets the prototype in a literal. */
 const PLAIN_NAME = /^(?!__proto__$)[A-Za-z_$][A-Za-z0-9_$]{0,22}$/;
 
 interface Learned<Plan> {
@@ -25,23 +26,25 @@ interface Learned<Plan> {
 
 let made = 0;
 
-/** What has been learned about the records at one place. */
+/** The record shapes seen at one site. */
 export class LearnedShapes<Plan> {
-  /** By the number of properties. */
+  /** Indexed by the number of properties. */
   readonly #learned: (Learned<Plan> | undefined)[] = [];
   readonly #make: (names: readonly string[]) => Plan | undefined;
 
-  /** @param make the code for records of these properties, in this order; undefined when there can be none */
+  /**
+   * @param make Generates the code for records with these properties in this order, or returns undefined if it cannot.
+   */
   constructor(make: (names: readonly string[]) => Plan | undefined) {
     this.#make = make;
   }
 
-  /** The code for records of so many properties, if there is any. It has to check whether they are the ones it is for. */
+  /** Returns the generated code for records of this size, if any. The code must still check the property names. */
   planFor(properties: number): Plan | undefined {
     return this.#learned[properties]?.plan;
   }
 
-  /** A record was handled without code of its own, because there is none, or it did not fit. */
+  /** Counts a record that took the generic path. */
   learn(names: readonly string[]): void {
     if (names.length === 0 || names.length > MOST_PROPERTIES || made >= MOST) return;
     const learned = this.#learned[names.length];
@@ -61,13 +64,12 @@ function areFit(names: readonly string[]): boolean {
 }
 
 /**
- * A function from its text. Text is made of names that {@link LearnedShapes} has checked, and of numbers.
- *
- * @returns undefined where the process was told to run no such code
+ * Compiles a function from source text, which may embed only numbers and names that {@link LearnedShapes} has checked.
+ * Returns undefined if the process forbids code generation.
  */
 export function compile(parameters: { readonly [name: string]: unknown }, text: string): unknown {
   try {
-    // The only way to make objects of properties that are not known before as fast as literals.
+    // Only generated code can build objects of a shape learned at run time as fast as literals do.
     // oxlint-disable-next-line typescript/no-implied-eval, typescript/no-unsafe-call
     return new Function(...Object.keys(parameters), `"use strict"; return ${text}`)(...Object.values(parameters));
   } catch (error) {
@@ -76,7 +78,7 @@ export function compile(parameters: { readonly [name: string]: unknown }, text: 
   }
 }
 
-/** A property name as the encoding has it, with its head. Only for names that are fit. */
+/** Returns the CBOR encoding of a name that matches {@link PLAIN_NAME}. */
 export function encodedName(name: string): readonly number[] {
   return [0x60 | name.length, ...Buffer.from(name, "latin1")];
 }

@@ -1,7 +1,7 @@
 import { ReadingPlace } from "./payloadDecoder.ts";
 import { WritingPlace } from "./payloadEncoder.ts";
 
-/** What the payloads of a kind of message are known to look like, to who sends them and to who receives them. */
+/** The learned payload shapes of one message type, for encoding and for decoding. */
 export class MessageShapes {
   readonly writing = new WritingPlace();
   readonly reading = new ReadingPlace();

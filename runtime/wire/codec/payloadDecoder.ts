@@ -1,6 +1,6 @@
 /**
- * Payloads from bytes: exactly what {@link encodePayload} writes, and nothing else of CBOR. What comes out is fresh and
- * deeply frozen. Bytes (`Uint8Array`) are a copy; typed arrays cannot be frozen.
+ * Decodes the CBOR subset that {@link encodePayload} writes. Results are fresh and deeply frozen, except that typed
+ * arrays cannot be frozen and are only copied.
  */
 import { asciiText } from "./asciiText.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
@@ -12,27 +12,29 @@ import { MAX_NESTING } from "./plainData.ts";
 import { typedArrayClass } from "./typedArrays.ts";
 import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 
-/** Up to this length a loop over the bytes beats a call into the engine's decoder. */
+/** Up to this length, a loop is faster than the native decoder. */
 const SHORT_TEXT = 64;
 const SHORT_BYTES = 24;
-/** Property names repeat in message after message; remembering them saves building the string each time. */
+/** Property names recur across messages, so their strings are cached. */
 const REMEMBERED_NAMES = 1024;
 
-// Decoding is synchronous and not reentrant, so its cursor lives here and costs no allocation. The source ends where the
-// payload does.
+// Decoding is synchronous and not reentrant, so one shared cursor avoids allocation. `source` ends where the payload
+// ends.
 const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0, headroom: 0 };
 
 interface Cursor {
   source: Uint8Array;
   position: number;
-  /** How many properties have been read. What keeps the records around it out of {@link lastRead} counts as {@link HEAVY}. */
+  /**
+   * The number of properties read. An item that excludes its enclosing records from {@link lastRead} counts as
+   * {@link HEAVY}.
+   */
   weight: number;
   headroom: number;
 }
 
 const HEAVY = FEW_PROPERTIES + 1;
 
-/** How often NaN has been read. */
 let notANumberCount = 0;
 
 const float = new Float64Array(1);
@@ -41,12 +43,11 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_NAMES).fill(undefined);
 
 /**
- * The payload of a message that a handler is to take: as {@link decodePayload}, without NaN in it. NaN is neither more nor
- * less than any number, so that a largest one, or a threshold, would depend on the order in which messages come. A handler that
- * takes none may rely on the order of numbers, and the compiler does.
+ * Decodes a payload for a handler, and rejects NaN. NaN is unordered, so a maximum or threshold over it would depend on
+ * arrival order. The compiler relies on numbers in messages being totally ordered.
  *
- * @param headroom the number of levels by which the payload must stay below the nesting limit
- * @throws PayloadError when the bytes are not exactly one payload, or hold NaN.
+ * @param headroom The number of levels by which the payload must stay below the nesting limit.
+ * @throws PayloadError when the bytes are not exactly one payload, or contain NaN.
  */
 export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace, headroom = 0): unknown {
   const before = notANumberCount;
@@ -56,10 +57,10 @@ export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace, headroom 
 }
 
 /**
- * The payload in these bytes, fresh and deeply frozen.
+ * Decodes a payload into a fresh, deeply frozen value.
  *
- * @param place what payloads like this one are known to look like, and learns from this one; what comes out is the same without.
- *   With one, the bytes must stay as they are until others are decoded.
+ * @param site Learns the payload's shape, which affects only speed. If it is given, `bytes` must not change until the
+ *   next payload is decoded.
  * @throws PayloadError when the bytes are not exactly one payload.
  */
 export function decodePayload(bytes: Uint8Array, place?: ReadingPlace, headroom = 0): unknown {
@@ -73,10 +74,10 @@ export function decodePayload(bytes: Uint8Array, place?: ReadingPlace, headroom 
   return value;
 }
 
-/** Reads the properties of a record of a certain number of them, whose head has been read. */
+/** Reads the properties of a record of a known size, after its head. */
 type RecordReader = (depth: number, place: ReadingPlace) => object;
 
-/** Where records are read that mostly have the same properties: a kind of message, or a property of one. */
+/** A site whose decoded records mostly have one shape: a message type, or a property of one. */
 export class ReadingPlace extends LearnedShapes<RecordReader> {
   constructor() {
     super(makeRecordReader);
@@ -182,7 +183,7 @@ function readRecord(first: number, depth: number, place: ReadingPlace | undefine
   return record;
 }
 
-/** Reads the rest of a record. */
+/** Reads the remaining `length` properties into `record`, and freezes it. */
 function readProperties(record: Record<string, unknown>, length: number, depth: number): object {
   from.weight += HEAVY;
   for (let i = 0; i < length; i++) {
@@ -214,7 +215,7 @@ function readTypedArray(tag: number): ArrayBufferView {
   return new TypedArray(bytes.buffer);
 }
 
-/** Assignment would change the prototype instead. */
+/** Defines an own property. An assignment to `__proto__` would set the prototype instead. */
 function defineOwn(record: object, name: string, value: unknown): void {
   Object.defineProperty(record, name, { value, enumerable: true, configurable: true, writable: true });
 }
@@ -282,7 +283,7 @@ function readText(length: number): string {
   }
 }
 
-/** The next `length` bytes as text; undefined, and nothing taken, when one of them is not ASCII. */
+/** Reads `length` bytes as text. Returns undefined and consumes nothing if they are not ASCII. */
 function readAscii(length: number): string | undefined {
   const { source, position } = from;
   const text = asciiText(source, position, length);
@@ -306,7 +307,7 @@ function readName(length: number): string {
   return name;
 }
 
-/** Whether the bytes at the cursor spell this text. A remembered name that is not ASCII never matches. */
+/** Tests whether the bytes at the cursor spell `text`. Non-ASCII text never matches. */
 function isNext(text: string): boolean {
   const { source, position } = from;
   for (let i = 0; i < text.length; i++) {
@@ -331,7 +332,7 @@ function readHeadOf(major: number): number {
   return readLength(first);
 }
 
-/** A length or count; one that the rest of the bytes could not hold is refused before anything is allocated for it. */
+/** Reads a length or count, and rejects one that exceeds the remaining bytes before any memory is allocated for it. */
 function readLength(first: number): number {
   const length = readArgument(first);
   if (length > from.source.length - from.position) throw endsEarly();
@@ -343,7 +344,9 @@ function readArgument(first: number): number {
   return short < 24 ? short : readLongArgument(short);
 }
 
-/** One, two and four bytes share their code, for the reason that they do in the encoder. */
+/**
+ * Reads a multi-byte argument. Three widths share one branch to avoid deoptimization; see `writeHead` in the encoder.
+ */
 function readLongArgument(kind: number): number {
   if (kind < 27) return readUnsigned(1 << (kind - 24));
   if (kind > 27) throw malformed("an item of indefinite length");

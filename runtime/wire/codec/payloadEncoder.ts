@@ -1,20 +1,8 @@
 /**
- * Payloads as bytes: a strict subset of CBOR (RFC 8949), so that other languages can read what we send.
+ * Encodes payloads in a strict subset of CBOR (RFC 8949), which docs/reference/wire-format.md specifies.
  *
- * | value | encoding |
- * |---|---|
- * | integers that a double holds exactly, except -0 | major types 0 and 1, shortest form |
- * | other numbers | 64-bit float; every NaN is `7ff8000000000000` |
- * | bigint | tags 2 and 3, always, so that `1n` and `1` stay apart |
- * | string, Uint8Array | text, byte string |
- * | string with a lone surrogate | tag 273 over its WTF-8 bytes |
- * | other typed arrays | the little-endian tags of RFC 8746 |
- * | array, plain object | array; map with text keys, undefined properties left out |
- * | Map, Set | tag 259 over a map, tag 258 over an array |
- *
- * Written by hand rather than on a general library because payloads must come back exactly as the language promises
- * (-0, `__proto__`, bigint against number, absent against undefined) and because refusing what is not plain data and
- * encoding it are one walk here.
+ * A general library does not suffice, because payloads must round-trip exactly (-0, `__proto__`, bigint versus number,
+ * absent versus undefined). This encoder also validates plain data in the same pass.
  */
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
@@ -27,20 +15,20 @@ export const TAG_SET = 258;
 export const TAG_MAP = 259;
 
 const SLAB_BYTES = 64 * 1024;
-/** Up to this length a loop over the characters beats a call into the engine's encoder. */
+/** Up to this length, a loop is faster than the native encoder. */
 const SHORT_TEXT = 64;
 const SHORT_BYTES = 12;
 const LONGEST_HEAD = 9;
-/** A smaller length, count or value is part of the first byte of its head. */
+/** Smaller arguments fit in the first byte of a head. */
 const ONE_BYTE_HEAD = 24;
 
-/** Thrown inside the walk, made once; replaced by an error that names the path. */
+/** A preallocated sentinel. {@link encodePayload} replaces it with an error that names the path. */
 const REFUSED = new Error("This is not plain data.");
 
-// Encoding is synchronous and not reentrant, so its cursor lives here and costs no allocation. Bytes of a slab are
-// written once: what was handed out stays as it is.
+// Encoding is synchronous and not reentrant, so one shared cursor avoids allocation. Returned bytes are never
+// overwritten.
 const out = new (class {
-  /** To ask the slab for it is a call into the engine. */
+  /** Cached because `slab.buffer` is a native call. */
   buffer = new ArrayBuffer(SLAB_BYTES);
   slab = new Uint8Array(this.buffer);
   start = 0;
@@ -55,13 +43,13 @@ const CANONICAL_NAN = [0, 0, 0, 0, 0, 0, 0xf8, 0x7f];
 const utf8 = new TextEncoder();
 
 /**
- * The bytes of a payload. They are never written again, and may be kept.
+ * Encodes a payload. The returned bytes are never overwritten, so the caller may retain them.
  *
- * @param place what payloads like this one are known to look like, and learns from this one; the bytes are the same without
- * @throws PayloadError naming the path of what is not plain data.
+ * @param site Learns the payload's shape, which affects only speed.
+ * @throws PayloadError with the path of the first value that is not plain data.
  */
 export function encodePayload(payload: unknown, place?: WritingPlace): Uint8Array {
-  if (out.busy) throw new Error("An accessor in a payload sends a message, or stores something, when it is read.");
+  if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
   out.start = out.position;
   try {
@@ -81,13 +69,14 @@ export function resetEncoder(): void {
 }
 
 /**
- * Writes a record of certain properties, unless it has others, or one that is undefined. Records like this one were searched
- * for accessors when the writer was made, and no more: that would take longer than all the rest. One that is there all the same
- * travels as what it yields.
+ * Writes a record of a learned shape. Returns false if the record has other properties or an undefined one.
+ *
+ * The writer does not check for accessors, which would cost more than the encoding itself. The records from which it
+ * was learned had none. If a later record has one, the accessor's result is sent.
  */
 type RecordWriter = (record: object, names: readonly string[], depth: number) => boolean;
 
-/** Where records are written that mostly have the same properties: a kind of message, or a property of one. */
+/** A site whose encoded records mostly have one shape: a message type, or a property of one. */
 export class WritingPlace extends LearnedShapes<RecordWriter> {
   constructor() {
     super(makeRecordWriter);
@@ -119,7 +108,7 @@ function makeRecordWriter(names: readonly string[]): RecordWriter | undefined {
   ) as RecordWriter | undefined;
 }
 
-/** No `switch`: for that the engine makes the name of the type, and compares texts. */
+/** Avoids `switch (typeof value)`, for which V8 materializes the type name and compares strings. */
 function write(value: unknown, depth: number, place: WritingPlace | undefined): void {
   if (typeof value === "string") writeText(value);
   else if (typeof value === "number") writeNumber(value);
@@ -134,7 +123,7 @@ function write(value: unknown, depth: number, place: WritingPlace | undefined): 
 function writeObject(value: object, depth: number, place: WritingPlace | undefined): void {
   if (depth >= MAX_NESTING) throw REFUSED;
   const received = lastRead.indexOf(value);
-  // It is nested no deeper than it has properties.
+  // A record's depth cannot exceed its number of properties.
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
   switch (kindOf(value)) {
     case "record":
@@ -205,7 +194,7 @@ function writeSet(value: ReadonlySet<unknown>): void {
   for (const member of value) writeKey(member);
 }
 
-/** Objects as keys would be compared by identity, which does not survive a message. */
+/** Rejects object keys, because their identity does not survive a message. */
 function writeKey(key: unknown): void {
   if (typeof key === "object" && key !== null) throw REFUSED;
   write(key, 0, undefined);
@@ -265,7 +254,7 @@ function writeText(value: string): void {
       writeHead(0x60, length);
       out.position = content + length;
       return;
-    } // not ASCII: its length in bytes is another
+    } // not ASCII, so the byte length differs
   }
   writeLongText(value);
 }
@@ -289,8 +278,10 @@ function writeByte(byte: number): void {
 }
 
 /**
- * The head of an item: its major type in the upper three bits, and a length, count, tag or value. One, two and four bytes share their
- * code: the engine compiles everything anew that comes to a branch for the first time, as it would when a counter passes 65,535.
+ * Writes the head of an item: the major type in the upper three bits, then a length, count, tag or value.
+ *
+ * The one-, two- and four-byte forms share a branch. V8 deoptimizes a function that reaches a branch for the first
+ * time, as it otherwise would when a counter passes 65,535.
  */
 function writeHead(major: number, argument: number): void {
   reserve(LONGEST_HEAD);
@@ -313,7 +304,7 @@ function writeUnsigned(value: number, bytes: number): void {
   for (let shift = 8 * (bytes - 1); shift >= 0; shift -= 8) slab[out.position++] = (value >>> shift) & 0xff;
 }
 
-/** Makes room; the payload that is being written moves to a fresh slab when this one is full. */
+/** Ensures room for `bytes`, moving the current payload to a new slab if necessary. */
 function reserve(bytes: number): void {
   if (out.position + bytes > out.slab.length) move(bytes);
 }

@@ -1,24 +1,24 @@
-/** Why a value cannot travel, with the path to the offending part. Runs only after the encoder has refused. */
+/** Explains why a value is not serializable. This slow walk runs only after the encoder has failed. */
 import { isBound } from "../../../decorators/binding.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
 
-/** A payload that is not plain data, or bytes that are not a payload. */
+/** A value that is not plain data, or bytes that are not a valid payload. */
 export class PayloadError extends Error {
   override readonly name = "PayloadError";
 }
 
-/** The error for a payload that the encoder refused. */
+/** Builds the error for a payload that the encoder rejected. */
 export function explainRefusal(payload: unknown): PayloadError {
   const fault = findFault(payload, "payload", []);
-  return new PayloadError(fault ?? "payload changed while it was being encoded: one of its parts computes its value.");
+  return new PayloadError(fault ?? "payload changed while it was being encoded: it contains a computed value.");
 }
 
-/** The error for a message that holds NaN, which no handler takes. */
+/** Builds the error for a message that contains NaN. */
 export function notANumber(payload: unknown): PayloadError {
   const path = findNaN(payload, "payload") ?? "payload";
-  return new PayloadError(`${path} is NaN, which has no order among numbers. Send null, or leave it out.`);
+  return new PayloadError(`${path} is NaN, which has no order among numbers. Send null, or omit it.`);
 }
 
 /** Returns the path of the first NaN in a value that is itself at `path`. */
@@ -30,7 +30,7 @@ export function findNaN(value: unknown, path: string): string | undefined {
   return firstFault(Object.entries(value), ([name, part]) => findNaN(part, within(name)));
 }
 
-/** The first part of `value` that cannot travel, as a sentence; undefined when all of it can. */
+/** Describes the first unserializable value within `value`, or returns undefined if there is none. */
 function findFault(value: unknown, path: string, ancestors: readonly object[]): string | undefined {
   switch (typeof value) {
     case "undefined":
@@ -80,7 +80,8 @@ function findFaultInProperty(
   path: string,
   ancestors: readonly object[],
 ): string | undefined {
-  if (typeof key === "symbol") return `${path} has a property named by a symbol (${String(key)}), which cannot travel.`;
+  if (typeof key === "symbol")
+    return `${path} has a property named by a symbol (${String(key)}), which cannot be serialized.`;
   const property = Object.getOwnPropertyDescriptor(value, key);
   if (property?.get !== undefined || property?.set !== undefined) {
     return `${joinPath(path, key)} is an accessor; messages carry values. Write the value into the message instead.`;
@@ -90,7 +91,7 @@ function findFaultInProperty(
 
 function findFaultInKey(key: unknown, path: string): string | undefined {
   if (typeof key === "object" && key !== null) {
-    return `${path} is an object. Keys and members are strings, numbers, bigints or booleans, so that equal ones meet.`;
+    return `${path} is an object. Keys and members are strings, numbers, bigints or booleans, which compare by value.`;
   }
   return findFault(key, path, []);
 }
@@ -120,12 +121,12 @@ function describeLattice(lattice: object, path: string): string {
   const what: { readonly [name: string]: string } = {
     GrowSet: "its members: [...set]",
     MaxReg: "its value: register.value",
-    GrowMap: "what the receiver needs of its entries: map.at(key)",
+    GrowMap: "the entries that the receiver needs: map.at(key)",
     Counter: "its value: counter.value",
-    Tally: "how many there are for a key: tally.count(key)",
-    Once: "whether it has happened for a key: once.has(key)",
+    Tally: "the count for a key: tally.count(key)",
+    Once: "the flag for a key: once.has(key)",
   };
-  return `${path} is a ${name}, which is state of its node. Send ${what[name] ?? "what it holds"}.`;
+  return `${path} is a ${name}, which cannot leave its node. Send ${what[name] ?? "its content"}.`;
 }
 
 const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;

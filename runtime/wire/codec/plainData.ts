@@ -1,15 +1,15 @@
-/** Which objects are plain data. The one definition, for the encoder and for the explanation of what it refuses. */
+/** Defines which objects are plain data, for both the encoder and its error messages. */
 import { isFrozenCollection } from "./frozenCollections.ts";
 
 export type ObjectKind = "record" | "array" | "map" | "set" | "bytes" | "other";
 
-/** Nesting beyond this is refused on both sides: it is a cycle, or would exhaust somebody's stack. */
+/** The encoder and the decoder reject deeper nesting, which indicates a cycle or could overflow the stack. */
 export const MAX_NESTING = 200;
 
-/** Under this name, views through which handlers reach their state have the container that they show: plain data as well. */
+/** The key under which a membrane view exposes its raw container. Views count as plain data. */
 export const VIEWED = Symbol("riven.viewed");
 
-/** What kind of plain data an object is; `other` when it is none. */
+/** Classifies an object. Returns `other` if it is not plain data. */
 export function kindOf(value: object): ObjectKind {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return "record";
@@ -22,7 +22,10 @@ export function kindOf(value: object): ObjectKind {
   return rootDistance(prototype) === 0 ? "record" : "other";
 }
 
-/** Steps from a prototype to the end of its chain: literals of another realm (a `vm` context) are as plain as ours. */
+/**
+ * Counts the steps to the end of a prototype chain. This identifies literals from another realm, such as a `vm`
+ * context.
+ */
 function rootDistance(prototype: unknown): number {
   let distance = 0;
   for (let next: unknown = Object.getPrototypeOf(prototype); next !== null; next = Object.getPrototypeOf(next))

@@ -1,12 +1,12 @@
 /**
- * Plain data as text: equal exactly when the language takes two values for the same (the order of properties and
- * properties that are undefined make no difference, the order of a Map or Set does), and readable.
+ * Prints plain data canonically, so that two values print alike exactly when the language considers them equal.
+ * Property order and undefined properties are ignored, but the order of a Map or Set is not.
  */
 export function printPayload(value: unknown): string {
   return print(value, (properties) => properties.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Prints plain data as an external role observes it: the order of properties makes a difference too. */
+/** Prints plain data as an external role observes it, preserving property order. */
 export function printInOrder(value: unknown): string {
   return print(value, (properties) => properties);
 }

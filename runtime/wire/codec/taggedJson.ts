@@ -1,10 +1,10 @@
 /**
- * Payloads as JSON, for programs in any language. What JSON has no word for is an object with one property that begins
- * with `$`; docs/reference/relay.md lists them.
+ * Converts payloads to and from JSON. A value that JSON lacks becomes an object whose only property begins with `$`;
+ * docs/reference/relay.md lists these tags.
  */
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 
-/** JSON that no payload looks like. The message completes "the payload has ...". */
+/** JSON that represents no payload. The message completes the phrase "the payload has ...". */
 export class TaggedJsonError extends Error {
   override readonly name = "TaggedJsonError";
 }
@@ -12,14 +12,13 @@ export class TaggedJsonError extends Error {
 /** A pattern with a repeated group would exhaust the stack on a long string, so the length is checked separately. */
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 const INTEGER = /^(?:0|-?[1-9]\d*)$/;
-/** Numbers that are written as text. */
 const NUMBERS: ReadonlyMap<string, number> = new Map([
   ["Infinity", Infinity],
   ["-Infinity", -Infinity],
   ["-0", -0],
 ]);
 
-/** A payload, which is plain data, as a value for `JSON.stringify`. */
+/** Converts a payload to a value for `JSON.stringify`. */
 export function toTaggedJson(payload: unknown): unknown {
   switch (typeof payload) {
     case "undefined":
@@ -52,7 +51,7 @@ function objectToJson(value: object): unknown {
       return (value as readonly unknown[]).map(toTaggedJson);
     case "record":
     case "other": {
-      // A missing property and an undefined one are the same.
+      // An undefined property is equivalent to an absent one.
       const properties = Object.entries(value).filter(([, content]) => content !== undefined);
       const record = recordOf(properties.map(([name, content]) => [name, toTaggedJson(content)]));
       return tagOf(record) === undefined ? record : { $record: record };
@@ -61,9 +60,9 @@ function objectToJson(value: object): unknown {
 }
 
 /**
- * The payload that a value from `JSON.parse` stands for.
+ * Converts a result of `JSON.parse` to a payload.
  *
- * @throws TaggedJsonError when it stands for none.
+ * @throws TaggedJsonError when a tag is invalid or the nesting is too deep.
  */
 export function fromTaggedJson(json: unknown, depth = 0): unknown {
   if (typeof json !== "object" || json === null) return json;
@@ -101,7 +100,7 @@ export function fromTaggedJson(json: unknown, depth = 0): unknown {
   throw new TaggedJsonError(`${tag} with something that it cannot mean`);
 }
 
-/** The only property of an object, when it begins with `$`. */
+/** Returns the name of an object's only property, if it begins with `$`. */
 function tagOf(json: object): string | undefined {
   const names = Object.keys(json);
   return names.length === 1 && names[0]?.startsWith("$") === true ? names[0] : undefined;
@@ -116,7 +115,7 @@ function readRecord(json: object, read: (inner: unknown) => unknown): Record<str
   return recordOf(Object.entries(json).map(([name, content]) => [name, read(content)]));
 }
 
-/** Also with a property `__proto__`, which is a name like any other. */
+/** Builds a record in which `__proto__` is an ordinary property. */
 function recordOf(properties: readonly (readonly [string, unknown])[]): Record<string, unknown> {
   return Object.fromEntries(properties);
 }

@@ -12,7 +12,7 @@ interface Vector {
   readonly of5: number;
 }
 
-/** The table of the reference page; keys are TypeScript expressions. */
+/** Reads the test vectors from the reference page. Keys are TypeScript expressions. */
 function readVectors(): readonly Vector[] {
   const page = readFileSync(join(__dirname, "../../../docs/reference/routing-hash.md"), "utf8");
   const rows = page
@@ -50,7 +50,7 @@ describe("the routing hash", () => {
     expect(vectors.length).toBeGreaterThanOrEqual(30);
   });
 
-  it.each(vectors)("hashes $expression as written down", ({ expression, hash, of3, of5 }) => {
+  it.each(vectors)("hashes $expression as documented", ({ expression, hash, of3, of5 }) => {
     const value = evaluate(expression);
     expect({ hash: hashKey(value), of3: partitionOf(value, 3), of5: partitionOf(value, 5) }).toEqual({
       hash,
@@ -59,7 +59,7 @@ describe("the routing hash", () => {
     });
   });
 
-  it("keeps keys of different types apart, and -0 with 0", () => {
+  it("distinguishes keys of different types, but not -0 from 0", () => {
     const alike: readonly KeyValue[] = [1, 1n, "1", true, ["1"], [1], null, undefined, 0, 0n, "", false, []];
     expect(new Set(alike.map(hashKey)).size).toBe(alike.length);
     expect(hashKey(-0)).toBe(hashKey(0));
@@ -70,7 +70,7 @@ describe("the routing hash", () => {
     expect([hashKey(negative), hashKey([negative])]).toEqual([hashKey(Number.NaN), hashKey([Number.NaN])]);
   });
 
-  it("gives a partition that exists, always the same one", () => {
+  it("returns a valid partition deterministically", () => {
     fc.assert(
       fc.property(key, fc.integer({ min: 1, max: 64 }), (value, partitions) => {
         const partition = partitionOf(value, partitions);
@@ -80,20 +80,21 @@ describe("the routing hash", () => {
     );
   });
 
-  it.each([2, 3, 5, 8, 16])("spreads numbered ids evenly over %d partitions", (partitions) => {
+  it.each([2, 3, 5, 8, 16])("distributes numbered ids evenly over %d partitions", (partitions) => {
     const keys = 20_000;
     const counts = new Array<number>(partitions).fill(0);
     for (let n = 0; n < keys; n++) {
       const partition = partitionOf(`ballot-${String(n)}`, partitions);
       counts[partition] = (counts[partition] ?? 0) + 1;
     }
-    // Five standard deviations of a binomial distribution: a fair hash fails this once in millions of such choices.
+    // Allows five standard deviations of a binomial distribution, which a fair hash exceeds less than once in a
+    // million.
     const expected = keys / partitions;
     const tolerance = 5 * Math.sqrt(expected * (1 - 1 / partitions));
     for (const count of counts) expect(Math.abs(count - expected)).toBeLessThan(tolerance);
   });
 
-  it("refuses what is no key", () => {
+  it("rejects an invalid key", () => {
     const keyOfUncheckedMessage = { id: "a" } as never;
     expect(() => partitionOf(keyOfUncheckedMessage, 2)).toThrow(/routing key/);
   });

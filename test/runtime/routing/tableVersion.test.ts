@@ -42,8 +42,8 @@ describe("the version of a routing table", () => {
   });
 });
 
-describe("the table of a system as written", () => {
-  it("has one component in one partition for each role, and tells messages from timers", () => {
+describe("the table of an unrewritten system", () => {
+  it("has one unpartitioned component per role, and separates messages from timers", () => {
     expect(defaultRouting(banking).roles).toMatchObject({
       Bank: {
         components: { main: { partitions: 1, partitioned: false } },
@@ -54,13 +54,13 @@ describe("the table of a system as written", () => {
     });
   });
 
-  it("does not take the operations of a driver for messages", () => {
+  it("does not treat a driver's operations as messages", () => {
     expect(Object.keys(defaultRouting(banking).roles["Customer"]?.handlers ?? {})).toEqual(["confirmed"]);
   });
 });
 
 describe("withPartitions", () => {
-  it("spreads what is partitioned, and nothing else", () => {
+  it("changes only partitioned components", () => {
     const bank = withPartitions(table, 7).roles["Bank"];
     expect(bank?.components).toEqual({
       main: { partitions: 1, partitioned: false },

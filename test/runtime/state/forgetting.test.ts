@@ -59,7 +59,7 @@ function run(instance: Leader): (act: (leader: Leader) => void) => readonly stri
 }
 
 describe("@Forget", () => {
-  it("deletes an entry that the activation wrote when the condition holds, and the observer sees that", () => {
+  it("deletes a written entry that satisfies the condition, and reports the deletion", () => {
     const activate = run(new Leader());
     activate((leader) => {
       leader.open("b");
@@ -74,7 +74,7 @@ describe("@Forget", () => {
     });
   });
 
-  it("does not ask about entries that were only read, or are written in another field", () => {
+  it("does not test entries that were only read, or that belong to another field", () => {
     const activate = run(new Leader());
     activate((leader) => {
       leader.others.set("old", { voters: new Set(), decided: true });
@@ -85,7 +85,7 @@ describe("@Forget", () => {
     });
   });
 
-  it("asks whatever was written inside of an entry", () => {
+  it("tests an entry after a nested write", () => {
     const activate = run(new Leader());
     activate((leader) => {
       leader.vote("old", "p");
@@ -95,7 +95,7 @@ describe("@Forget", () => {
     });
   });
 
-  it("asks about all entries of a field that is assigned", () => {
+  it("tests all entries of an assigned field", () => {
     const activate = run(new Leader());
     activate((leader) => {
       const voters = new Set<string>();
@@ -109,7 +109,7 @@ describe("@Forget", () => {
     });
   });
 
-  it("leaves alone what the handler deletes itself, and what it deletes and makes again", () => {
+  it("handles entries that the handler deletes, or deletes and recreates", () => {
     const activate = run(new Leader());
     activate(({ ballots }) => {
       ballots.delete("old");
@@ -144,7 +144,7 @@ describe("@Forget", () => {
     });
   });
 
-  it("is undone with the activation", () => {
+  it("is rolled back with the activation", () => {
     const instance = new Leader();
     const membrane = createMembrane(instance, {});
     membrane.begin();
@@ -155,7 +155,7 @@ describe("@Forget", () => {
     expect([...(membrane.view as Leader).ballots.keys()]).toEqual(["old"]);
   });
 
-  it("is stored with what the activation changed", () => {
+  it("is logged with the activation's other changes", () => {
     const state = new DurableState(["ballots", "acks"]);
     const membrane = createMembrane(new Leader(), { durable: { state, dependencies: new FieldDependencies() } });
     const log = [state.encodeSnapshot()];

@@ -19,7 +19,7 @@ it.each<readonly [what: string, value: object, immutable: boolean]>([
   ["a frozen array", freeze([1]), false],
   ["an instance of a class", freeze(new Error("x")), false],
   ["more than is looked at", freeze(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`p${i}`, i]))), false],
-])("knows whether anything in it can change: %s", (_, value, immutable) => {
+])("detects deep immutability: %s", (_, value, immutable) => {
   expect(isImmutable(value)).toBe(immutable);
 });
 
@@ -38,7 +38,7 @@ class Archive {
 
   @On() forge(m: { id: string }): void {
     const letter = this.letters.get(m.id);
-    if (letter !== undefined) letter.by.name = "somebody else";
+    if (letter !== undefined) letter.by.name = "another name";
   }
 }
 
@@ -49,13 +49,13 @@ class Idle extends Writer {
   written(): void {}
 }
 
-it("keeps what came in a message as it came, and as unchangeable, in a crash too", () => {
+it("keeps a received record intact and immutable, even across a crash", () => {
   const deployment = deploy(system({ name: "archive", roles: [instances(Archive, 1)], clients: { driver: Idle } }), {
     clients: 1,
   });
   const [instance] = deployment.instances;
   const client = deployment.nodes.find(({ role }) => role === "Writer");
-  if (instance === undefined || client === undefined) throw new Error("There is an archive, and somebody who writes.");
+  if (instance === undefined || client === undefined) throw new Error("The system needs an archive and a client.");
   const failures: ActivationFailure[] = [];
   const records: Uint8Array[] = [];
   const storage: Storage = {

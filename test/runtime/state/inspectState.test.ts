@@ -80,7 +80,7 @@ function keep(host: ComponentHost, name: string, n: number): void {
   host.deliver({ handler: "keep", from: { role: "Client", id: "client-1" }, payload: encodePayload({ name, n }) });
 }
 
-test("a look shows what the node holds, with its class, its methods and its id, and nobody notices", () => {
+test("exposes a node's state, class, methods and id without notifying the observer", () => {
   const { host, look, noticed } = createKeeper();
   const before = look();
   expect([before.total, before.late, before.byName.size]).toEqual([0, undefined, 0]);
@@ -121,7 +121,7 @@ const attempts: readonly (readonly [string, (node: Keeper) => unknown, RegExp])[
   ["calls a function that has captured the node", (node) => node.doubled(), /function in a field/],
 ];
 
-test.each(attempts)("an invariant that %s is told that it may not", (_what, attempt, message) => {
+test.each(attempts)("throws when an invariant %s", (_what, attempt, message) => {
   const { host, look } = createKeeper();
   keep(host, "a", 1);
   const shown = (): unknown => [[...look().byName], look().total, [...look().names], look().record, look().many.value];
@@ -130,7 +130,7 @@ test.each(attempts)("an invariant that %s is told that it may not", (_what, atte
   expect(JSON.stringify(shown())).toBe(before);
 });
 
-test("bytes are a copy", () => {
+test("copies byte arrays", () => {
   const { look } = createKeeper();
   look().bytes[0] = 9;
   expect([...look().bytes]).toEqual([1, 2]);

@@ -10,7 +10,7 @@ import { contentsOf, latticeActivations, Ledger, applyStep } from "../../support
 const NAMES = Object.keys(new Ledger()) as readonly (keyof Ledger)[];
 
 describe("the state of lattices", () => {
-  it("is what the activations that succeeded made of it, and the observer sees no less than it asks", () => {
+  it("reflects exactly the committed activations, and is visible to the observer", () => {
     fc.assert(
       fc.property(latticeActivations, (activations) => {
         const membrane = createMembrane(new Ledger(), {
@@ -34,7 +34,7 @@ describe("the state of lattices", () => {
     );
   });
 
-  it("comes back from what is stored, after any activations, failures, snapshots and crashes", () => {
+  it("is recovered after any sequence of activations, failures, snapshots and crashes", () => {
     const events = fc.array(fc.constantFrom("go on", "snapshot", "crash"), { maxLength: 8 });
     fc.assert(
       fc.property(latticeActivations, events, (activations, after) => {
@@ -61,14 +61,14 @@ describe("the state of lattices", () => {
     );
   });
 
-  it("refuses what was stored for something else", () => {
+  it("rejects stored content of another kind", () => {
     const before = new DurableState(["votes"]);
     createMembrane({ votes: new Set() }, { durable: { state: before, dependencies: new FieldDependencies() } });
     const after = new DurableState(["votes"]);
     createMembrane({ votes: new Tally() }, { durable: { state: after, dependencies: new FieldDependencies() } });
     expect(() => {
       after.restore([before.encodeSnapshot()]);
-    }).toThrow("What is stored for a Tally is not the content of one.");
+    }).toThrow("The stored value is not valid content for a Tally.");
   });
 });
 
@@ -85,8 +85,8 @@ function begin(log: readonly Uint8Array[]): Life {
   return { membrane, state, log: [state.encodeSnapshot()] };
 }
 
-describe("what an observer is told", () => {
-  /** The cells that an activation touches, without the fields themselves. */
+describe("observed accesses", () => {
+  /** Lists the cells that an activation touches, excluding the fields themselves. */
   function cells(instance: Ledger, before: (ledger: Ledger) => void, act: (ledger: Ledger) => void): readonly string[] {
     const lines: string[] = [];
     const print = (kind: string, field: string, keys: readonly unknown[], aspect: string): void => {
@@ -112,7 +112,7 @@ describe("what an observer is told", () => {
   }
   const nothing = (): void => undefined;
 
-  it("are the cells of the container that a lattice consists of", () => {
+  it("name the cells of the lattice's container", () => {
     expect(cells(new Ledger(), nothing, ({ seen }) => seen.add("a"))).toEqual([
       "write seen.a:value",
       "commute seen:size",
@@ -135,7 +135,7 @@ describe("what an observer is told", () => {
     ).toEqual(["read high.value:value", "write high.value:value"]);
   });
 
-  it("goes as deep as lattices are nested", () => {
+  it("follow nested lattices", () => {
     expect(
       cells(
         new Ledger(),
@@ -155,7 +155,7 @@ describe("what an observer is told", () => {
   });
 });
 
-describe("where a lattice may be", () => {
+describe("the placement of a lattice", () => {
   function run(instance: object, act: (view: never) => void): () => void {
     const membrane = createMembrane(instance, {});
     return () => {
@@ -165,29 +165,27 @@ describe("where a lattice may be", () => {
     };
   }
 
-  it("stays where its initialiser made it", () => {
+  it("is fixed by its initialiser", () => {
     const assign = run({ seen: new GrowSet() }, (self: { seen: GrowSet<string> }) => {
       self.seen = new GrowSet();
     });
-    expect(assign).toThrow("seen is a GrowSet, which only grows. It cannot be assigned.");
+    expect(assign).toThrow("seen is a GrowSet and cannot be reassigned, because lattices are monotone.");
     const late = run({ seen: undefined }, (self: { seen: unknown }) => {
       self.seen = new GrowSet();
     });
-    expect(late).toThrow(
-      "A GrowSet can be kept in a field, where its initialiser makes it, or in a GrowMap, and nowhere else.",
-    );
+    expect(late).toThrow("A GrowSet can be stored only in the field whose initialiser creates it, or in a GrowMap.");
   });
 
-  it("is in no other container", () => {
+  it("excludes other containers", () => {
     const put = run({ map: new Map() }, (self: { map: Map<string, Once> }) => self.map.set("a", new Once()));
-    expect(put).toThrow("A Once can be kept in a field");
+    expect(put).toThrow("A Once can be stored only in the field");
     const start = run({ map: new Map([["a", new Counter()]]) }, (self: { map: Map<string, Counter> }) =>
       self.map.get("a"),
     );
-    expect(start).toThrow("A Counter can be kept in a field");
+    expect(start).toThrow("A Counter can be stored only in the field");
   });
 
-  it("may be assigned to itself", () => {
+  it("permits self-assignment", () => {
     const seen = new GrowSet<string>();
     const keep = run({ seen }, (self: { seen: GrowSet<string> }) => {
       self.seen = self.seen;
@@ -196,22 +194,16 @@ describe("where a lattice may be", () => {
   });
 
   it.each([
-    [new GrowSet(), "payload.it is a GrowSet, which is state of its node. Send its members: [...set]."],
-    [new MaxReg(0), "payload.it is a MaxReg, which is state of its node. Send its value: register.value."],
+    [new GrowSet(), "payload.it is a GrowSet, which cannot leave its node. Send its members: [...set]."],
+    [new MaxReg(0), "payload.it is a MaxReg, which cannot leave its node. Send its value: register.value."],
     [
       new GrowMap(() => new Once()),
-      "payload.it is a GrowMap, which is state of its node. Send what the receiver needs of its entries: map.at(key).",
+      "payload.it is a GrowMap, which cannot leave its node. Send the entries that the receiver needs: map.at(key).",
     ],
-    [new Counter(), "payload.it is a Counter, which is state of its node. Send its value: counter.value."],
-    [
-      new Tally(),
-      "payload.it is a Tally, which is state of its node. Send how many there are for a key: tally.count(key).",
-    ],
-    [
-      new Once(),
-      "payload.it is a Once, which is state of its node. Send whether it has happened for a key: once.has(key).",
-    ],
-  ])("is in no message", (it, message) => {
+    [new Counter(), "payload.it is a Counter, which cannot leave its node. Send its value: counter.value."],
+    [new Tally(), "payload.it is a Tally, which cannot leave its node. Send the count for a key: tally.count(key)."],
+    [new Once(), "payload.it is a Once, which cannot leave its node. Send the flag for a key: once.has(key)."],
+  ])("excludes messages", (it, message) => {
     expect(() => encodePayload({ it })).toThrow(message);
     const membrane = createMembrane({ it }, {});
     expect(() => encodePayload({ it: (membrane.view as { it: unknown }).it })).toThrow(message);

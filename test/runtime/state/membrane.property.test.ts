@@ -9,7 +9,7 @@ describe.each([
   ["without an observer", {}],
   ["with an observer", { observer: silent }],
 ])("a membrane %s", (_name, options) => {
-  it("behaves as the plain containers do, and takes back what failed", () => {
+  it("behaves like plain containers, and rolls back failed activations", () => {
     fc.assert(
       fc.property(activations, (all) => {
         let plain = new Sample();

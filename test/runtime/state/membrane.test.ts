@@ -15,7 +15,7 @@ class Leader {
   };
 }
 
-/** `read votes["b1"].size = 2` */
+/** Logs accesses in the form `read votes["b1"].size = 2`. */
 function watch<T extends object>(
   instance: T,
 ): { view: T; seen: () => string[]; run: (handler: (self: T) => unknown) => string[] } {
@@ -48,8 +48,8 @@ function watch<T extends object>(
   };
 }
 
-describe("what an observer is told", () => {
-  it("names the cells of a map in a map, and not what commuting code does not observe", () => {
+describe("the access log", () => {
+  it("names the cells of a nested map, and omits cells that commuting code does not observe", () => {
     const { run } = watch(new Leader());
     expect(run(({ votes }) => votes.set("b1", new Set(["p1"])))).toEqual([
       "read votes = Map",
@@ -73,7 +73,7 @@ describe("what an observer is told", () => {
     ]);
   });
 
-  it("takes iteration for a read of the order and of the entries", () => {
+  it("reports iteration as a read of the order and the entries", () => {
     const { run } = watch(new Leader());
     run(({ votes }) => votes.set("b1", new Set(["p1"])));
     expect(run(({ votes }) => expect([...votes.keys()]).toEqual(["b1"]))).toEqual([
@@ -83,7 +83,7 @@ describe("what an observer is told", () => {
     ]);
   });
 
-  it("reports deletions, which observe whether there was something", () => {
+  it("reports a deletion as both a read and a write", () => {
     const { run } = watch(new Leader());
     run(({ votes }) => votes.set("b1", new Set(["p1"])));
     expect(run(({ votes }) => votes.delete("b1"))).toEqual([
@@ -103,7 +103,7 @@ describe("what an observer is told", () => {
       "read log.size = 1",
       "write log[1] = Object",
       "write log.size = 2",
-      "read log.size = 2", // `push` sets the length that the array already has
+      "read log.size = 2", // `push` also assigns the unchanged length
     ]);
     expect(
       run(({ log }) => {
@@ -137,7 +137,7 @@ describe("what an observer is told", () => {
     expect(run(({ done }) => (done.get("x") ?? { n: 0 }).n++).slice(-1)).toEqual(['write done["x"]["n"] = 4']);
   });
 
-  it("follows what a handler kept in a container of its own", () => {
+  it("follows state that a handler put in a new container", () => {
     class Keeps {
       queue = [{ n: 1 }, { n: 2 }];
     }
@@ -148,7 +148,7 @@ describe("what an observer is told", () => {
     expect(run(({ queue }) => (queue[0] ?? { n: 0 }).n++).slice(-1)).toEqual(['write queue[0]["n"] = 3']);
   });
 
-  it("does not take storing back the same container for a write", () => {
+  it("does not report storing the same container as a write", () => {
     const { run } = watch(new Leader());
     run(({ votes }) => votes.set("b1", new Set()));
     expect(run(({ votes }) => votes.set("b1", votes.get("b1") ?? new Set())).join()).not.toContain("write");
@@ -156,7 +156,7 @@ describe("what an observer is told", () => {
 });
 
 describe("fields", () => {
-  it("are tracked also through closures that captured this, and when a handler is the first to assign them", () => {
+  it("are tracked through closures that captured this, and when a handler is the first to assign them", () => {
     const instance = new Leader();
     Reflect.deleteProperty(instance, "leader"); // as without useDefineForClassFields
     const membrane = createMembrane(instance, {});
@@ -170,20 +170,20 @@ describe("fields", () => {
     expect(view).toBeInstanceOf(Leader);
   });
 
-  it("leave alone what the topology gave to the node", () => {
+  it("do not wrap values from the topology", () => {
     const bound = Object.freeze({ [Symbol.for("riven.bound")]: true, size: 3 });
     const membrane = createMembrane({ bound }, {});
     expect((membrane.view as { bound: object }).bound).toBe(bound);
   });
 
-  it("refuse what cannot be undone", () => {
+  it("reject values whose changes cannot be undone", () => {
     const membrane = createMembrane({ at: new Date(0) }, {});
     expect(() => (membrane.view as { at: Date }).at).toThrow(/instance of Date.*plain data/);
   });
 });
 
-describe("what was removed", () => {
-  it("is back in its place after an activation that failed", () => {
+describe("a removed entry", () => {
+  it("returns to its position after a rollback", () => {
     const membrane = createMembrane(
       {
         record: { a: 1, b: 2, c: 3 } as Record<string, number>,
@@ -216,7 +216,7 @@ describe("what was removed", () => {
   });
 });
 
-describe("a record of the state", () => {
+describe("a record in the state", () => {
   it("cannot be frozen", () => {
     const membrane = createMembrane({ session: { answered: 1, replies: new Map([["a", 1]]) } }, {});
     const state = membrane.view as { readonly session: { answered: number; readonly replies: Map<string, number> } };
@@ -232,7 +232,7 @@ describe("a record of the state", () => {
     expect([state.session.answered, [...state.session.replies]]).toEqual([1, [["a", 1]]]);
   });
 
-  it("that was changed and frozen by an activation that failed ends the process", () => {
+  it("is fatal if a failed activation modified and froze it", () => {
     const membrane = createMembrane({ session: { answered: 1 } }, {});
     const state = membrane.view as { readonly session: { answered: number } };
     membrane.begin();
@@ -240,12 +240,12 @@ describe("a record of the state", () => {
     Object.freeze(state.session);
     expect(() => {
       membrane.rollback();
-    }).toThrow(/changed before, by an activation that failed/);
+    }).toThrow(/failed activation modified it/);
   });
 });
 
 describe("views", () => {
-  it("are identical within and across activations, and what a handler created is itself until it ends", () => {
+  it("are stable within and across activations, and do not wrap a new container until its activation ends", () => {
     const membrane = createMembrane(new Leader(), {});
     const { votes } = membrane.view as Leader;
     membrane.begin();
@@ -260,7 +260,7 @@ describe("views", () => {
     expect(votes.get("b1")).toBe(view);
   });
 
-  it("travel as the containers that they stand for", () => {
+  it("are encoded like their raw containers", () => {
     const { view } = createMembrane(new Leader(), {});
     const { votes, log, config } = view as Leader;
     votes.set("b1", new Set(["p1"]));
@@ -269,7 +269,7 @@ describe("views", () => {
     expect([received.log, received.config]).toEqual([[{ slot: 0, done: false }], { a: { weight: 1 } }]);
   });
 
-  it("keep parts of received messages as they are, and refuse to change them", () => {
+  it("store received values without copying, and reject changes to them", () => {
     const message = decodePayload(encodePayload({ items: [{ n: 1 }], tags: new Set(["x"]) })) as {
       items: { n: number }[];
       tags: Set<string>;

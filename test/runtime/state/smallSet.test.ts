@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { SmallSet } from "../../../runtime/state/smallSet.ts";
 
-// Members that a Set tells apart in its own way are among them: NaN is itself, and -0 is 0.
+// Includes the special cases of Set equality: NaN equals itself, and -0 equals 0.
 const member = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.constantFrom(Number.NaN, -0, undefined, "0", null));
 
-it("has what a Set has, in the same order, with few members and with many", () => {
+it("matches a Set in membership and order at any size", () => {
   fc.assert(
     fc.property(fc.array(member, { maxLength: 60 }), (members) => {
       const few = new SmallSet<unknown>();

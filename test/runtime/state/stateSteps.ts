@@ -1,7 +1,7 @@
-/** Handlers at random: steps on state of every kind, for the tests of what stands between a handler and the state. */
+/** Generates random handlers, as sequences of steps on every kind of state, for the membrane's property tests. */
 import fc from "fast-check";
 
-/** State of every kind, nested. */
+/** Nested state of every kind. */
 export class Sample {
   count: unknown = 0;
   map = new Map<unknown, unknown>([["a", 1]]);
@@ -51,7 +51,7 @@ export const activations: fc.Arbitrary<readonly Activation[]> = fc.array(
   { maxLength: 6 },
 );
 
-/** The container that is reached by following the i-th content, for as long as contents are containers. */
+/** Follows the i-th child at each level, and returns the last container reached. */
 function follow(root: object, steps: readonly number[]): object {
   let current: object = root;
   for (const i of steps) {
@@ -91,14 +91,14 @@ function valueOf(root: object, { value }: Step): unknown {
   }
 }
 
-/** Whether storing `value` in `target` would make a cycle; the language has trees only. */
+/** Tests whether storing `value` in `target` would create a cycle, which the language forbids. */
 function reaches(from: unknown, target: object, depth = 0): boolean {
   if (typeof from !== "object" || from === null) return false;
   if (depth > 0 && from === target) return true;
   return contents(from).some((part) => part === target || reaches(part, target, depth + 1));
 }
 
-/** Performs one step, and returns everything that a handler could observe of it. */
+/** Performs one step, and returns everything that a handler could observe. */
 export function perform(root: object, s: Step): unknown {
   const target = follow(root, s.path);
   const value = valueOf(root, s);
@@ -224,7 +224,7 @@ function performOnRecord(record: Record<string, unknown>, s: Step, value: unknow
     case 1:
     case 2:
     case 3:
-      // A field keeps its kind, so that other steps find something to work on.
+      // A field keeps its kind, so that later steps still apply to it.
       if (isRoot && typeof record[name] !== typeof value) return undefined;
       record[name] = value;
       return dump(record[name]);
@@ -242,7 +242,7 @@ function performOnRecord(record: Record<string, unknown>, s: Step, value: unknow
   }
 }
 
-/** Plain text of a value, in which order, holes, and kinds show. */
+/** Prints a value, showing order, holes and container kinds. */
 export function dump(value: unknown): unknown {
   if (typeof value !== "object" || value === null)
     return Object.is(value, -0) ? "-0" : typeof value === "bigint" ? `${String(value)}n` : value;
@@ -253,7 +253,7 @@ export function dump(value: unknown): unknown {
   return ["record", ...Object.entries(value).map(([k, v]) => [k, dump(v)])];
 }
 
-/** A copy in which what is shared stays shared. Not structuredClone: in Jest its containers are of another realm. */
+/** Copies a value, preserving aliasing. Under Jest, `structuredClone` would return containers of another realm. */
 export function copyOf(sample: Sample): Sample {
   const copies = new Map<object, unknown>();
   const copy = (value: unknown): unknown => {

@@ -52,7 +52,7 @@ function write(frames: readonly Frame[]): Buffer {
   return buffer.contents();
 }
 
-/** The same bytes in pieces of the given sizes, over and over; one piece when there are none. */
+/** Splits bytes into chunks, cycling through the given sizes. Without sizes, returns one chunk. */
 function cut(bytes: Buffer, sizes: readonly number[]): Buffer[] {
   const pieces: Buffer[] = [];
   let position = 0;
@@ -64,13 +64,13 @@ function cut(bytes: Buffer, sizes: readonly number[]): Buffer[] {
   return pieces;
 }
 
-/** The frame, with bytes of its own. */
+/** Returns the frame with a copy of its payload. */
 function detached(one: Frame): Frame {
   return one.kind === "message" ? { ...one, payload: Uint8Array.from(one.payload) } : one;
 }
 
 describe("frames", () => {
-  it("come out as they went in, however the stream is cut", () => {
+  it("round-trip however the stream is chunked", () => {
     fc.assert(
       fc.property(
         fc.array(frame, { maxLength: 20 }),
@@ -87,7 +87,7 @@ describe("frames", () => {
     );
   });
 
-  it("are refused beyond the limit, before they have arrived", () => {
+  it("are rejected for their size before the body arrives", () => {
     const reader = new FrameReader(100, () => undefined);
     expect(() => {
       reader.push(Uint8Array.from([0, 0, 0, 101]));
@@ -110,7 +110,7 @@ describe("frames", () => {
     ["an acknowledgement without an end", [0xff, 0x7f, 0, 1, 0]],
     ["an acknowledgement on no channel", [0xff, 0x7f, 9, 1, 0, 0]],
     ["a handler beyond all handlers", [0x80, 0x80, 0x01, 0, 0]],
-  ])("are refused with %s", (_, bytes) => {
+  ])("are rejected with %s", (_, bytes) => {
     expect(() => readFrame(Uint8Array.from(bytes), 0, bytes.length)).toThrow(FrameError);
   });
 });

@@ -4,7 +4,7 @@ import { encodePayload, WritingPlace } from "../../../../runtime/wire/codec/payl
 import { PayloadError } from "../../../../runtime/wire/codec/payloadError.ts";
 import { MAX_NESTING } from "../../../../runtime/wire/codec/plainData.ts";
 
-/** So many records of the same properties are enough for code of their own, at every depth. */
+/** Enough repetitions to generate code at every depth. */
 const PLENTY = 80;
 
 const name = fc.constantFrom("id", "client", "value", "operation", "żółć", "__proto__", "constructor", "0", "a-b", "");
@@ -18,7 +18,7 @@ const value = fc.oneof(
   fc.uint8Array({ maxLength: 40 }),
 );
 
-/** Records of few names, so that what is learned from some often fits others, or nearly does. */
+/** Draws from few property names, so that learned shapes often match or nearly match other records. */
 const record = fc.letrec<{ record: object; inside: unknown }>((tie) => ({
   record: fc.array(fc.tuple(name, tie("inside")), { maxLength: 4 }).map((entries) => {
     const made = {};
@@ -51,7 +51,7 @@ function taught(payload: unknown): Places {
   return places;
 }
 
-/** What is thrown, or what comes out: as bytes, which tell all there is to tell. */
+/** Returns the error, or the result re-encoded as bytes for an exact comparison. */
 function outcome(run: () => unknown): unknown {
   try {
     return encodePayload(run());
@@ -61,22 +61,22 @@ function outcome(run: () => unknown): unknown {
   }
 }
 
-describe("what is learned about payloads", () => {
-  it("changes neither their bytes nor what comes out of these, whatever it was learned from", () => {
+describe("shape learning", () => {
+  it("changes neither encoded bytes nor decoded values, for any training data", () => {
     fc.assert(
       fc.property(record, fc.array(record, { maxLength: 4 }), (known, others) => {
         const { writing, reading } = taught(known);
         for (const payload of [known, ...others, ...others.map((other) => ({ ...known, ...other }))]) {
           const bytes = encodePayload(payload);
           expect(encodePayload(payload, writing)).toStrictEqual(bytes);
-          expect(encodePayload(decodePayload(bytes, reading))).toStrictEqual(bytes); // tells all there is to tell
+          expect(encodePayload(decodePayload(bytes, reading))).toStrictEqual(bytes); // compares exactly
         }
       }),
       { numRuns: 60 },
     );
   });
 
-  it("changes nothing of what is passed on, be it of the last payload or of the one before", () => {
+  it("preserves records forwarded from the last or an earlier payload", () => {
     fc.assert(
       fc.property(record, record, (first, second) => {
         const received = [first, second]
@@ -88,21 +88,21 @@ describe("what is learned about payloads", () => {
     );
   });
 
-  it("passes bytes on as they are now, for these cannot be frozen", () => {
+  it("encodes the current content of a forwarded byte array, which cannot be frozen", () => {
     const known = { inner: { bytes: Uint8Array.of(1) } };
     const received = decodePayload(encodePayload(known), taught(known).reading) as typeof known;
     received.inner.bytes[0] = 2;
     expect(encodePayload(received)).toStrictEqual(encodePayload({ inner: { bytes: Uint8Array.of(2) } }));
   });
 
-  it("does not let what is passed on be nested too deeply", () => {
+  it("applies the nesting limit to forwarded records", () => {
     const known = { a: { b: { c: 1 } } };
     let nested = decodePayload(encodePayload(known), taught(known).reading);
     for (let depth = 2; depth < MAX_NESTING; depth++) nested = [nested];
     expect(() => encodePayload(nested)).toThrow(PayloadError);
   });
 
-  it("makes no difference to damaged bytes", () => {
+  it("does not affect how corrupt bytes are handled", () => {
     const damage = fc.record({ at: fc.nat(), byte: fc.nat(255), length: fc.nat() });
     const known = {
       id: "ballot-1",
@@ -124,13 +124,13 @@ describe("what is learned about payloads", () => {
     );
   });
 
-  it("lets nothing pass that is refused otherwise", () => {
+  it("rejects the values that the generic encoder rejects", () => {
     const { writing } = taught({ id: "a", run: 1 });
     expect(() => encodePayload({ id: "a", run: () => 1 }, writing)).toThrow(/payload\.run is a function/);
     expect(encodePayload({ id: "a", run: undefined }, writing)).toStrictEqual(encodePayload({ id: "a" }));
   });
 
-  it("looks for accessors until the shape is known, and then sends what they yield", () => {
+  it("rejects accessors until the shape is learned, and then sends their results", () => {
     const computed = {
       id: "a",
       get run() {
@@ -143,7 +143,7 @@ describe("what is learned about payloads", () => {
     );
   });
 
-  it("refuses an accessor that sends something itself", () => {
+  it("rejects an accessor that re-enters the encoder", () => {
     const sends = {
       get id() {
         return encodePayload("b").length;
@@ -153,13 +153,13 @@ describe("what is learned about payloads", () => {
     expect(encodePayload("still works")).toHaveLength(12);
   });
 
-  it("yields frozen records like any other", () => {
+  it("yields frozen records", () => {
     const { reading } = taught({ id: "a", inside: { n: 1 } });
     const received = decodePayload(encodePayload({ id: "b", inside: { n: 2 } }), reading) as { inside: { n: number } };
     expect([Object.isFrozen(received), Object.isFrozen(received.inside)]).toEqual([true, true]);
   });
 
-  it("goes with the times: places where other records come from now on learn these", () => {
+  it("relearns a site whose shape changes", () => {
     const { writing, reading } = taught({ old: 1, id: "a" });
     const before = reading.planFor(2);
     for (let i = 0; i < 2_000; i++) {

@@ -43,7 +43,7 @@ function recordOf(entries: readonly (readonly [string, unknown])[]): object {
   return record;
 }
 
-/** What a payload is after a journey: properties that are undefined are absent. */
+/** Returns the expected result of a round trip, which drops undefined properties. */
 function canonical(value: unknown): unknown {
   if (value instanceof Uint8Array) return { bytes: [...value] };
   if (Array.isArray(value)) return value.map((element: unknown) => canonical(element));
@@ -63,7 +63,7 @@ function roundTrip(value: unknown): unknown {
 }
 
 describe("payloads", () => {
-  it("come back as they were sent", () => {
+  it("round-trip", () => {
     fc.assert(
       fc.property(plainData, (value) => {
         expect(canonical(roundTrip(value))).toStrictEqual(canonical(value));
@@ -72,7 +72,7 @@ describe("payloads", () => {
     );
   });
 
-  it("are written in full before the next one, and stay as they are", () => {
+  it("are not overwritten by later payloads", () => {
     fc.assert(
       fc.property(fc.array(plainData, { maxLength: 20 }), (values) => {
         const encoded = values.map((value) => encodePayload(value));
@@ -90,12 +90,12 @@ describe("payloads", () => {
     expect(canonical(roundTrip(large))).toStrictEqual(canonical(large));
   });
 
-  it("survive the end of a buffer, wherever in them it falls", () => {
+  it("can cross a buffer boundary at any offset", () => {
     const value = { id: "ballot", żółć: "gęś", list: ["a", "ą", 1n, 0.5], bytes: new Uint8Array(5) };
     const expected = encodePayload(value);
     let different = 0;
     for (let i = 0; i < 50_000; i++) {
-      encodePayload("x".repeat((i * i) % 61)); // so that the end comes at another place each time
+      encodePayload("x".repeat((i * i) % 61)); // shifts the buffer boundary each time
       if (Buffer.compare(encodePayload(value), expected) !== 0) different++;
     }
     expect(different).toBe(0);
@@ -128,7 +128,7 @@ describe("payloads", () => {
     expect(Buffer.from(encodePayload(negative)).toString("hex")).toBe("fb7ff8000000000000");
   });
 
-  it("are CBOR that others read", () => {
+  it("are standard CBOR", () => {
     const message = {
       id: "ballot-1",
       count: 3,
@@ -141,7 +141,7 @@ describe("payloads", () => {
     expect(decodeCbor(encodePayload(message))).toEqual(message);
   });
 
-  it("do not share anything with what was sent, and may be sent on", () => {
+  it("share no memory with the sent value, and can be forwarded", () => {
     const bytes = new Uint8Array([1, 2]);
     const sent = { list: [1], bytes, map: new Map([["k", { n: 1 }]]), set: new Set(["x"]) };
     const encoded = encodePayload(sent);
@@ -154,7 +154,7 @@ describe("payloads", () => {
     expect(canonical(roundTrip(received))).toStrictEqual(canonical(received));
   });
 
-  it("arrive frozen, in all their depth", () => {
+  it("arrive deeply frozen", () => {
     const received = roundTrip({ list: [{ n: 1 }], map: new Map([["k", [1]]]), set: new Set(["x"]) }) as {
       readonly list: { n: number }[];
       readonly map: Map<string, number[]>;
@@ -190,7 +190,7 @@ function cyclic(): unknown {
   return order;
 }
 
-describe("what is not plain data", () => {
+describe("a value that is not plain data", () => {
   const refused: readonly (readonly [string, unknown, RegExp])[] = [
     ["a function", { a: { run: () => 1 } }, /payload\.a\.run is a function/],
     ["a symbol", [Symbol("s")], /payload\[0\] is a symbol/],
@@ -227,18 +227,18 @@ describe("what is not plain data", () => {
     ["a reference to a node", { to: bound() }, /payload\.to is a reference.*Send its id: payload\.to: ref\.id/],
   ];
 
-  it.each(refused)("is refused, by its path: %s", (_, value, message) => {
+  it.each(refused)("is rejected with its path: %s", (_, value, message) => {
     expect(() => encodePayload(value)).toThrow(PayloadError);
     expect(() => encodePayload(value)).toThrow(message);
   });
 
-  it("does not spoil what is sent next", () => {
+  it("does not corrupt the next payload", () => {
     const before = encodePayload({ id: "before" });
     expect(() => encodePayload({ id: "x", run: () => 1 })).toThrow(PayloadError);
     expect([decodePayload(before), roundTrip({ id: "after" })]).toEqual([{ id: "before" }, { id: "after" }]);
   });
 
-  it("is not literals of another realm or without a prototype", () => {
+  it("is distinguished from literals of another realm or without a prototype", () => {
     const bare = Object.assign(Object.create(null) as object, { a: 1 });
     expect(roundTrip([bare])).toEqual([{ a: 1 }]);
   });
@@ -254,7 +254,7 @@ function bound(): object {
   return new Reference();
 }
 
-describe("bytes that are no payload", () => {
+describe("malformed bytes", () => {
   it.each([
     ["nothing", []],
     ["two payloads", [0x01, 0x01]],
@@ -272,11 +272,11 @@ describe("bytes that are no payload", () => {
     ["an integer beyond 2^53", [0x1b, 0xff, 0, 0, 0, 0, 0, 0, 0]],
     ["a set of no list", [0xd9, 0x01, 0x02, 0x01]],
     ["deep nesting", new Array<number>(300).fill(0x81)],
-  ])("are refused: %s", (_, bytes) => {
+  ])("are rejected: %s", (_, bytes) => {
     expect(() => decodePayload(Uint8Array.from(bytes))).toThrow(PayloadError);
   });
 
-  it("are refused or read, and never anything else", () => {
+  it("either decode or throw a PayloadError", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
@@ -295,20 +295,20 @@ describe("messages", () => {
     [{ amount: Number.NaN }, "payload.amount is NaN"],
     [[1, [Number.NaN]], "payload[1][0] is NaN"],
     [new Map([["a", Number.NaN]]), "payload is NaN"],
-  ])("hold no NaN: %j", (value, reason) => {
+  ])("cannot contain NaN: %j", (value, reason) => {
     const bytes = encodePayload(value);
     expect(canonical(decodePayload(bytes))).toEqual(canonical(value));
     expect(() => decodeMessage(bytes)).toThrow(reason);
   });
 
-  it("may hold all other numbers", () => {
+  it("may contain any other number", () => {
     const value = [1, 0.5, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, -0];
     expect(decodeMessage(encodePayload(value))).toEqual(value);
   });
 });
 
-describe("payloads that people can read", () => {
-  it("are understood by who gets them, and only made when they are wanted", () => {
+describe("JSON payloads", () => {
+  it("are always accepted, but sent only when enabled", () => {
     fc.assert(
       fc.property(plainData, (value) => {
         const payload = encodePayload(value);
@@ -318,14 +318,14 @@ describe("payloads that people can read", () => {
     );
   });
 
-  it("are JSON behind the tag for it", () => {
+  it("carry the tag for embedded JSON", () => {
     const made = Buffer.from(toJson(encodePayload({ id: "b-1", voters: new Set(["p1"]) })));
     expect(made.toString("latin1")).toContain('{"id":"b-1","voters":{"$set":["p1"]}}');
     expect(made.subarray(0, 3)).toEqual(Buffer.from([0xd9, 0x01, 0x06]));
   });
 
-  it("close the connection when they are marked as JSON and are none", () => {
+  it("close the connection when the JSON is invalid", () => {
     const made = toJson(encodePayload({ id: 1 }));
-    expect(() => fromWire(made.subarray(0, -1))).toThrow("marked as JSON, and is none");
+    expect(() => fromWire(made.subarray(0, -1))).toThrow("tagged as JSON but is invalid");
   });
 });

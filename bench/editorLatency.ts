@@ -1,7 +1,7 @@
 /**
- * How long an engineer waits for diagnostics: from the notification of an edit to the diagnostics of the language server, beside
- * TypeScript's own diagnostics of the same edit in the same run, one after the other. On the samples, and on a generated project
- * of 200 files and 50 roles. `npm run bench -- editor` prints the table and writes bench/results/editor-latency.json.
+ * Measures the time from an edit to the language server's diagnostics, compared with TypeScript's diagnostics for the
+ * same edit, on the samples and on a generated project with 200 files and 50 roles. `npm run bench -- editor` prints
+ * the table and writes bench/results/editor-latency.json.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,22 +14,22 @@ import { PlainTypeScript } from "./editorLatency/plainTypeScript.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 
 const EDITS = Number(process.env["BENCH_ROUNDS"] ?? 40);
-/** The first edits compile the code of the compiler itself. */
+/** The first edits warm up the JIT compiler and are not measured. */
 const WARM_UP = 10;
-/** Nobody types before having read what has been opened. The language server uses that time. */
+/** Models the pause between opening a file and typing, which the language server uses to warm up. */
 const READING_MILLISECONDS = 8_000;
 const SAMPLES = ["voting", "kvs", "twopc", "twopc-locks", "lock-server", "order-pipeline", "crdt-cart", "paxos"];
 
 interface Figures {
-  /** From the start of the process to the first diagnostics, milliseconds. */
+  /** Milliseconds from process start to the first diagnostics. */
   readonly cold: number;
   readonly p50: number;
   readonly p95: number;
-  /** Resident, after the edits. */
+  /** Resident memory after the edits. */
   readonly megabytes: number;
 }
 
-/** The text with one handler changed: what it is given a last statement that is new each time. */
+/** Appends a statement that is unique to `edit` to the first handler. */
 function edited(text: string, edit: number): string {
   const at = text.search(/^ {2}@On\(\)/m);
   const end = text.indexOf("\n  }\n", at);
@@ -57,7 +57,7 @@ async function measure(file: string): Promise<{ readonly riven: Figures; readonl
   return { riven: await finish(riven), typescript: await finish(typescript) };
 }
 
-/** The first start after installing leaves compiled code for all others: everybody has that one once. */
+/** Fills the compile cache, a cost that users pay only once after installation. */
 async function startOnce(file: string): Promise<void> {
   const server = await LanguageServer.start(file);
   await server.check(readFileSync(file, "utf8"));

@@ -1,9 +1,7 @@
 /**
- * What durability costs, and what group commit gives back: transactions per second and syncs per transaction, as more of
- * them are in flight, of a durable handler and of two-phase commit (samples/twopc), beside the same records written by hand
- * with bare `fs` calls, in the same run. `npm run bench -- commit` prints the tables and writes bench/results/group-commit.json.
- * The kinds alternate, so that what else the machine and its disk do hits all of them. docs/internals/benchmarks.md says
- * what is compared.
+ * Measures throughput and syncs per transaction at increasing loads, for a durable handler and for samples/twopc. The
+ * baselines write the same records with bare `fs` calls. The variants alternate, so that machine and disk noise affects
+ * all of them. `npm run bench -- commit` prints the tables and writes bench/results/group-commit.json.
  */
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +21,7 @@ const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 const WARM_UP_MILLISECONDS = 200;
 const WINDOW_MILLISECONDS = 1_000;
 const WORKLOADS: readonly Workload[] = [store, twoPhaseCommit];
-/** A runtime, a hand-written group commit, and a hand-written sync for each record. */
+/** Riven's runtime, a hand-written group commit, and a hand-written sync per record. */
 const KINDS = ["runtime", "grouped", "single"] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -77,7 +75,7 @@ interface Row {
   readonly inFlight: number;
   readonly transactionsPerSecond: Readonly<Record<Kind, number>>;
   readonly syncsPerTransaction: Readonly<Record<Kind, number>>;
-  /** The runtime's transactions per second over those of the group commit by hand: the median of neighbouring windows. */
+  /** The median throughput ratio of the runtime to the hand-written group commit, over adjacent windows. */
   readonly ratio: number;
 }
 
@@ -116,7 +114,7 @@ function printTable(rows: readonly Row[]): string {
 
 const samples: Sample[] = [];
 for (const workload of WORKLOADS) {
-  for (const kind of KINDS) await measure(workload, kind, 64); // once for the just-in-time compiler, and thrown away
+  for (const kind of KINDS) await measure(workload, kind, 64); // JIT warm-up
   for (let round = 0; round < ROUNDS; round++) {
     for (const inFlight of IN_FLIGHT) {
       for (const kind of KINDS) samples.push(await measure(workload, kind, inFlight));
@@ -130,7 +128,7 @@ const result = {
   benchmark: "durable transactions, all nodes in one process",
   workloads: Object.fromEntries(WORKLOADS.map(({ name, transaction }) => [name, transaction])),
   ...describeMachine("npm run bench -- commit"),
-  /** The number that statfs gives: 61267 is ext4, 16914836 is tmpfs, where a sync costs nothing. */
+  /** The statfs type: 61267 is ext4, and 16914836 is tmpfs, where a sync is free. */
   filesystem: statfsSync(tmpdir()).type,
   rounds: ROUNDS,
   windowMilliseconds: WINDOW_MILLISECONDS,

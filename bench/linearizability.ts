@@ -1,8 +1,8 @@
 /**
- * How fast histories are checked for linearizability: those of a register without keys, which is the hardest that models come,
- * by how many operations they have and how many processes issue them. Right ones, and ones whose last read is wrong, so that
- * everything before it has to be tried; what it takes to find a small proof is part of it.
- * `npm run bench -- linearizability` prints the table and writes bench/results/linearizability.json.
+ * Measures the linearizability checker by history length and concurrency. It uses a single register, the hardest case
+ * because the history cannot be split by key. Invalid histories end with a wrong read, which forces an exhaustive
+ * search; their time includes minimizing the counterexample. `npm run bench -- linearizability` prints the table and
+ * writes bench/results/linearizability.json.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { checkLinearizability, register } from "../tools/linearizability/index.ts";
@@ -10,7 +10,7 @@ import { registerHistory } from "./linearizability/registerHistory.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
 
-/** Each size is checked until so many operations have been. */
+/** The number of operations to check for each size. */
 const OPERATIONS = Number(process.env["BENCH_OPERATIONS"] ?? 100_000);
 const SIZES = [100, 1000, 10_000, 100_000, 1_000_000];
 const PROCESSES = [1, 4, 8, 16];
@@ -20,7 +20,7 @@ interface Row {
   readonly processes: number;
   readonly wrong: boolean;
   readonly histories: number;
-  /** CPU time of one history: the median. */
+  /** The median CPU time per history. */
   readonly milliseconds: number;
   readonly stepsPerOperation: number;
   readonly bytesPerOperation: number;
@@ -84,7 +84,7 @@ function printTable(rows: readonly Row[]): string {
     .join("\n");
 }
 
-// For the just-in-time compiler, and thrown away.
+// JIT warm-up.
 for (const wrong of [false, true]) measure(1000, 4, wrong);
 const rows = [false, true].flatMap((wrong) =>
   SIZES.filter((size) => !wrong || size <= 10_000).flatMap((size) =>

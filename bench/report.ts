@@ -1,4 +1,4 @@
-/** `npm run bench -- report`: makes the pages about results again, from the result files. */
+/** `npm run bench -- report` regenerates the result pages and plots from the result files. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { renderResult } from "../tools/bench/resultFiles.ts";

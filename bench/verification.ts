@@ -1,9 +1,9 @@
 /**
- * How fast runs are simulated and judged, and how the time for one run grows with its operations and with the nodes:
- * `npm run bench -- verification` prints the tables and writes bench/results/verification.json.
+ * Measures the speed of the simulator and the verifier, and how the time per run scales with operations and nodes. `npm
+ * run bench -- verification` prints the tables and writes bench/results/verification.json.
  *
- * A step is a handler that runs, or a client that issues or receives. Systems take turns, so that what else the machine does hits all
- * of them; times are CPU of the one process, medians of windows with the quartiles beside them.
+ * A step is a handler execution, or a client's request or response. The systems alternate, so that machine noise
+ * affects all of them. Times are median CPU times, with quartiles for the step rate.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { planRuns } from "../tools/verify/campaign/plannedRun.ts";
@@ -32,11 +32,10 @@ interface Case {
   readonly options: VerifyOptions;
 }
 
-/** Of one window. */
 interface Window {
   readonly steps: number;
   readonly simulateMilliseconds: number;
-  readonly judgeMilliseconds: number;
+  readonly verifyMilliseconds: number;
 }
 
 interface Row {
@@ -45,7 +44,7 @@ interface Row {
   readonly stepsPerSecond: number;
   readonly from: number;
   readonly to: number;
-  readonly millisecondsPerRun: { readonly simulate: number; readonly judge: number };
+  readonly millisecondsPerRun: { readonly simulate: number; readonly verify: number };
 }
 
 const samples: readonly (readonly [SystemDefinition, RewrittenSystem])[] = [
@@ -78,19 +77,19 @@ const growth: readonly Case[] = [
 function measure({ options }: Case, firstSeed: number): Window {
   const plan = planRuns(options);
   const invariants = allInvariants(options.system);
-  let [steps, simulated, judged] = [0, 0, 0];
+  let [steps, simulated, verified] = [0, 0, 0];
   for (let seed = firstSeed; seed < firstSeed + RUNS_IN_A_WINDOW; seed++) {
     const { simulation } = plan.planRun(seed);
     const began = cpuMilliseconds();
     const run = simulate(simulation);
     const ended = cpuMilliseconds();
     const { problem } = verifyRun(run, plan.original, invariants);
-    judged += cpuMilliseconds() - ended;
+    verified += cpuMilliseconds() - ended;
     if (problem !== undefined) throw new Error(`Seed ${String(seed)}: ${problem.summary}`);
     simulated += ended - began;
     steps += stepsOf(run);
   }
-  return { steps, simulateMilliseconds: simulated, judgeMilliseconds: judged };
+  return { steps, simulateMilliseconds: simulated, verifyMilliseconds: verified };
 }
 
 function stepsOf({ activations, external }: SimulatedRun): number {
@@ -107,7 +106,7 @@ function measureAll(cases: readonly Case[]): readonly Row[] {
   for (let round = -1; round < ROUNDS; round++) {
     for (const [index, one] of cases.entries()) {
       const window = measure(one, 1 + (round + 1) * RUNS_IN_A_WINDOW);
-      if (round >= 0) windows[index]?.push(window); // the first round is for the just-in-time compiler
+      if (round >= 0) windows[index]?.push(window); // the first round is JIT warm-up
     }
     process.stderr.write(`\r${String(round + 1)} of ${String(ROUNDS)} rounds`);
   }
@@ -127,7 +126,7 @@ function rowOf(name: string, windows: readonly Window[]): Row {
     to: sorted[Math.floor((3 * sorted.length) / 4)] ?? 0,
     millisecondsPerRun: {
       simulate: perRun(({ simulateMilliseconds }) => simulateMilliseconds),
-      judge: perRun(({ judgeMilliseconds }) => judgeMilliseconds),
+      verify: perRun(({ verifyMilliseconds }) => verifyMilliseconds),
     },
   };
 }
@@ -135,7 +134,7 @@ function rowOf(name: string, windows: readonly Window[]): Row {
 function print(rows: readonly Row[]): void {
   console.table(
     Object.fromEntries(
-      rows.map(({ name, stepsPerRun, stepsPerSecond, from, to, millisecondsPerRun: { simulate: run, judge } }) => [
+      rows.map(({ name, stepsPerRun, stepsPerSecond, from, to, millisecondsPerRun: { simulate: run, verify } }) => [
         name,
         {
           "steps/run": Math.round(stepsPerRun),
@@ -143,7 +142,7 @@ function print(rows: readonly Row[]): void {
           from: Math.round(from),
           to: Math.round(to),
           "ms/run": run.toFixed(2),
-          "ms/judgement": judge.toFixed(2),
+          "ms/verification": verify.toFixed(2),
         },
       ]),
     ),
@@ -151,7 +150,7 @@ function print(rows: readonly Row[]): void {
 }
 
 const result = {
-  benchmark: "simulating and judging runs",
+  benchmark: "simulating and verifying runs",
   ...describeMachine("npm run bench -- verification"),
   rounds: ROUNDS,
   speed: measureAll(speed),

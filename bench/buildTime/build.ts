@@ -1,4 +1,4 @@
-/** One cold build, in a process of its own: tells its parent how long loading the compiler and each pass took. */
+/** Runs one cold build, and reports the load time and the time of each pass to the parent process. */
 const started = performance.now();
 const { compile } = await import("../../plugin/index.ts");
 const passes: { [pass: string]: number } = { "load the compiler": performance.now() - started };

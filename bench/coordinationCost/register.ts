@@ -1,4 +1,4 @@
-/** State by key, and an epoch that all of it is compared with: what is about the epoch concerns all partitions. */
+/** A keyed register guarded by an epoch. Changing the epoch involves all partitions. */
 import { On, peer, Role, self, type Ref } from "riven";
 import { instances, system, type RewrittenSystem, type SystemDefinition } from "riven/runtime";
 
@@ -24,10 +24,10 @@ export class Register {
   }
 }
 
-/** A few keys, so that the state does not grow while it is measured. */
+/** Bounds the size of the state during a measurement. */
 const KEYS = 1_000;
 
-/** A client of which so many in a hundred operations concern all partitions. */
+/** Creates a client that changes the epoch in `percent` of its operations. */
 function createDriver(percent: number): new () => Client {
   return class Writer extends Client {
     private readonly self = self();

@@ -1,7 +1,7 @@
-/** Something that says what is wrong with a file, again after each edit. */
+/** A process that reports diagnostics for one file after each edit. */
 export interface Checker {
   readonly pid: number;
-  /** Gives the file this text, and waits for what there is to say about it. */
+  /** Replaces the text of the file and waits for its diagnostics. */
   check(text: string): Promise<void>;
   stop(): Promise<void>;
 }

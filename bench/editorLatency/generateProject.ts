@@ -1,13 +1,13 @@
-/** A project of the size of a product: many protocols, each of several roles that know each other, and files that roles use. */
+/** Generates a product-sized project: several protocols, each with a ring of roles and helper modules. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const PROTOCOLS = 10;
 const ROLES = 5;
-/** Files beside those of the roles: payloads and functions on them. With them there are 200 files. */
+/** Helper modules per protocol, which bring the total to 200 files. */
 const HELPERS = 15;
 
-/** Writes 200 files with 50 roles, and says which of them to edit. */
+/** Writes 200 files with 50 roles, and returns the path of the file to edit. */
 export function generateProject(root: string): string {
   for (let protocol = 0; protocol < PROTOCOLS; protocol++) {
     const folder = join(root, `protocol${String(protocol)}`);
@@ -40,7 +40,7 @@ export function priceOf${String(n)}(order: Order${String(n)}): number {
 `;
 }
 
-/** Five handlers over two maps; it asks the next role of the ring. */
+/** Generates a role with five handlers over two maps, which queries the next role in the ring. */
 function shop(n: number): string {
   const [next, order] = [String((n + 1) % ROLES), String(n * 3)];
   return `import { On, peers, Role, type Ref } from "riven";

@@ -1,4 +1,4 @@
-/** The built `riven lsp`, which is what people run, in a process of its own, asked as editors ask. */
+/** An LSP client for the built `riven lsp`, which runs in a child process. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { pathToFileURL } from "node:url";
 import {

@@ -1,4 +1,4 @@
-/** TypeScript's own language service on the same file, in a process of its own: what an editor has without Riven. */
+/** The baseline: TypeScript's language service without Riven, in a child process. */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";

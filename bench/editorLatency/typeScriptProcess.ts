@@ -1,4 +1,4 @@
-/** The process behind `plainTypeScript.ts`: a text comes in, the number of TypeScript's diagnostics goes out. */
+/** The child process of `plainTypeScript.ts`. It receives a file's text and replies with the number of diagnostics. */
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import ts from "typescript";

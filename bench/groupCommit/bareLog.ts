@@ -4,8 +4,8 @@ import { promisify } from "node:util";
 const sync = promisify(fdatasync);
 
 /**
- * A file, and a loop that writes what waits and syncs it, by hand: with `grouped` everything that waits at once; otherwise
- * each record has a write and a sync of its own.
+ * A hand-written write-ahead log. With `grouped`, all pending records share a write and a sync; otherwise each has its
+ * own.
  */
 export class BareLog {
   readonly #file: number;
@@ -19,25 +19,25 @@ export class BareLog {
     this.#grouped = grouped;
   }
 
-  /** Syncs that have ended. */
+  /** The number of completed syncs. */
   get syncs(): number {
     return this.#syncs;
   }
 
-  /** @param written called when the bytes are on stable storage */
+  /** Appends the bytes, and calls `written` once they are on stable storage. */
   append(bytes: Uint8Array, written: () => void): void {
     this.#waiting.push({ bytes, written });
     if (!this.#writing) void this.#write();
   }
 
-  /** Closes the file; nothing may wait. */
+  /** Closes the file. No record may be pending. */
   close(): void {
     closeSync(this.#file);
   }
 
   async #write(): Promise<void> {
     this.#writing = true;
-    await Promise.resolve(); // whatever else this turn of the event loop appends goes along
+    await Promise.resolve(); // lets other appends from this tick join the batch
     while (this.#waiting.length > 0) {
       const batch = this.#waiting.splice(0, this.#grouped ? this.#waiting.length : 1);
       writeSync(this.#file, Buffer.concat(batch.map(({ bytes }) => bytes)));

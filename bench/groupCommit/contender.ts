@@ -1,8 +1,8 @@
-/** One way of making transactions durable: so many at a time, each followed by the next. */
+/** An implementation of durable transactions, driven in a closed loop. */
 export interface Contender {
-  /** Transactions that were acknowledged, and syncs that have ended, since the beginning. */
+  /** Cumulative counts of acknowledged transactions and completed syncs. */
   readonly counts: { readonly transactions: number; readonly syncs: number };
   begin(inFlight: number): void;
-  /** Ends when nothing is under way any more. */
+  /** Stops issuing transactions and waits for those in flight. */
   end(): Promise<void>;
 }

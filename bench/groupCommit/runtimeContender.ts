@@ -5,7 +5,7 @@ import { MemoryTransport } from "../../runtime/transport/memoryTransport.ts";
 import type { Contender } from "./contender.ts";
 import type { SystemDefinition } from "../../runtime/system/system.ts";
 
-/** A system on the runtime, all of it in this process, driven by one client: every node has a log of its own. */
+/** Runs a whole system in this process with one client. Each node has its own log. */
 export class RuntimeContender implements Contender {
   readonly #directory: string;
   readonly #system: SystemDefinition;

@@ -1,13 +1,13 @@
 import type { SystemDefinition } from "../../runtime/system/system.ts";
 import type { BareTransaction } from "./bareContender.ts";
 
-/** Durable work that is done twice: by roles on the runtime, and by hand. */
+/** A durable workload with two implementations: roles on the runtime, and hand-written log writes. */
 export interface Workload {
   readonly name: string;
-  /** What a transaction writes, in a sentence. */
+  /** A one-sentence description of a transaction. */
   readonly transaction: string;
   readonly system: SystemDefinition;
   readonly bare: BareTransaction;
-  /** How many logs there are by hand: as many as durable processes on the runtime. */
+  /** The number of hand-written logs, which equals the number of durable nodes. */
   readonly logs: number;
 }

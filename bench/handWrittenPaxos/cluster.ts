@@ -1,4 +1,4 @@
-/** The processes of a hand-written Multi-Paxos, as many as the rewritten one has. */
+/** Starts the hand-written Multi-Paxos with as many processes as the rewritten one. */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -10,7 +10,7 @@ import type { RoleName } from "./roles.ts";
 interface Member {
   readonly name: string;
   readonly role: RoleName | "client";
-  /** Among those of its role. */
+  /** The index within the role. */
   readonly index: number;
   readonly child: ChildProcess;
   readonly port: number;
@@ -27,7 +27,7 @@ export class Cluster {
     this.#data = data;
   }
 
-  /** @param data The directory in which the logs get one. */
+  /** @param data The parent of the log directory. */
   static async start(partitions: number, data: string): Promise<Cluster> {
     const many = (role: RoleName, count: number): readonly Promise<Member>[] =>
       Array.from({ length: count }, (_, index) => startMember(role, index));
@@ -44,19 +44,19 @@ export class Cluster {
     return cluster;
   }
 
-  /** By name; the clients too. */
+  /** Process ids by name, including the client process. */
   get pids(): ReadonlyMap<string, number> {
     return new Map(this.#members.map(({ name, child }) => [name, child.pid ?? 0]));
   }
 
   load(inflight: number): void {
-    this.#tell(this.#client, { kind: "load", inflight });
+    this.#send(this.#client, { kind: "load", inflight });
   }
 
-  /** Commands that were completed since the start. */
+  /** Returns the number of commands completed since the start. */
   async count(): Promise<number> {
     const answer = once(this.#client.child, "message") as Promise<[number]>;
-    this.#tell(this.#client, { kind: "count" });
+    this.#send(this.#client, { kind: "count" });
     return (await answer)[0];
   }
 
@@ -91,7 +91,7 @@ export class Cluster {
       client: this.#client.port,
     };
     for (const member of this.#members) {
-      this.#tell(member, {
+      this.#send(member, {
         kind: "become",
         role: member.role,
         index: member.index,
@@ -101,7 +101,7 @@ export class Cluster {
     }
   }
 
-  #tell({ child }: Member, message: ToChild): void {
+  #send({ child }: Member, message: ToChild): void {
     child.send(message);
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Messages on bare sockets. All have one layout: a length, what the message is, five numbers, a key and a value. So whoever
- * only passes one on copies its bytes. What one turn of the event loop sends to a peer is one buffer and one write.
+ * The wire format. Every message has a length, a kind, five numbers, a key and a value, so forwarding only copies
+ * bytes. All messages to a peer from one event-loop iteration share one write.
  */
 import { connect, type Socket } from "node:net";
 
 export const KIND = { request: 0, propose: 1, accept: 2, accepted: 3, commit: 4, reply: 5, executed: 6, truncate: 7 };
 
-/** Where the numbers are, after the length. */
+/** Byte offsets within a message. */
 export const AT = { kind: 4, slot: 5, ballot: 9, client: 13, sequence: 17, answered: 21, key: 25 } as const;
 const BUFFER_BYTES = 1 << 20;
 
@@ -18,7 +18,7 @@ export interface Numbers {
   readonly answered?: number;
 }
 
-/** What is to be sent, in one piece of memory that grows when it has to. */
+/** A growable buffer of outgoing messages. */
 export class OutBuffer {
   #bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   #length = 0;
@@ -27,10 +27,10 @@ export class OutBuffer {
     return this.#length === 0;
   }
 
-  /** The same message again, as one of another kind, for another slot. */
+  /** Appends a copy of `message` with a new kind and slot. */
   copy(message: Buffer, kind: number, slot: number): void {
     const start = this.#grow(message.length);
-    for (let i = 0; i < message.length; i++) this.#bytes[start + i] = message[i] ?? 0; // faster than `set` for so few
+    for (let i = 0; i < message.length; i++) this.#bytes[start + i] = message[i] ?? 0; // faster than `set` for short messages
     this.#bytes[start + AT.kind] = kind;
     this.#bytes.writeUInt32LE(slot, start + AT.slot);
   }
@@ -49,7 +49,7 @@ export class OutBuffer {
     writeText(bytes, writeText(bytes, start + AT.key, key), value);
   }
 
-  /** What was written, which is forgotten: the memory belongs to whoever takes it. */
+  /** Returns the buffered bytes, which the caller then owns, and empties the buffer. */
   take(): Buffer {
     const taken = this.#bytes.subarray(0, this.#length);
     this.#bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
@@ -69,7 +69,7 @@ export class OutBuffer {
   }
 }
 
-/** Short and of ASCII characters, as all texts here are. @returns where it ends. */
+/** Writes a length-prefixed ASCII string of at most 255 characters, and returns the end position. */
 function writeText(bytes: Buffer, position: number, text: string): number {
   bytes[position] = text.length;
   for (let i = 0; i < text.length; i++) bytes[position + 1 + i] = text.charCodeAt(i);
@@ -85,7 +85,7 @@ export function readTexts(message: Buffer): readonly [key: string, value: string
   ];
 }
 
-/** Calls for each message of a connection. Its memory is only lent. */
+/** Calls `onMessage` for each message on the socket. The buffer is valid only during the call. */
 export function readMessages(socket: Socket, onMessage: (message: Buffer) => void): void {
   let rest: Buffer | undefined;
   socket.on("data", (arrived: Buffer) => {
@@ -102,7 +102,7 @@ export function readMessages(socket: Socket, onMessage: (message: Buffer) => voi
   socket.on("error", () => process.exit());
 }
 
-/** A connection to somebody who only listens. */
+/** A send-only connection. */
 export class Link {
   readonly out = new OutBuffer();
   readonly #socket: Socket;

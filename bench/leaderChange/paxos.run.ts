@@ -1,4 +1,4 @@
-/** Multi-Paxos that looks for another leader as soon as the sample does, under the clients of measurements. */
+/** Multi-Paxos with the benchmark clients and the sample's short election timeout. */
 import { measuredPaxos } from "../../samples/paxos/bench.ts";
 
 export default measuredPaxos(3, 300);

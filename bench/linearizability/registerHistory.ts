@@ -1,4 +1,3 @@
-/** Histories that a register has produced. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import type { Operation, RegisterInput, RegisterOutput } from "../../tools/linearizability/index.ts";
@@ -13,10 +12,10 @@ interface Running {
 }
 
 /**
- * So many operations, half of them reads, of so many processes that are never idle. In each step one process, drawn at random,
- * invokes an operation, has it take effect, or sees it return.
+ * Generates a register history of `size` operations, half of them reads. In each step, a random process invokes an
+ * operation, applies it, or receives its result.
  *
- * @param wrong Whether one last read returns what was never written.
+ * @param wrong Appends a read of a value that was never written.
  */
 export function registerHistory(size: number, processes: number, seed: number, wrong: boolean): readonly OnRegister[] {
   const random = xoroshiro128plus(seed);

@@ -1,6 +1,6 @@
 /**
- * Multi-Paxos on the 20 machines that the paper gives it: two proposers, one broadcaster and three collectors for each, three
- * acceptors with their coordinators, four replicas.
+ * The paper's 20-machine configuration of Multi-Paxos: two proposers with one broadcaster and three collectors each,
+ * three acceptors with their coordinators, and four replicas.
  */
 import rewritten from "../../samples/paxos/rewritten/index.ts";
 import type { RewrittenSystem } from "../../runtime/system/system.ts";

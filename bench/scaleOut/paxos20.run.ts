@@ -1,4 +1,4 @@
-/** The paper's Paxos on 20 machines has four replicas. */
+/** The paper's 20-machine configuration has four replicas. */
 import { measuredPaxos } from "../../samples/paxos/bench.ts";
 
 export default measuredPaxos(4);

@@ -1,4 +1,4 @@
-/** Finds the modules of an entry; builds those whose plan is not that of the sample. */
+/** Loads the modules of a suite entry, after building the sample if the entry overrides its plan. */
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/sys
 import type { Entry } from "./suite.ts";
 
 const repository = fileURLToPath(new URL("../../", import.meta.url));
-/** For protocols that are built anew: inside the repository, so that they find the package by its name. */
+/** Lies inside the repository, so that the generated code can import the package by name. */
 const generated = join(repository, "bench", "generated");
 
 export async function prepare(entry: Entry, partitions: readonly number[]): Promise<readonly Contender[]> {
@@ -24,12 +24,11 @@ export async function prepare(entry: Entry, partitions: readonly number[]): Prom
   );
 }
 
-/** Removes what was built; what was measured is kept elsewhere. */
 export function removeGenerated(): void {
   rmSync(generated, { recursive: true, force: true });
 }
 
-/** A copy of the protocol with this plan, rewritten. @returns its folder. */
+/** Builds a copy of the sample with the given plan, and returns its folder. */
 function build({ name, folder }: Entry, plan: string): string {
   const copy = join(generated, name);
   removeGenerated();

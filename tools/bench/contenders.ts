@@ -3,10 +3,10 @@ import type { LaunchOptions } from "../cluster/supervisor/launch.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
 import { nearestConfig } from "../../plugin/internal.ts";
 
-/** One of those that are compared. */
+/** A configuration of a system that takes part in a comparison. */
 export interface Contender {
   readonly name: string;
-  /** The horizontal place in plots; 0 for what was not rewritten. */
+  /** 0 for the original protocol. */
   readonly partitions: number;
   readonly system: SystemDefinition;
   readonly launch: Pick<LaunchOptions, "modulePath" | "tsconfig" | "rewritten" | "rewrittenPath" | "partitions">;
@@ -14,11 +14,14 @@ export interface Contender {
 
 interface Module<T> {
   readonly system: T;
-  /** Absolute: processes import it. */
+  /** An absolute path, because child processes import it. */
   readonly path: string;
 }
 
-/** A protocol as written, and rewritten with each number of partitions; as its plan says when none are given. */
+/**
+ * Returns the original protocol and one rewritten contender per partition count. An empty list selects the plan's
+ * counts.
+ */
 export function baseAndRewritten(
   written: Module<SystemDefinition>,
   rewritten: Module<RewrittenSystem>,

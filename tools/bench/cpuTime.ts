@@ -1,10 +1,11 @@
-/** How much CPU processes have used, asked from outside: a process that is held back answers late, and then for another time. */
+/** Reads CPU time from /proc. A throttled process would answer a query late, and for the wrong interval. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
 /**
- * Begins to measure processes, by name.
+ * Starts measuring the named processes.
  *
- * @returns what gives the part of a core that each has used since then; of those that have ended, and where Linux does not tell, nothing.
+ * @returns a function that reports the share of a core that each has used since. It omits processes without scheduler
+ *   statistics, such as those that have exited.
  */
 export function measureCpu(pids: ReadonlyMap<string, number>): () => ReadonlyMap<string, number> {
   const begun = performance.now();
@@ -17,7 +18,7 @@ export function measureCpu(pids: ReadonlyMap<string, number>): () => ReadonlyMap
   };
 }
 
-/** Nanoseconds. */
+/** Returns the CPU time of each process in nanoseconds. */
 function readAll(pids: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   return new Map(
     [...pids].flatMap(([name, pid]) => {
@@ -33,6 +34,6 @@ function readNanoseconds(file: string): number {
   try {
     return Number(readFileSync(file, "utf8").split(" ")[0]);
   } catch {
-    return 0; // the thread has just ended
+    return 0; // the thread has just exited
   }
 }

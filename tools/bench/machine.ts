@@ -1,4 +1,4 @@
-/** What a measurement depends on besides the code: every result file carries it. */
+/** The environment of a measurement, recorded in every result file. */
 import { execFileSync } from "node:child_process";
 import { cpus, release, totalmem, type } from "node:os";
 
@@ -9,7 +9,7 @@ export interface Machine {
   readonly kernel: string;
   readonly node: string;
   readonly date: string;
-  /** The commit that was measured; `+changes` when the code in the working tree differed from it. */
+  /** The measured commit, followed by `+changes` if the code had uncommitted changes. */
   readonly commit: string;
   readonly command: string;
 }
@@ -27,7 +27,7 @@ export function describeMachine(command: string): Machine {
   };
 }
 
-/** As git's pathspecs. Not everything: the results of one measurement are no change of what the next one measures. */
+/** Git pathspecs for code only, so that the result files of one benchmark do not mark the next as modified. */
 const CODE = [":/*ts", ":/*js", ":/*sx", ":/*package*.json", ":/*tsconfig*.json"];
 
 function describeCommit(): string {

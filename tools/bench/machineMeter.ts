@@ -1,11 +1,11 @@
-/** What the whole machine does during a window. */
+/** Measures the idle and steal time of the whole machine. */
 import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
 
-/** Parts of the time of all cores, from 0 to 1. */
+/** Fractions of the time of all cores, from 0 to 1. */
 export interface MachineUse {
   readonly idle: number;
-  /** Taken by whoever runs this machine as a virtual one. */
+  /** Time taken by the hypervisor. */
   readonly steal: number;
 }
 
@@ -15,7 +15,7 @@ interface Times {
   readonly total: number;
 }
 
-/** Begins to measure. @returns what gives the use since then. */
+/** Starts measuring, and returns a function that reports the use since then. */
 export function measureMachine(): () => MachineUse {
   const before = readTimes();
   return () => {
@@ -32,7 +32,7 @@ function readTimes(): Times {
     return { idle, steal: 0, total: sum(times.flatMap((time) => Object.values<number>(time))) };
   }
   const [line = ""] = readFileSync("/proc/stat", "utf8").split("\n");
-  // user, nice, system, idle, waiting for a disk, interrupts, soft interrupts, steal; what follows is counted in the first two.
+  // user, nice, system, idle, iowait, irq, softirq, steal. The remaining columns are included in the first two.
   const figures = line.trim().split(/\s+/).slice(1, 9).map(Number);
   const [, , , idle = 0, waiting = 0, , , steal = 0] = figures;
   return { idle: idle + waiting, steal, total: sum(figures) };

@@ -105,7 +105,7 @@ export class MeasuredSystem {
       { ...SEARCH, from: warm },
     );
     this.#cheapest = cheapest?.point;
-    await this.#rest();
+    await this.#drain();
     if (this.#options.groups === undefined) return;
     this.#limit();
     const expected = (cpuShare * 1e6) / (this.#cheapest?.busiest.microsecondsPerCommand ?? Infinity);
@@ -116,7 +116,7 @@ export class MeasuredSystem {
       ({ busiest }) => busiest.share < cpuShare * FULL,
     );
     this.#fastest = fastest?.point;
-    await this.#rest();
+    await this.#drain();
   }
 
   /**
@@ -132,12 +132,12 @@ export class MeasuredSystem {
     const costs = runsLike((system) => system.#cheapest);
     const peaks = runsLike((system) => system.#fastest);
     await allOf(costs, ({ system }) => system.#wake());
-    await MeasuredSystem.#countingWindows("cost", costs);
-    await allOf(systems, (system) => system.#rest()); // throttled processes could not drain the backlog of an unlimited run
+    await MeasuredSystem.#measureValidWindows("cost", costs);
+    await allOf(systems, (system) => system.#drain()); // throttled processes could not drain the backlog of an unlimited run
     await allOf(peaks, ({ system, load }) => system.#slowDown(load));
     for (const { system } of peaks) system.#limit();
-    await MeasuredSystem.#countingWindows("peak", peaks);
-    await allOf(peaks, ({ system }) => system.#rest());
+    await MeasuredSystem.#measureValidWindows("peak", peaks);
+    await allOf(peaks, ({ system }) => system.#drain());
   }
 
   /** Measures latency at half of `peak` (commands per second) and at a negligible load. */
@@ -148,8 +148,8 @@ export class MeasuredSystem {
       ["unloaded", UNLOADED_FRACTION],
     ] as const) {
       this.#limit();
-      await MeasuredSystem.#countingWindows(purpose, [{ system: this, load: open(peak * fraction), latency: 0 }]);
-      await this.#rest();
+      await MeasuredSystem.#measureValidWindows(purpose, [{ system: this, load: open(peak * fraction), latency: 0 }]);
+      await this.#drain();
     }
   }
 
@@ -157,7 +157,7 @@ export class MeasuredSystem {
   async profile(process: string): Promise<Profile> {
     this.#running.load(this.#cheapest?.load ?? closed(SEARCH.from));
     const entries = await this.#running.profile(process, 2 * this.#options.settings.seconds);
-    await this.#rest();
+    await this.#drain();
     return { process, entries };
   }
 
@@ -218,7 +218,7 @@ export class MeasuredSystem {
   /**
    * Removes the load and the limits, and waits for the work in flight, which would otherwise distort the next window.
    */
-  async #rest(): Promise<void> {
+  async #drain(): Promise<void> {
     const { seconds, cpuShare } = this.#options.settings;
     this.#running.load(closed(0));
     this.#lift();
@@ -239,7 +239,7 @@ export class MeasuredSystem {
    * Measures concurrent windows, and repeats them while any is discarded. They last as long as sequential windows would
    * in total.
    */
-  static async #countingWindows(purpose: Purpose, runs: readonly Run[]): Promise<void> {
+  static async #measureValidWindows(purpose: Purpose, runs: readonly Run[]): Promise<void> {
     const latency = Math.max(...runs.map((run) => run.latency));
     for (let repetition = 0; repetition < REPETITIONS; repetition++) {
       const windows = await allOf(runs, ({ system, load }) => {

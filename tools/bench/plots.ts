@@ -1,4 +1,5 @@
 import type { TopLevelSpec } from "vega-lite";
+import { importOptionalPeers } from "../optionalPeers.ts";
 import type { Comparison } from "./result.ts";
 import { medianWindow, summarise } from "./summary.ts";
 
@@ -22,7 +23,9 @@ export async function renderPlots(comparison: Comparison): Promise<ReadonlyMap<s
 
 /** Both libraries are large, and only those who want pictures load them. */
 async function renderSvg(spec: TopLevelSpec): Promise<string> {
-  const [vega, vegaLite] = await Promise.all([import("vega"), import("vega-lite")]);
+  const [vega, vegaLite] = await importOptionalPeers("Drawing plots", ["vega", "vega-lite"], () =>
+    Promise.all([import("vega"), import("vega-lite")]),
+  );
   const view = new vega.View(vega.parse(vegaLite.compile(spec).spec), { renderer: "none" });
   return `${await view.toSVG()}\n`;
 }

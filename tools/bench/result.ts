@@ -1,6 +1,6 @@
 /**
- * What a comparison under load has measured: plain data, written to a file after every trial, from which tables and plots
- * are made. Keys are added, never renamed or removed.
+ * The format of `result.json`, which is written after every trial and from which all tables and plots are rendered.
+ * Keys may be added, but never renamed or removed.
  */
 import type { LatencySummary } from "../cluster/clients/loadMeter.ts";
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
@@ -13,94 +13,93 @@ export interface Comparison {
   readonly name: string;
   readonly machine: Machine;
   readonly settings: Settings;
-  /** Why every process could not be given the same small machine, when that was asked for. */
+  /** The reason that processes ran without CPU limits, or null if they were limited. */
   readonly unlimitedBecause: string | null;
-  /** Why it ended before all trials were made; null when it did not. */
+  /** The reason for an early stop, or null if all trials completed. */
   readonly stoppedBecause: string | null;
-  /** The first one is what the others are compared with. */
+  /** The first contender is the baseline. */
   readonly contenders: readonly ContenderSummary[];
-  /** In the order in which they were made. */
+  /** In chronological order. */
   readonly trials: readonly Trial[];
 }
 
 export interface Settings {
-  /** The part of a core that each process of the protocol gets. */
+  /** The share of a core that each protocol process gets. */
   readonly cpuShare: number;
   readonly pairs: number;
-  /** In a round all contenders run at once, instead of taking turns. */
+  /** True if all contenders run concurrently in a round instead of alternating. */
   readonly together?: boolean;
-  /** The length of the windows that count, at least; that of a peak is twice as long. */
+  /** The minimum length of a reported window. Peak windows are twice as long. */
   readonly seconds: number;
   readonly warmUpSeconds: number;
-  /** Logical clients, and the processes that they are in. */
+  /** The number of logical clients, which are distributed over `clientProcesses`. */
   readonly clients: number;
   readonly clientProcesses: number;
-  /** Clients draw nothing by chance: their n-th operation is always the same. So there is no seed to set. */
+  /** Empty, because clients are deterministic. */
   readonly seeds: readonly number[];
 }
 
 export interface ContenderSummary {
   readonly name: string;
-  /** The horizontal place in plots; 0 for what was not rewritten. */
+  /** 0 for the original protocol. */
   readonly partitions: number;
-  /** Processes of the protocol: machines, where each has one of its own. */
+  /** The number of protocol processes. Each stands for one machine. */
   readonly processes: number;
   readonly topology: readonly ComponentCount[];
 }
 
-/** One turn of one contender. */
+/** The measurements of one contender in one step of the schedule. */
 export interface Trial {
   readonly contender: string;
-  /** The round, counted from 1; 0 for what is done before the rounds, and after them. */
+  /** The round, starting at 1; 0 for the phases before and after the rounds. */
   readonly pair: number;
   readonly seconds: number;
   readonly windows: readonly Window[];
   readonly profile?: Profile;
 }
 
-/** Where the busiest process spends its time, without limits. */
+/** A CPU profile of the busiest process, taken without limits. */
 export interface Profile {
   readonly process: string;
   readonly entries: readonly ProfileEntry[];
 }
 
-/** What a window was measured for. */
 export type Purpose =
-  /** CPU for each command without limits, at the load at which the busiest process needs least for it. */
+  /** CPU time per command without limits, at the load that minimizes it for the busiest process. */
   | "cost"
-  /** On the way to the peak. */
+  /** A step of a load search. */
   | "ramp"
   | "peak"
-  /** Latency at half the peak, and with next to no load. */
+  /** Latency at half the peak throughput; "unloaded" is latency at a negligible load. */
   | "half"
   | "unloaded";
 
 export interface Window {
   readonly purpose: Purpose;
   readonly load: ClientLoad;
-  /** Whether the processes had a limit. */
+  /** True if CPU limits applied. */
   readonly limited: boolean;
   readonly seconds: number;
   readonly commandsPerSecond: number;
   readonly latency: LatencySummary;
-  /** Parts of the whole machine's time, from 0 to 1. */
+  /** `idle` and `steal` are fractions of the whole machine's time, from 0 to 1. */
   readonly idle: number;
   readonly steal: number;
-  /** The part of a core that the busiest process of clients used. */
+  /** The share of a core that the busiest client process used. */
   readonly clientShare: number;
   readonly busiest: ProcessWindow;
-  /** All processes of the protocol; left out on the way to the peak. */
+  /** All protocol processes. Omitted in search windows. */
   readonly processes?: readonly ProcessWindow[];
-  /** Why it does not count; null when it does. */
+  /** The reason that the window is invalid, or null if it is valid. */
   readonly discarded: string | null;
 }
 
 export interface ProcessWindow {
   readonly name: string;
-  /** The part of a core that it used. */
+  /** The share of a core that the process used. */
   readonly share: number;
   readonly microsecondsPerCommand: number;
   readonly messagesPerWrite: number;
-  /** The part of the periods in which it used up what it had been given; 0 without a limit. */
+  /** The fraction of scheduler periods in which the process exhausted its quota; 0 without a limit. */
   readonly throttled: number;
 }

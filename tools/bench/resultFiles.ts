@@ -1,6 +1,7 @@
 /** Reads and writes `result.json`, and renders the page and plots beside it. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { MissingPeerError } from "../optionalPeers.ts";
 import { renderPlots } from "./plots.ts";
 import { renderMarkdown, renderProfiles } from "./renderSummary.ts";
 import type { Comparison } from "./result.ts";
@@ -38,10 +39,21 @@ export function readResult(directory: string): Comparison {
   return read as Comparison;
 }
 
-/** Renders the page and the plots for the result in `directory`, and returns the paths of all its files. */
-export async function renderResult(directory: string): Promise<readonly string[]> {
+export interface RenderedResult {
+  readonly files: readonly string[];
+  /** Set if the plots were skipped because their optional packages are not installed. */
+  readonly missingPeer: MissingPeerError | undefined;
+}
+
+/** Renders the table and the plots of the result in `directory`. */
+export async function renderResult(directory: string): Promise<RenderedResult> {
   const comparison = readResult(directory);
-  const plots = await renderPlots(comparison);
+  let missingPeer: MissingPeerError | undefined;
+  const plots = await renderPlots(comparison).catch((error: unknown) => {
+    if (!(error instanceof MissingPeerError)) throw error;
+    missingPeer = error;
+    return new Map<string, string>();
+  });
   const files = new Map([...plots].map(([name, svg]) => [`${name}.svg`, svg]));
   const { machine, name } = comparison;
   const profiles = renderProfiles(comparison);
@@ -59,5 +71,5 @@ export async function renderResult(directory: string): Promise<readonly string[]
   ].join("\n");
   files.set("README.md", page);
   for (const [file, text] of files) writeFileSync(join(directory, file), text);
-  return [RESULT, ...files.keys()].map((file) => join(directory, file));
+  return { files: [RESULT, ...files.keys()].map((file) => join(directory, file)), missingPeer };
 }

@@ -4,51 +4,51 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CpuGroups, findHierarchy, quotaOf } from "../../../tools/bench/cpuGroups.ts";
 
-describe("where groups can be made", () => {
+describe("findHierarchy", () => {
   it.each([
     [
-      "version 1, also where version 2 is mounted for other things",
+      "prefers v1 when it has the CPU controller",
       "cgroup2 /sys/fs/cgroup/unified cgroup2 rw 0 0\ncgroup /sys/fs/cgroup/cpu,cpuacct cgroup rw,cpuacct,cpu 0 0",
       "4:cpu,cpuacct:/\n0::/user",
       { version: 1, directory: "/sys/fs/cgroup/cpu,cpuacct" },
     ],
     [
-      "version 2, beside the group of this process",
+      "uses the parent of this process's group in v2",
       "cgroup2 /sys/fs/cgroup cgroup2 rw 0 0",
       "0::/user.slice/session:1.scope",
       { version: 2, directory: "/sys/fs/cgroup/user.slice" },
     ],
     [
-      "version 2 in a container",
+      "uses the v2 root in a container",
       "cgroup2 /sys/fs/cgroup cgroup2 rw 0 0",
       "0::/",
       { version: 2, directory: "/sys/fs/cgroup" },
     ],
-    ["nowhere", "proc /proc proc rw 0 0", "", undefined],
+    ["returns undefined without cgroups", "proc /proc proc rw 0 0", "", undefined],
   ])("%s", (_, mounts, memberships, expected) => {
     expect(findHierarchy(mounts, memberships)).toEqual(expected);
   });
 });
 
-it("gives small shares long periods, so that they can run for a while in each", () => {
+it("gives a small CPU share a long period", () => {
   expect(quotaOf(0.1)).toEqual({ quota: 4000, period: 40_000 });
   expect(quotaOf(0.5)).toEqual({ quota: 10_000, period: 20_000 });
   expect(quotaOf(0.01)).toEqual({ quota: 1000, period: 100_000 });
 });
 
-describe("groups of version 2", () => {
+describe("cgroup v2", () => {
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "riven-groups-"));
   });
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  it("are refused with the reason when the controller cannot be passed on, and nothing is left", () => {
-    expect(() => CpuGroups.open({ version: 2, directory })).toThrow(/^control groups cannot be made in .*ENOENT/);
+  it("reports the reason and cleans up when the CPU controller cannot be enabled", () => {
+    expect(() => CpuGroups.open({ version: 2, directory })).toThrow(/^control groups cannot be created in .*ENOENT/);
     expect(existsSync(join(directory, `riven-bench-${String(process.pid)}`))).toBe(false);
   });
 
-  it("that a killed process has left are removed", () => {
+  it("removes the groups of a killed process", () => {
     mkdirSync(join(directory, "riven-bench-999999999", "0"), { recursive: true });
     writeFileSync(join(directory, "cgroup.subtree_control"), "cpu");
     expect(() => CpuGroups.open({ version: 2, directory })).toThrow();
@@ -56,7 +56,7 @@ describe("groups of version 2", () => {
   });
 });
 
-/** Where this machine lets us; what it does not let us do is tested above. */
+/** Returns undefined on a machine that does not permit creating cgroups. */
 function open(): CpuGroups | undefined {
   try {
     return CpuGroups.open();
@@ -65,7 +65,7 @@ function open(): CpuGroups | undefined {
   }
 }
 
-it("hold a process back, where they can be made", async () => {
+it("throttles a process where cgroups are available", async () => {
   const groups = open();
   if (groups === undefined) return;
   const busy = spawn(process.execPath, ["-e", "for (;;);"]);

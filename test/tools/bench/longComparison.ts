@@ -1,4 +1,6 @@
-/** A program that compares for much longer than any test, for the tests that stop it. Arguments: where results go, and data. */
+/**
+ * Runs a comparison that outlasts any test, so that tests can interrupt it. Arguments: the result and data directories.
+ */
 import { fileURLToPath } from "node:url";
 import { compare } from "../../../tools/bench/compare.ts";
 import { baseAndRewritten } from "../../../tools/bench/contenders.ts";

@@ -21,7 +21,7 @@ export async function renderPlots(comparison: Comparison): Promise<ReadonlyMap<s
   return plots;
 }
 
-/** Both libraries are large, and only those who want pictures load them. */
+/** Loads vega on demand, because it is a large optional dependency. */
 async function renderSvg(spec: TopLevelSpec): Promise<string> {
   const [vega, vegaLite] = await importOptionalPeers("Drawing plots", ["vega", "vega-lite"], () =>
     Promise.all([import("vega"), import("vega-lite")]),
@@ -91,7 +91,7 @@ function latencyPlot({ name, trials, contenders }: Comparison): Plot {
     title: {
       text: `${name}: latency and throughput by load`,
       subtitle: "Single windows from the search for the peak: closed loop, equal CPU limits",
-      anchor: "medianWindow",
+      anchor: "middle",
     },
     vconcat: [
       panel("milliseconds", "median latency, ms", "log"),

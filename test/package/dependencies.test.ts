@@ -6,8 +6,10 @@ const root = join(__dirname, "..", "..");
 const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
   readonly dependencies: { readonly [name: string]: string };
   readonly devDependencies: { readonly [name: string]: string };
+  readonly peerDependencies: { readonly [name: string]: string };
+  readonly peerDependenciesMeta: { readonly [name: string]: unknown };
 };
-const [, production = "", development = ""] = readFileSync(
+const [, production = "", development = "", peers = ""] = readFileSync(
   join(root, "docs", "internals", "dependencies.md"),
   "utf8",
 ).split(/^## /m);
@@ -17,17 +19,30 @@ function rows(section: string): readonly { readonly name: string; readonly why: 
   return [...section.matchAll(/^\| `([^`]+)` .*\| +(.*?) +\|$/gm)].map(([, name = "", why = ""]) => ({ name, why }));
 }
 
+const developmentOnly = Object.fromEntries(
+  Object.entries(packageJson.devDependencies).filter(([name]) => !(name in packageJson.peerDependencies)),
+);
+
 test.each([
   ["dependencies", production, packageJson.dependencies],
-  ["devDependencies", development, packageJson.devDependencies],
+  ["devDependencies", development, developmentOnly],
+  ["peerDependencies", peers, packageJson.peerDependencies],
 ])("lists exactly the %s of package.json", (_, section, declared) => {
   expect(rows(section).map(({ name }) => name)).toEqual(Object.keys(declared).sort());
 });
 
 test("gives a reason for every dependency", () => {
-  const unexplained = [...rows(production), ...rows(development)].filter(({ why }) => why.length < 15);
+  const unexplained = [production, development, peers].flatMap(rows).filter(({ why }) => why.length < 15);
   expect(unexplained).toEqual([]);
 });
+
+test.each(Object.entries(packageJson.peerDependencies))(
+  "makes the peer %s optional and tests its lowest version",
+  (name, range) => {
+    expect(packageJson.peerDependenciesMeta[name]).toEqual({ optional: true });
+    expect(range).toBe(`^${packageJson.devDependencies[name] ?? ""}`);
+  },
+);
 
 test("pins every version", () => {
   const versions = Object.values({ ...packageJson.dependencies, ...packageJson.devDependencies });

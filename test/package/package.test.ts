@@ -2,7 +2,7 @@
  * Builds and packs the package, and uses it from other projects. Everything runs in child processes, because Jest
  * resolves "riven" to the sources.
  */
-import { execFileSync, execSync } from "node:child_process";
+import { execFileSync, execSync, spawnSync } from "node:child_process";
 import {
   cpSync,
   existsSync,
@@ -16,10 +16,12 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { describeLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
+import { outputPattern, parseTutorial } from "./tutorial.ts";
 
 const root = join(__dirname, "..", "..");
 const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
@@ -61,6 +63,13 @@ function pack(staging: string): string {
   return join(staging, filename);
 }
 
+/** Makes a package of this repository available to the project, in place of an installation. */
+function linkPackage(name: string): void {
+  const link = join(project, "node_modules", name);
+  mkdirSync(dirname(link), { recursive: true });
+  symlinkSync(join(root, "node_modules", name), link);
+}
+
 beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-package-")));
   const staging = join(scratch, "staging");
@@ -72,10 +81,7 @@ beforeAll(() => {
   execFileSync("tar", ["-xzf", tarball, "-C", modules]);
   cpSync(join(modules, "package"), join(modules, "riven"), { recursive: true });
   rmSync(join(modules, "package"), { recursive: true });
-  for (const name of [...Object.keys(packageJson.dependencies), "@types/node"]) {
-    mkdirSync(dirname(join(modules, name)), { recursive: true });
-    symlinkSync(join(root, "node_modules", name), join(modules, name));
-  }
+  for (const name of [...Object.keys(packageJson.dependencies), "@types/node"]) linkPackage(name);
   writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
 });
 
@@ -139,17 +145,43 @@ test("installs a riven command that prints its help", () => {
   for (const command of ["check", "explain", "build", "verify", "run"]) expect(help).toContain(`\n  ${command} `);
 });
 
+test("ships every file that its documentation links to", () => {
+  expect(findDeadLinks(join(project, "node_modules", "riven"))).toEqual([]);
+});
+
+const OFFLINE = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
+
+/** Returns a command that installs the tarball. Links to this repository's packages replace the registry. */
+function offlineInstall(): string {
+  const names = [...Object.keys(packageJson.dependencies), "typescript", "@types/node"];
+  const paths = [...names.map((name) => join(root, "node_modules", name)), tarball];
+  return `npm install ${paths.map((path) => JSON.stringify(path)).join(" ")}`;
+}
+
+test("produces the output that the tutorial shows, starting in an empty folder", () => {
+  const cwd = join(scratch, "tutorial");
+  mkdirSync(cwd);
+  const steps = parseTutorial(readFileSync(join(project, "node_modules/riven/docs/tutorial/index.md"), "utf8"));
+  expect(steps.length).toBeGreaterThan(10);
+  for (const step of steps) {
+    if (step.kind === "file") {
+      writeFiles(cwd, { [step.path]: step.text });
+      continue;
+    }
+    const command = step.command.startsWith("npm install ") ? offlineInstall() : step.command;
+    const { status, stdout, stderr } = spawnSync(command, { cwd, env: OFFLINE, encoding: "utf8", shell: true });
+    const output: unknown = expect.stringMatching(outputPattern(step.output ?? ""));
+    const expectedStatus = step.output?.startsWith("error") === true ? 1 : 0;
+    expect({ command, status, output: stdout + stderr }).toEqual({ command, status: expectedStatus, output });
+  }
+});
+
 test("completes every step that riven init prints, in a project made by npm init -y", () => {
   const cwd = join(scratch, "fresh");
   mkdirSync(cwd);
-  const env = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
-  const shell = (command: string): string => execSync(command, { cwd, env, encoding: "utf8", stdio: "pipe" });
+  const shell = (command: string): string => execSync(command, { cwd, env: OFFLINE, encoding: "utf8", stdio: "pipe" });
   shell("npm init -y");
-  // Links to the packages of this repository satisfy Riven's dependencies, so the test needs no registry.
-  const linked = [...Object.keys(packageJson.dependencies), "typescript"].map((name) =>
-    join(root, "node_modules", name),
-  );
-  shell(`npm install ${[...linked, tarball].map((path) => JSON.stringify(path)).join(" ")}`);
+  shell(offlineInstall());
 
   const steps = [...shell("npx riven init").matchAll(/^ {2}(np[mx] .*?)(?: {2}.*)?$/gm)].map(([, step = ""]) => step);
   expect(steps).toEqual([
@@ -197,6 +229,9 @@ describeLong("the installed package", () => {
     expect(ok("build", "echo")).toMatchObject({ ok: true });
     expect(ok("build", "echo", "--check")).toMatchObject({ ok: true, result: { outOfDate: [] } });
     expect(ok("verify", "echo", "--seeds", "10")).toMatchObject({ ok: true, result: { verdict: "refines" } });
+    expect(node(bin, "viz", "echo", "--format", "mermaid")).toMatch(/^flowchart LR/);
+    expect(() => node(bin, "viz", "echo")).toThrow("npm install --save-dev @hpcc-js/wasm-graphviz@1");
+    linkPackage("@hpcc-js/wasm-graphviz");
     expect(ok("viz", "echo", "--out", "echo.html")).toMatchObject({ ok: true, result: { written: "echo.html" } });
     const load = ["--transport", "tcp", "--seconds", "0.5", "--warm-up", "0.1"];
     expect(ok("run", "echo", ...load)).toMatchObject({ ok: true, result: { rewritten: true, protocolProcesses: 2 } });

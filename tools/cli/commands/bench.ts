@@ -114,12 +114,16 @@ async function renderAgain(out: string, context: Context): Promise<Outcome> {
 }
 
 async function report(comparison: Comparison, directory: string, { io }: Context): Promise<Outcome> {
-  const files = await renderResult(directory);
+  const { files, missingPeer } = await renderResult(directory);
+  const hint =
+    missingPeer === undefined
+      ? ""
+      : `\n\n${missingPeer.message}\n${missingPeer.help ?? ""}\nThen add the plots with riven bench --render.`;
   const written = files.map((file) => relative(io.cwd, file));
   return {
     diagnostics: [],
     root: io.cwd,
-    text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
+    text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}${hint}`,
     result: { ...comparison, written },
     failed: comparison.stoppedBecause !== null,
   };

@@ -101,7 +101,8 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   const names = { name, folder: shown(path, io.cwd), file: sourceFiles(root, path).name };
   const picture = { ...describePicture(compiled, names), run: await recordAsked(path, options, io) };
   progress("drawing ...");
-  const text = await draw(picture, options);
+  // The JSON output needs no layout, so it works without Graphviz.
+  const text = file === undefined && options.json === true ? "" : await draw(picture, options);
   if (file === undefined) return { diagnostics: [], root, text: text.trimEnd(), result: { picture, written: null } };
   writeFiles([{ path: resolve(io.cwd, file), text }]);
   const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));

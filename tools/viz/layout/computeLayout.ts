@@ -1,5 +1,6 @@
-/** Where everything stands: Graphviz places cards and leads lines, and what it says is turned into corners and paths. */
+/** Lays out cards and lines with Graphviz, and converts its output to boxes and SVG paths. */
 import type { Graphviz } from "@hpcc-js/wasm-graphviz";
+import { importOptionalPeers } from "../../optionalPeers.ts";
 import type { Picture } from "../picture/picture.ts";
 import { bundleMessages, clusterId, labelId, toDot, type Arrangement, type Bundle } from "./graph.ts";
 import type { Box, Layout, Layouts, Line, Point } from "./layout.ts";
@@ -8,13 +9,21 @@ import { sceneOf, type Scene, type View } from "./scene.ts";
 
 const DIRECTIONS: readonly Arrangement["direction"][] = ["LR", "TB"];
 
-/** The room that a page has for it. Of all arrangements the one is taken that can be shown largest there. */
+/** The typical space available on the page. The arrangement that fits it at the largest scale wins. */
 const ROOM: Size = { width: 1100, height: 820 };
 
-/** Both views run the same way, so that one finds things again. */
+/**
+ * Lays out both views in the same direction, so that they are easy to compare.
+ *
+ * @throws UsageError if Graphviz is not installed.
+ */
 export async function computeLayout(picture: Picture): Promise<Layouts> {
-  // Two megabytes that no other command needs.
-  const graphviz = await (await import("@hpcc-js/wasm-graphviz")).Graphviz.load();
+  const peer = await importOptionalPeers(
+    "Drawing HTML or SVG",
+    ["@hpcc-js/wasm-graphviz"],
+    () => import("@hpcc-js/wasm-graphviz"),
+  );
+  const graphviz = await peer.Graphviz.load();
   const arranged = (view: View, direction: Arrangement["direction"]): Layout =>
     largest([true, false].map((together) => arrange(graphviz, sceneOf(picture, view), { direction, together })));
   const after = largest(DIRECTIONS.map((direction) => arranged("after", direction)));
@@ -33,7 +42,7 @@ function arrange(graphviz: Graphviz, scene: Scene, arrangement: Arrangement): La
   return { ...readLayout(drawn, cards, bundles), direction: arrangement.direction };
 }
 
-/** As much of what Graphviz says as is needed: points count from the lower left corner. */
+/** The subset of Graphviz's JSON output that is used. Its origin is the lower left corner. */
 interface Drawn {
   readonly bb: string;
   readonly objects?: readonly { readonly name: string; readonly bb?: string; readonly pos?: string }[];

@@ -6,8 +6,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { Encoder } from "cbor-x";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
-import { decodeMessage, ReadingPlace } from "../runtime/wire/codec/payloadDecoder.ts";
-import { encodePayload, WritingPlace } from "../runtime/wire/codec/payloadEncoder.ts";
+import { decodeMessage, DecodingSite } from "../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload, EncodingSite } from "../runtime/wire/codec/payloadEncoder.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 15);
 const MESSAGES = 20_000;
@@ -47,8 +47,8 @@ const withLetters = (n: number): unknown => ({
 });
 
 function runtimeCodec(name: string, message: Codec["message"]): Codec {
-  const writing = new WritingPlace();
-  const reading = new ReadingPlace();
+  const writing = new EncodingSite();
+  const reading = new DecodingSite();
   return {
     name,
     message,

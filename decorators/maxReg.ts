@@ -27,7 +27,7 @@ export type Widened<T extends Ordered> = T extends number
 export class MaxReg<T extends Ordered> extends Lattice<Record<string, unknown>> {
   /** @param initial A lower bound of all values that will be merged. */
   constructor(initial: T) {
-    super({ value: keep(initial) });
+    super({ value: normalize(initial) });
   }
 
   /** The greatest value so far. */
@@ -38,13 +38,13 @@ export class MaxReg<T extends Ordered> extends Lattice<Record<string, unknown>> 
   /** Replaces the current value if `value`, or the value of that register, is greater. */
   merge(value: Widened<T> | MaxReg<T>): void {
     const next: Ordered = value instanceof MaxReg ? value.value : value;
-    if (compareOrdered(this.value, next) < 0) this[CONTENT]["value"] = keep(next);
+    if (compareOrdered(this.value, next) < 0) this[CONTENT]["value"] = normalize(next);
   }
 }
 
 /** Copies and freezes tuples so that the caller cannot modify them later, and replaces -0 with 0. */
-function keep(value: Ordered): Ordered {
-  if (typeof value === "object") return Object.freeze(value.map((part) => keep(part) as number | bigint | string));
+function normalize(value: Ordered): Ordered {
+  if (typeof value === "object") return Object.freeze(value.map((element) => normalize(element) as number | bigint | string));
   return value === 0 ? 0 : value;
 }
 

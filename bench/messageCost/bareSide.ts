@@ -3,8 +3,8 @@
  * It has no roles, routing, activations or limits.
  */
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { decodePayload, ReadingPlace } from "../../runtime/wire/codec/payloadDecoder.ts";
-import { encodePayload, WritingPlace } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { decodePayload, DecodingSite } from "../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload, EncodingSite } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { createPing, type Ping } from "./echoSystem.ts";
 import type { Side } from "./side.ts";
 
@@ -20,8 +20,8 @@ export class BareSide implements Side {
   #spare: Buffer | undefined;
   #length = 0;
   #scheduled = false;
-  readonly #reading = new ReadingPlace();
-  readonly #writing = new WritingPlace();
+  readonly #reading = new DecodingSite();
+  readonly #writing = new EncodingSite();
 
   listen(): Promise<number> {
     const server = createServer({ noDelay: true }, (socket) => {

@@ -5,7 +5,7 @@ import type { Description } from "../wire/description.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
 import type { ChangeListener } from "../state/membraneTracker.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
-import type { OwnState } from "../state/ownState.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference } from "../system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
@@ -26,7 +26,7 @@ export type WrittenInput = readonly [handler: string, role: string, id: string, 
 export class CoordinatorParticipant implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
   readonly startHandlers: readonly string[];
-  readonly own: readonly OwnState[];
+  readonly own: readonly RuntimeState[];
   readonly gate = undefined;
   readonly passesOn = true;
   readonly isStopped = false;
@@ -206,7 +206,7 @@ class WrittenDecisions {
   readonly #touched: string[] = [];
   #hasNew = false;
 
-  readonly states: readonly OwnState[] = [
+  readonly states: readonly RuntimeState[] = [
     {
       slot: this.#inputs,
       report: (to: ChangeListener) => {

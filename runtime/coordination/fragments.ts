@@ -47,8 +47,8 @@ export class Fragments<M extends FragmentHeader> {
     if (end !== undefined) return end === "complete" ? {} : { dropped: [message] };
     const received = this.#incomplete.get(name) ?? new Map<number, M>();
     this.#incomplete.set(name, received);
-    if (!received.has(fragment.part)) received.set(fragment.part, message);
-    if (received.size === fragment.of) {
+    if (!received.has(fragment.partition)) received.set(fragment.partition, message);
+    if (received.size === fragment.partitions) {
       this.#finish(name, "complete");
       return { whole: [...received].sort(([a], [b]) => a - b).map(([, one]) => one) };
     }
@@ -83,6 +83,6 @@ export class Fragments<M extends FragmentHeader> {
 }
 
 /** Includes the sending handler, because each component of a node numbers its own rounds. */
-function nameOf({ handler, from }: FragmentHeader, { epoch, round, ordinal, of, by }: Fragment): string {
+function nameOf({ handler, from }: FragmentHeader, { epoch, round, ordinal, partitions: of, by }: Fragment): string {
   return JSON.stringify([from.role, from.id, by, handler, epoch, round, ordinal, of]);
 }

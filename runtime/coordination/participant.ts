@@ -3,7 +3,7 @@ import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
-import type { OwnState } from "../state/ownState.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { HostCoordination } from "./hostCoordination.ts";
@@ -37,7 +37,7 @@ export interface Participant extends HostCoordination {
   /** Start handlers that run before those of the protocol. */
   readonly startHandlers: readonly string[];
   /** The runtime's entries in the log. Empty for a component without durable state. */
-  readonly own: readonly OwnState[];
+  readonly own: readonly RuntimeState[];
   /** Defined for a partition, which freezes during rounds. */
   readonly gate: PartitionGate<Incoming> | undefined;
   /** True when protocol messages are relayed without being decoded. */

@@ -6,7 +6,7 @@ import { describeMessage, type Description } from "../wire/description.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
 import type { ChangeListener } from "../state/membraneTracker.ts";
 import type { Incoming } from "../wire/message.ts";
-import type { OwnState } from "../state/ownState.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
 import type { Vote } from "./coordinatorParticipant.ts";
@@ -25,7 +25,7 @@ const nothing: Method = () => undefined;
 export class PartitionParticipant implements Participant {
   readonly gate: PartitionGate<Incoming>;
   readonly methods: ReadonlyMap<string, Method>;
-  readonly own: readonly OwnState[];
+  readonly own: readonly RuntimeState[];
   readonly startHandlers: readonly string[] = [];
   readonly passesOn = false;
   readonly repeats: readonly number[] = [];
@@ -114,7 +114,7 @@ export class PartitionParticipant implements Participant {
     const ordinal = ++running.sealedMessages;
     const of = this.#partitions;
     const epoch = this.#context.incarnation;
-    return { leaves: true, fragment: { epoch, round, ordinal, part: partition, of, by: handler.name } };
+    return { leaves: true, fragment: { epoch, round, ordinal, partition, partitions: of, by: handler.name } };
   }
 
   describe(): Description {
@@ -155,7 +155,7 @@ export class PartitionParticipant implements Participant {
     return this.#round.value as number;
   }
 
-  readonly #ownRound: OwnState = {
+  readonly #ownRound: RuntimeState = {
     slot: this.#round,
     report: (to: ChangeListener) => {
       if (this.#last !== this.#writtenRound) to.field(this.#round);

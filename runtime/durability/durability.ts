@@ -12,7 +12,7 @@ import type { Journals } from "./journals.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
 import type { Outgoing } from "../wire/message.ts";
 import { OutputGate, type Emit } from "./outputGate.ts";
-import type { OwnState } from "../state/ownState.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
 
 /** A snapshot is due when the records since the last one exceed both this multiple of its size and `SNAPSHOT_BYTES`. */
 const SNAPSHOT_FACTOR = 2;
@@ -46,7 +46,7 @@ export class Durability {
     storage: Storage,
     journals: Journals,
     emit: Emit,
-    own: readonly OwnState[] = [],
+    own: readonly RuntimeState[] = [],
   ) {
     this.state = new DurableState(fields, own);
     this.#storage = storage;

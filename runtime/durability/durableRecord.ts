@@ -8,7 +8,7 @@
  * `fill` at the end of the same record supplies its content.
  */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { encodePayload, type WritingPlace } from "../wire/codec/payloadEncoder.ts";
+import { encodePayload, type EncodingSite } from "../wire/codec/payloadEncoder.ts";
 import type { JournalEntry } from "./journals.ts";
 
 /** The tag of a written container. `known` refers to one by its number, and `unchanging` is an immutable value. */
@@ -56,7 +56,7 @@ const CHANGES = 1;
  * @param place Caches the shapes of the component's records, to encode later ones faster.
  * @throws PayloadError when a value is not plain data.
  */
-export function encodeRecord(record: DurableRecord, place?: WritingPlace): Uint8Array {
+export function encodeRecord(record: DurableRecord, place?: EncodingSite): Uint8Array {
   switch (record.kind) {
     case "snapshot":
       return encodePayload([SNAPSHOT, record.fields, record.fills], place);

@@ -1,6 +1,6 @@
 /** Encodes a component's durable fields as change records and snapshots, and restores them from those. */
 import { contentOf, isLattice, reviveLattice } from "../../decorators/lattice.ts";
-import { WritingPlace } from "../wire/codec/payloadEncoder.ts";
+import { EncodingSite } from "../wire/codec/payloadEncoder.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import { CONTAINER, encodeRecord, FIELDS, OPERATION, type WrittenChange, type WrittenValue } from "./durableRecord.ts";
 import { replayFields } from "./durableReplay.ts";
@@ -9,7 +9,7 @@ import { isImmutable } from "../state/immutable.ts";
 import type { JournalEntry } from "./journals.ts";
 import type { FieldSlot } from "../state/membraneFields.ts";
 import type { ChangeListener, StateActivity } from "../state/membraneTracker.ts";
-import type { OwnState } from "../state/ownState.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import type { TrackedCollection } from "../state/trackedCollection.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
@@ -32,9 +32,9 @@ const DEEPEST = 32;
 
 export class DurableState {
   readonly names: readonly string[];
-  readonly #own: readonly OwnState[];
+  readonly #own: readonly RuntimeState[];
   readonly #slots = new Map<string, FieldSlot>();
-  readonly #place = new WritingPlace();
+  readonly #place = new EncodingSite();
   #numbers = new WeakMap<object, number>();
   #next = FIELDS + 1;
   #activity: StateActivity | undefined;
@@ -46,7 +46,7 @@ export class DurableState {
    * @param names The durable fields of the class.
    * @param own The runtime's entries in the same log.
    */
-  constructor(names: readonly string[], own: readonly OwnState[] = [], limits = SIZE_LIMITS) {
+  constructor(names: readonly string[], own: readonly RuntimeState[] = [], limits = SIZE_LIMITS) {
     this.#limits = limits;
     this.names = names;
     this.#own = own;

@@ -1,6 +1,6 @@
 /** The journals of a component. Appended records are buffered until their activation succeeds. */
 import { BOUND } from "../../decorators/binding.ts";
-import { encodePayload, WritingPlace } from "../wire/codec/payloadEncoder.ts";
+import { encodePayload, EncodingSite } from "../wire/codec/payloadEncoder.ts";
 
 /** A record that an activation appended to a journal. */
 export interface JournalEntry {
@@ -17,7 +17,7 @@ export class Journals {
   /** The entries of the running activation; undefined while there are none. */
   #entries: JournalEntry[] | undefined;
   #running = false;
-  readonly #place = new WritingPlace();
+  readonly #place = new EncodingSite();
 
   /** Creates the object that `journal()` returns. */
   create(): object {

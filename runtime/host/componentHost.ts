@@ -47,7 +47,7 @@ import { FieldSlot } from "../state/membraneFields.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { OneShotTimers } from "./oneShotTimers.ts";
 import type { Emit } from "../durability/outputGate.ts";
-import type { OwnState } from "../state/ownState.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference, References, type Outbox, type Target } from "../system/references.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
@@ -414,7 +414,7 @@ export class ComponentHost {
     });
   }
 
-  #openStorage(fields: readonly string[], own: readonly OwnState[]): Durability {
+  #openStorage(fields: readonly string[], own: readonly RuntimeState[]): Durability {
     const { storage } = this.#options;
     if (storage === undefined)
       throw new Error(`${printInstance(this.instance)} has durable state, and was given no storage.`);

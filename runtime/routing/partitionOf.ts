@@ -55,9 +55,9 @@ function isTuple(key: object): key is readonly KeyValue[] {
   return Array.isArray(key);
 }
 
-function addTuple(hash: number, parts: readonly KeyValue[]): number {
-  let current = addUint32(hash, parts.length);
-  for (const part of parts) current = addKey(current, part);
+function addTuple(hash: number, segments: readonly KeyValue[]): number {
+  let current = addUint32(hash, segments.length);
+  for (const segment of segments) current = addKey(current, segment);
   return current;
 }
 

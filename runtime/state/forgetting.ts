@@ -22,8 +22,8 @@ export function forgetEntries(
   const written = new WrittenEntries(conditions, state);
   for (const change of state.changes) change.report(written);
   for (const { raw, overlay } of state.overlaid) {
-    for (const key of overlay?.tail.keys() ?? []) written.piece(raw, key as CellStep);
-    for (const key of overlay?.removed ?? []) written.piece(raw, key as CellStep);
+    for (const key of overlay?.tail.keys() ?? []) written.child(raw, key as CellStep);
+    for (const key of overlay?.removed ?? []) written.child(raw, key as CellStep);
   }
   for (const bytes of state.bytes.keys()) written.inside(bytes);
   for (const [field, condition] of conditions) {
@@ -33,13 +33,13 @@ export function forgetEntries(
 }
 
 function forgetIn(container: unknown, keys: Iterable<CellStep>, condition: ForgetCondition): void {
-  const isOver = condition as (entry: unknown) => boolean;
+  const isFinished = condition as (entry: unknown) => boolean;
   for (const key of keys) {
     if (container instanceof Map) {
-      if (container.has(key) && isOver(container.get(key))) container.delete(key);
+      if (container.has(key) && isFinished(container.get(key))) container.delete(key);
     } else if (typeof container === "object" && container !== null) {
       const name = String(key);
-      if (name in container && isOver(Reflect.get(container, name))) Reflect.deleteProperty(container, name);
+      if (name in container && isFinished(Reflect.get(container, name))) Reflect.deleteProperty(container, name);
     }
   }
 }
@@ -74,7 +74,7 @@ class WrittenEntries implements ChangeListener {
   }
 
   entry(map: Map<unknown, unknown>, key: unknown): void {
-    this.piece(map, key as CellStep);
+    this.child(map, key as CellStep);
   }
 
   member(set: Set<unknown>): void {
@@ -82,11 +82,11 @@ class WrittenEntries implements ChangeListener {
   }
 
   property(record: Record<string, unknown>, name: string): void {
-    this.piece(record, name);
+    this.child(record, name);
   }
 
   removal(record: Record<string, unknown>, name: string): void {
-    this.piece(record, name);
+    this.child(record, name);
   }
 
   elements(array: unknown[]): void {
@@ -94,7 +94,7 @@ class WrittenEntries implements ChangeListener {
   }
 
   /** Records a write to `container` under `key`. */
-  piece(container: object, key: CellStep): void {
+  child(container: object, key: CellStep): void {
     for (const { field, keys } of this.#state.pathsOf(container)) this.#note(field, keys.length === 0 ? key : keys[0]);
   }
 

@@ -5,7 +5,7 @@
 import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 
 /** The number of properties that may still be inspected. The budget is small because the test runs on every access. */
-let left = 0;
+let budget = 0;
 
 /**
  * Tests whether a value is a small, deeply frozen record. Collections and bytes never qualify, nor does a record with
@@ -14,7 +14,7 @@ let left = 0;
 export function isImmutable(value: object): boolean {
   if (lastRead.indexOf(value) >= 0) return true;
   if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  left = FEW_PROPERTIES;
+  budget = FEW_PROPERTIES;
   return isFrozenThroughout(value);
 }
 
@@ -22,7 +22,7 @@ function isFrozenThroughout(record: object): boolean {
   if (!Object.isFrozen(record)) return false;
   for (const name in record) {
     const value = (record as Readonly<Record<string, unknown>>)[name];
-    if (--left < 0 || value === undefined) return false;
+    if (--budget < 0 || value === undefined) return false;
     if (typeof value !== "object" || value === null) continue;
     if (Object.getPrototypeOf(value) !== Object.prototype || !isFrozenThroughout(value)) return false;
   }

@@ -14,17 +14,17 @@ import type { FieldSlot } from "./membraneFields.ts";
 /** @param slots The instance's state fields. */
 export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
   const { constructor } = instance;
-  const of = constructor.name;
+  const className = constructor.name;
   const view = Object.create(constructor.prototype as object) as object; // bypasses the late-field prototype
   for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(instance))) {
     const slot = slots.get(name);
     const held: unknown = property.value;
-    const set = (): never => refuse(`${of}.${name} was assigned by an invariant, but invariants are read-only.`);
+    const set = (): never => refuse(`${className}.${name} was assigned by an invariant, but invariants are read-only.`);
     if (slot !== undefined) {
       Object.defineProperty(view, name, { enumerable: true, get: onFirstUse(() => copy(slot.value)), set });
     } else if (typeof held === "function") {
       // The closure has captured the real, mutable node.
-      const get = (): never => refuse(`${of}.${name} is a function in a field. Invariants can call only methods.`);
+      const get = (): never => refuse(`${className}.${name} is a function in a field. Invariants can call only methods.`);
       Object.defineProperty(view, name, { get, set });
     } else {
       Object.defineProperty(view, name, { enumerable: true, get: () => held, set });

@@ -42,7 +42,7 @@ export function installField(instance: object, name: string, value: unknown, tra
   let view: unknown;
   const lend = (container: object): unknown => {
     const lent = tracker.lend(container, slot, undefined);
-    if (!tracker.knowsPlaces && lent === quickViewOf(container)) [viewed, view] = [container, lent];
+    if (!tracker.tracksPaths && lent === quickViewOf(container)) [viewed, view] = [container, lent];
     return lent;
   };
   Object.defineProperty(instance, name, {

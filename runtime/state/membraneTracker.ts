@@ -82,7 +82,7 @@ export class StateTracker implements WatchedState {
   constructor(
     readonly observer: StateObserver | undefined,
     readonly dependencies: FieldDependencies | undefined,
-    readonly knowsPlaces = observer !== undefined,
+    readonly tracksPaths = observer !== undefined,
   ) {}
 
   pathsOf(container: object): readonly CellPath[] {
@@ -120,17 +120,17 @@ export class StateTracker implements WatchedState {
   /** Returns the handler's view of the value that `holder` stores under `key`. */
   lend(value: unknown, holder: object, key: CellStep): unknown {
     if (typeof value !== "object" || value === null) return value;
-    if (this.knowsPlaces) this.noteHolder(value, holder, key);
+    if (this.tracksPaths) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return value;
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder);
   }
 
   /** Lends a container that has no view in this activation yet. */
   private lendOther(value: object, holder: object): object {
-    if (!this.knowsPlaces && isImmutable(value)) return value;
+    if (!this.tracksPaths && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
-      const isOpen = !this.knowsPlaces && !isLattice(holder) && this.opened.open(value, this);
+      const isOpen = !this.tracksPaths && !isLattice(holder) && this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
     }
     return viewOf(value) ?? this.wrap(value, holder);
@@ -141,7 +141,7 @@ export class StateTracker implements WatchedState {
     if (typeof value !== "object" || value === null) return value;
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
-    if (isLattice(value)) this.checkPlace(value, holder);
+    if (isLattice(value)) this.checkPlacement(value, holder);
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
     this.fresh.add(value);
     return value;
@@ -152,7 +152,7 @@ export class StateTracker implements WatchedState {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
     if (raw === undefined) return undefined;
     if (this.dependencies !== undefined) this.dependencies.shared = true;
-    if (this.knowsPlaces) this.noteHolder(raw, holder, key);
+    if (this.tracksPaths) this.noteHolder(raw, holder, key);
     return raw;
   }
 
@@ -236,14 +236,14 @@ export class StateTracker implements WatchedState {
 
   /** Builds a lattice over the view of its container, through which all of its accesses go. */
   private wrapLattice(lattice: Lattice, holder: object): object {
-    this.checkPlace(lattice, holder);
+    this.checkPlacement(lattice, holder);
     const content = contentOf(lattice);
     this.latticeContents.add(content);
     return rememberLattice(lattice, latticeOver(lattice, this.lend(content, lattice, undefined) as LatticeContent));
   }
 
   /** Rejects a misplaced lattice. Recovery must know where lattices are before it restores anything. */
-  private checkPlace(lattice: Lattice, holder: object): void {
+  private checkPlacement(lattice: Lattice, holder: object): void {
     if (holder instanceof FieldSlot ? holder.value === lattice : this.latticeContents.has(holder)) return;
     throw new TypeError(
       `A ${lattice.constructor.name} can be stored only in the field whose initialiser creates it, or in a GrowMap.`,

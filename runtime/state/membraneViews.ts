@@ -51,7 +51,7 @@ export function rememberLattice(raw: object, view: object): object {
 }
 
 /** Above this size, a Map is faster than a linear search. */
-const FEW = 12;
+const MAX_LINEAR_SEARCH = 12;
 
 /**
  * The views of records and arrays for one activation. They cannot outlive it, and most records are short-lived too, so
@@ -73,7 +73,7 @@ export class LentViews {
     this.#raws.push(raw);
     this.#views.push(view);
     if (this.#many !== undefined) this.#many.set(raw, view);
-    else if (this.#raws.length > FEW) this.#many = new Map(this.#raws.map((one, i) => [one, this.#views[i] ?? view]));
+    else if (this.#raws.length > MAX_LINEAR_SEARCH) this.#many = new Map(this.#raws.map((one, i) => [one, this.#views[i] ?? view]));
     return view;
   }
 

@@ -8,13 +8,13 @@ import { rawOf } from "./membraneViews.ts";
 import { Overwritten, restoreRecord, Restructured, type RawRecord } from "./trackedRecord.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
-const MOST_PROPERTIES = 16;
+const MAX_PROPERTIES = 16;
 
 const FROZEN =
   "A record in the state cannot be frozen or sealed, because that cannot be rolled back. Freeze a copy instead.";
 
 /** The subset of `StateTracker` that open records need. */
-export interface Keeper {
+export interface RecordTracker {
   lend(container: object, holder: object, key: string): unknown;
   adopt(value: unknown, holder: object, key: string): unknown;
   record(change: Change): void;
@@ -34,12 +34,12 @@ export class OpenRecords {
    * Opens a record, and returns false if it is too large or contains mutable containers other than collections. A
    * collection has a permanent view, which replaces it in the record until the record is closed.
    */
-  open(record: RawRecord, keeper: Keeper): boolean {
+  open(record: RawRecord, tracker: RecordTracker): boolean {
     if (!Object.isExtensible(record)) return false;
     const content: unknown[] = [];
     let holdsCollections = false;
     for (const name in record) {
-      if (content.length === 2 * MOST_PROPERTIES) return false;
+      if (content.length === 2 * MAX_PROPERTIES) return false;
       const value = record[name];
       if (isCollection(value)) holdsCollections = true;
       else if (typeof value === "object" && value !== null && !isImmutable(value)) return false;
@@ -48,7 +48,7 @@ export class OpenRecords {
     if (holdsCollections) {
       for (const name in record) {
         const value = record[name];
-        if (isCollection(value)) record[name] = keeper.lend(value, record, name);
+        if (isCollection(value)) record[name] = tracker.lend(value, record, name);
       }
     }
     this.#records.push(record);
@@ -61,12 +61,12 @@ export class OpenRecords {
    *
    * @throws TypeError when the handler froze a record. The activation must then be rolled back.
    */
-  close(keeper: Keeper): void {
+  close(tracker: RecordTracker): void {
     for (const [index, record] of this.#records.entries()) {
       const content = this.#contents[index] ?? [];
       if (!Object.isExtensible(record)) throw new TypeError(FROZEN);
-      if (hasNames(record, content)) closeRecord(record, content, keeper);
-      else closeRestructured(record, content, keeper);
+      if (hasNames(record, content)) closeRecord(record, content, tracker);
+      else closeRestructured(record, content, tracker);
     }
     this.#clear();
   }
@@ -113,40 +113,40 @@ function holds(record: RawRecord, content: readonly unknown[]): boolean {
   const values = Object.values(record);
   return (
     hasNames(record, content) &&
-    values.every((value, i) => Object.is(value, content[2 * i + 1]) || standsFor(value, content[2 * i + 1]))
+    values.every((value, i) => Object.is(value, content[2 * i + 1]) || isViewOf(value, content[2 * i + 1]))
   );
 }
 
-function closeRecord(record: RawRecord, content: readonly unknown[], keeper: Keeper): void {
+function closeRecord(record: RawRecord, content: readonly unknown[], tracker: RecordTracker): void {
   let at = 1;
   for (const name in record) {
     const before = content[at];
     const now = record[name];
     at += 2;
     if (Object.is(now, before)) continue;
-    if (standsFor(now, before)) {
+    if (isViewOf(now, before)) {
       record[name] = before;
     } else {
-      record[name] = keeper.adopt(now, record, name);
-      keeper.record(new Overwritten(record, name, before));
+      record[name] = tracker.adopt(now, record, name);
+      tracker.record(new Overwritten(record, name, before));
     }
   }
 }
 
 /** Closes a record whose property names have changed. */
-function closeRestructured(record: RawRecord, content: readonly unknown[], keeper: Keeper): void {
+function closeRestructured(record: RawRecord, content: readonly unknown[], tracker: RecordTracker): void {
   const before = new Map<unknown, unknown>();
   for (let at = 0; at < content.length; at += 2) before.set(content[at], content[at + 1]);
   for (const name in record) {
     const now = record[name];
     const held = before.get(name);
     if (Object.is(now, held)) continue;
-    record[name] = standsFor(now, held) ? held : keeper.adopt(now, record, name);
+    record[name] = isViewOf(now, held) ? held : tracker.adopt(now, record, name);
   }
-  keeper.record(new Restructured(record, content));
+  tracker.record(new Restructured(record, content));
 }
 
 /** Tests whether `value` is the view of `collection`. */
-function standsFor(value: unknown, collection: unknown): boolean {
+function isViewOf(value: unknown, collection: unknown): boolean {
   return isCollection(value) && isCollection(collection) && rawOf(value) === collection;
 }

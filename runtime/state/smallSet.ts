@@ -1,5 +1,5 @@
 /** Above this size, a Set is faster than a linear search. */
-const FEW = 12;
+const MAX_LINEAR_SEARCH = 12;
 
 /**
  * A set optimized for the one or two members that an activation typically has, where an array is much cheaper than a
@@ -20,7 +20,7 @@ export class SmallSet<T> implements Iterable<T> {
   add(member: T): void {
     if (this.#many !== undefined) this.#many.add(member);
     else if (this.#few.includes(member)) return;
-    else if (this.#few.length < FEW) this.#few.push(member);
+    else if (this.#few.length < MAX_LINEAR_SEARCH) this.#few.push(member);
     else this.#many = new Set(this.#few).add(member);
   }
 

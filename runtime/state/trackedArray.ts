@@ -3,7 +3,7 @@ import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
 /** Saves a range of elements and the array's length. */
-class Changed implements Change {
+class RangeChange implements Change {
   private readonly length: number;
   private readonly elements: unknown[];
 
@@ -86,7 +86,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const before = raw[index];
     const { length } = raw;
     if (!Object.hasOwn(raw, index) || !Object.is(before, next)) {
-      const change = new Changed(raw, index, index + 1);
+      const change = new RangeChange(raw, index, index + 1);
       if (!Reflect.set(raw, index, next)) return false;
       tracker.record(change);
     } else if (typeof next === "object" && next !== null) {
@@ -102,7 +102,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const index = indexOf(property);
     if (index >= 0 && tracker.observer !== undefined) tracker.noteRead(raw, index, raw[index]);
     if (index < 0 || !Object.hasOwn(raw, index)) return Reflect.deleteProperty(raw, property);
-    const change = new Changed(raw, index, index + 1);
+    const change = new RangeChange(raw, index, index + 1);
     if (!Reflect.deleteProperty(raw, property)) return false;
     tracker.record(change);
     if (tracker.observer !== undefined) tracker.noteWrite(raw, index, undefined);
@@ -128,7 +128,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       this.noteLengthRead();
       return true;
     }
-    const change = new Changed(raw, Number(value), before);
+    const change = new RangeChange(raw, Number(value), before);
     if (!Reflect.set(raw, "length", value)) return false;
     tracker.record(change);
     if (tracker.observer === undefined) return true;

@@ -135,7 +135,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     if (overlay.tail.size === 0 || !overlay.tail.delete(key)) overlay.removed.add(key);
   }
 
-  protected growingTail(overlay: Overlay<C>): C {
+  protected writableTail(overlay: Overlay<C>): C {
     if (overlay.tail === this.noTail) overlay.tail = this.createTail();
     return overlay.tail;
   }
@@ -182,7 +182,7 @@ Object.setPrototypeOf(CollectionIterator.prototype, ITERATOR_PROTOTYPE as object
  * Makes the instances of `view` pass `instanceof original`. Methods that the view lacks resolve to the native ones,
  * which throw.
  */
-export function standFor(
+export function impersonate(
   view: { readonly prototype: TrackedCollection },
   original: MapConstructor | SetConstructor,
 ): void {

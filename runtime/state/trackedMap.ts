@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { frozenMap } from "../wire/codec/frozenCollections.ts";
 import type { Change, ChangeListener } from "./membraneTracker.ts";
 import type { CellStep } from "./stateObserver.ts";
-import { standFor, TrackedCollection, type CollectionIterator, type Overlay } from "./trackedCollection.ts";
+import { impersonate, TrackedCollection, type CollectionIterator, type Overlay } from "./trackedCollection.ts";
 
 type RawMap = Map<unknown, unknown>;
 
@@ -129,7 +129,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     } else if (this.contains(key)) {
       this.overwrite(key, previous, next);
     } else {
-      this.growingTail(overlay).set(key, next);
+      this.writableTail(overlay).set(key, next);
       if (this.tracker.observer !== undefined) this.noteInsertion(key, next);
     }
     return this;
@@ -149,4 +149,4 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     if (!sameContainer) this.tracker.noteWrite(this.raw, key as CellStep, next);
   }
 }
-standFor(TrackedMap, Map);
+impersonate(TrackedMap, Map);

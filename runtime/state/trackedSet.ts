@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { frozenSet } from "../wire/codec/frozenCollections.ts";
 import type { Change, ChangeListener } from "./membraneTracker.ts";
 import type { CellStep } from "./stateObserver.ts";
-import { standFor, TrackedCollection, type CollectionIterator } from "./trackedCollection.ts";
+import { impersonate, TrackedCollection, type CollectionIterator } from "./trackedCollection.ts";
 
 type RawSet = Set<unknown>;
 
@@ -32,14 +32,14 @@ export class TrackedSet extends TrackedCollection<RawSet> {
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);
       return this;
     }
-    const kept = typeof member === "object" ? tracker.adopt(member, this.raw, undefined) : member;
+    const stored = typeof member === "object" ? tracker.adopt(member, this.raw, undefined) : member;
     if (this.overlay === undefined) {
-      this.raw.add(kept);
-      tracker.record(new Added(this.raw, kept));
+      this.raw.add(stored);
+      tracker.record(new Added(this.raw, stored));
     } else {
-      this.growingTail(this.overlay).add(kept);
+      this.writableTail(this.overlay).add(stored);
     }
-    if (tracker.observer !== undefined) this.noteInsertion(kept, true);
+    if (tracker.observer !== undefined) this.noteInsertion(stored, true);
     return this;
   }
 
@@ -87,7 +87,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     for (const member of tail) this.raw.add(member);
   }
 }
-standFor(TrackedSet, Set);
+impersonate(TrackedSet, Set);
 
 /** The set operations of newer engines require a native Set as `this`, so they run on a copy. */
 for (const name of [

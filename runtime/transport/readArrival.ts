@@ -7,7 +7,7 @@ import {
   type FrameFragment,
   type MessageFrame,
 } from "../wire/codec/frame.ts";
-import { fromWire } from "../wire/codec/readablePayload.ts";
+import { fromWire } from "../wire/codec/jsonPayload.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { Peer } from "./handshake.ts";

@@ -9,7 +9,7 @@ import {
   readFrame,
   type Frame,
 } from "../wire/codec/frame.ts";
-import { toWire } from "../wire/codec/readablePayload.ts";
+import { toWire } from "../wire/codec/jsonPayload.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { Outgoing } from "../wire/message.ts";

@@ -16,7 +16,7 @@ export type Rank = (activation: number) => number;
 /** Serializes every property of a message that can affect its receiver. */
 export function describeMessage(message: Incoming | Outgoing): string {
   const { handler, from, payload, stamp, round, fragment } = message;
-  const parts = "fragmentsOf" in message ? message.fragmentsOf?.map(describeMessage) : undefined;
+  const fragments = "fragmentsOf" in message ? message.fragmentsOf?.map(describeMessage) : undefined;
   return JSON.stringify([
     handler,
     printLogical(from),
@@ -25,8 +25,8 @@ export function describeMessage(message: Incoming | Outgoing): string {
     round ?? 0,
     fragment === undefined
       ? 0
-      : [fragment.epoch, fragment.round, fragment.ordinal, fragment.part, fragment.of, fragment.by],
-    parts ?? 0,
+      : [fragment.epoch, fragment.round, fragment.ordinal, fragment.partition, fragment.partitions, fragment.by],
+    fragments ?? 0,
     "destination" in message ? message.destination.number : -1,
   ]);
 }

@@ -10,8 +10,8 @@ export interface Fragment {
   /** The message's position among the sealed messages of its activation, starting at 1. */
   readonly ordinal: number;
   /** The sending partition, out of `partitions`. */
-  readonly part: number;
-  readonly of: number;
+  readonly partition: number;
+  readonly partitions: number;
   /** The replicated handler or timer that sent it. That handler's route specifies the merge. */
   readonly by: string;
 }

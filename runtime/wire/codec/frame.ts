@@ -61,7 +61,7 @@ export type OnBody = (bytes: Uint8Array, start: number, end: number) => void;
 export class FrameReader {
   readonly #maxBytes: number;
   readonly #onBody: OnBody;
-  #parts: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   #held = 0;
   /** The number of buffered bytes needed before another frame can be complete. */
   #needed = LENGTH_BYTES;
@@ -79,17 +79,17 @@ export class FrameReader {
   push(arrived: Uint8Array): void {
     this.#held += arrived.length;
     if (this.#held < this.#needed) {
-      this.#parts.push(arrived);
+      this.#chunks.push(arrived);
       return;
     }
-    const bytes = this.#parts.length === 0 ? arrived : Buffer.concat([...this.#parts, arrived]);
-    const position = this.#cut(bytes);
+    const bytes = this.#chunks.length === 0 ? arrived : Buffer.concat([...this.#chunks, arrived]);
+    const position = this.#split(bytes);
     this.#held = bytes.length - position;
-    this.#parts = this.#held === 0 ? [] : [bytes.subarray(position)];
+    this.#chunks = this.#held === 0 ? [] : [bytes.subarray(position)];
   }
 
   /** Delivers the complete frames, and returns the offset of the first incomplete one. */
-  #cut(bytes: Uint8Array): number {
+  #split(bytes: Uint8Array): number {
     let position = 0;
     this.#needed = LENGTH_BYTES;
     while (bytes.length - position >= LENGTH_BYTES) {
@@ -174,8 +174,8 @@ export class FrameBuffer {
     position = writeVarint(bytes, position, fragment.epoch);
     position = writeSequence(bytes, position, fragment.round);
     position = writeSequence(bytes, position, fragment.ordinal);
-    position = writeVarint(bytes, position, fragment.part);
-    position = writeVarint(bytes, position, fragment.of);
+    position = writeVarint(bytes, position, fragment.partition);
+    position = writeVarint(bytes, position, fragment.partitions);
     position = writeVarint(bytes, position, fragment.by);
     position = writeVarint(bytes, position, handler);
     position = writeVarint(bytes, position, to);
@@ -266,10 +266,10 @@ function readFragment(bytes: Uint8Array, end: number): FrameFragment {
   const epoch = readVarint(bytes, end);
   const round = readSequence(bytes, end);
   const ordinal = readSequence(bytes, end);
-  const part = readVarint(bytes, end);
-  const of = readVarint(bytes, end);
-  if (part >= of) throw new FrameError(`part ${String(part)} of a message of ${String(of)} parts`);
-  return { epoch, round, ordinal, part, of, by: readVarint(bytes, end) };
+  const partition = readVarint(bytes, end);
+  const partitions = readVarint(bytes, end);
+  if (partition >= partitions) throw new FrameError(`a fragment from partition ${String(partition)} of only ${String(partitions)}`);
+  return { epoch, round, ordinal, partition, partitions, by: readVarint(bytes, end) };
 }
 
 function readAcknowledgement(bytes: Uint8Array, end: number): Acknowledgement {
@@ -326,7 +326,7 @@ function readSequence(bytes: Uint8Array, end: number): number {
     else if (value > 0 && Number.isSafeInteger(value)) return value;
     else break;
   }
-  throw new FrameError("a sequence number that makes no sense");
+  throw new FrameError("an invalid sequence number");
 }
 
 function writeSequence(bytes: Uint8Array, start: number, value: number): number {

@@ -9,7 +9,7 @@
 /** The most properties that a small record can have, counting those of nested records. */
 export const FEW_PROPERTIES = 24;
 /** The cache is small because the encoder searches it for every object. */
-const MOST_RECORDS = 8;
+const MAX_RECORDS = 8;
 /** Above this length, a native copy is faster than a loop. */
 const SHORT_COPY = 48;
 
@@ -18,9 +18,9 @@ const NO_RECORD = {};
 class LastRead {
   #source: Uint8Array = new Uint8Array(0);
   #count = 0;
-  readonly #records = Array.from({ length: MOST_RECORDS }, (): object => NO_RECORD);
-  readonly #starts = new Uint32Array(MOST_RECORDS);
-  readonly #ends = new Uint32Array(MOST_RECORDS);
+  readonly #records = Array.from({ length: MAX_RECORDS }, (): object => NO_RECORD);
+  readonly #starts = new Uint32Array(MAX_RECORDS);
+  readonly #ends = new Uint32Array(MAX_RECORDS);
 
   /** Resets the cache for a new payload. */
   begin(source: Uint8Array): void {
@@ -30,7 +30,7 @@ class LastRead {
 
   /** @param record A small, frozen record that contains only such records and primitives other than undefined. */
   add(record: object, start: number, end: number): void {
-    if (this.#count === MOST_RECORDS) return;
+    if (this.#count === MAX_RECORDS) return;
     this.#records[this.#count] = record;
     this.#starts[this.#count] = start;
     this.#ends[this.#count++] = end;

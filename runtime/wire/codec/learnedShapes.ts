@@ -7,59 +7,59 @@
  */
 
 /** The number of consecutive records of one shape after which code is generated. */
-const ENOUGH = 16;
+const GENERATION_THRESHOLD = 16;
 /** The number of mismatches after which generated code is discarded. */
-const TOO_MANY_OTHERS = 256;
+const MAX_MISMATCHES = 256;
 /** Limits code generation per process, so that a peer cannot use it to exhaust CPU time or memory. */
-const MOST = 4_096;
+const MAX_GENERATED = 4_096;
 /** Larger records do not benefit from generated code. */
-const MOST_PROPERTIES = 24;
+const MAX_PROPERTIES = 24;
 /** Matches names that are safe to embed in code. `__proto__` is excluded because it sets the prototype in a literal. */
 const PLAIN_NAME = /^(?!__proto__$)[A-Za-z_$][A-Za-z0-9_$]{0,22}$/;
 
-interface Learned<Plan> {
+interface Learned<Code> {
   readonly names: readonly string[];
   seen: number;
-  others: number;
-  plan: Plan | undefined;
+  mismatches: number;
+  code: Code | undefined;
 }
 
-let made = 0;
+let generatedCount = 0;
 
 /** The record shapes seen at one site. */
-export class LearnedShapes<Plan> {
+export class LearnedShapes<Code> {
   /** Indexed by the number of properties. */
-  readonly #learned: (Learned<Plan> | undefined)[] = [];
-  readonly #make: (names: readonly string[]) => Plan | undefined;
+  readonly #learned: (Learned<Code> | undefined)[] = [];
+  readonly #make: (names: readonly string[]) => Code | undefined;
 
   /**
    * @param make Generates the code for records with these properties in this order, or returns undefined if it cannot.
    */
-  constructor(make: (names: readonly string[]) => Plan | undefined) {
+  constructor(make: (names: readonly string[]) => Code | undefined) {
     this.#make = make;
   }
 
   /** Returns the generated code for records of this size, if any. The code must still check the property names. */
-  planFor(properties: number): Plan | undefined {
-    return this.#learned[properties]?.plan;
+  codeFor(properties: number): Code | undefined {
+    return this.#learned[properties]?.code;
   }
 
   /** Counts a record that took the generic path. */
   learn(names: readonly string[]): void {
-    if (names.length === 0 || names.length > MOST_PROPERTIES || made >= MOST) return;
+    if (names.length === 0 || names.length > MAX_PROPERTIES || generatedCount >= MAX_GENERATED) return;
     const learned = this.#learned[names.length];
-    if (learned?.plan !== undefined) {
-      if (++learned.others >= TOO_MANY_OTHERS) this.#learned[names.length] = undefined;
+    if (learned?.code !== undefined) {
+      if (++learned.mismatches >= MAX_MISMATCHES) this.#learned[names.length] = undefined;
     } else if (learned === undefined || learned.names.some((name, index) => name !== names[index])) {
-      this.#learned[names.length] = { names: [...names], seen: 1, others: 0, plan: undefined };
-    } else if (++learned.seen === ENOUGH && areFit(names)) {
-      made++;
-      learned.plan = this.#make(learned.names);
+      this.#learned[names.length] = { names: [...names], seen: 1, mismatches: 0, code: undefined };
+    } else if (++learned.seen === GENERATION_THRESHOLD && areEmbeddable(names)) {
+      generatedCount++;
+      learned.code = this.#make(learned.names);
     }
   }
 }
 
-function areFit(names: readonly string[]): boolean {
+function areEmbeddable(names: readonly string[]): boolean {
   return names.every((name) => PLAIN_NAME.test(name)) && new Set(names).size === names.length;
 }
 

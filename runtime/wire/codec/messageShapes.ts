@@ -1,8 +1,8 @@
-import { ReadingPlace } from "./payloadDecoder.ts";
-import { WritingPlace } from "./payloadEncoder.ts";
+import { DecodingSite } from "./payloadDecoder.ts";
+import { EncodingSite } from "./payloadEncoder.ts";
 
 /** The learned payload shapes of one message type, for encoding and for decoding. */
 export class MessageShapes {
-  readonly writing = new WritingPlace();
-  readonly reading = new ReadingPlace();
+  readonly writing = new EncodingSite();
+  readonly reading = new DecodingSite();
 }

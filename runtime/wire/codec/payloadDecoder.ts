@@ -49,9 +49,9 @@ const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_N
  * @param headroom The number of levels by which the payload must stay below the nesting limit.
  * @throws PayloadError when the bytes are not exactly one payload, or contain NaN.
  */
-export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace, headroom = 0): unknown {
+export function decodeMessage(bytes: Uint8Array, site?: DecodingSite, headroom = 0): unknown {
   const before = notANumberCount;
-  const payload = decodePayload(bytes, place, headroom);
+  const payload = decodePayload(bytes, site, headroom);
   if (notANumberCount > before) throw notANumber(payload);
   return payload;
 }
@@ -63,51 +63,51 @@ export function decodeMessage(bytes: Uint8Array, place?: ReadingPlace, headroom 
  *   next payload is decoded.
  * @throws PayloadError when the bytes are not exactly one payload.
  */
-export function decodePayload(bytes: Uint8Array, place?: ReadingPlace, headroom = 0): unknown {
+export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom = 0): unknown {
   from.headroom = headroom;
   from.source = bytes;
   from.position = 0;
   from.weight = 0;
   lastRead.begin(bytes);
-  const value = read(headroom, place);
+  const value = read(headroom, site);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
   return value;
 }
 
 /** Reads the properties of a record of a known size, after its head. */
-type RecordReader = (depth: number, place: ReadingPlace) => object;
+type RecordReader = (depth: number, site: DecodingSite) => object;
 
 /** A site whose decoded records mostly have one shape: a message type, or a property of one. */
-export class ReadingPlace extends LearnedShapes<RecordReader> {
+export class DecodingSite extends LearnedShapes<RecordReader> {
   constructor() {
     super(makeRecordReader);
   }
 }
 
 function makeRecordReader(names: readonly string[]): RecordReader | undefined {
-  const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, place: `p${String(index)}` }));
-  const reads = properties.map(({ name, value, place }, index) => {
+  const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
+  const reads = properties.map(({ name, value, site }, index) => {
     const bytes = encodedName(name);
     const isOther = bytes
       .map((byte, offset) => `source[position + ${String(offset)}] !== ${String(byte)}`)
       .join(" || ");
     const before = properties.slice(0, index).map((property) => property.value);
     return `position = from.position;
-      if (${isOther}) return readOther([${before.join(", ")}], depth, place);
+      if (${isOther}) return readOther([${before.join(", ")}], depth, site);
       from.position = position + ${String(bytes.length)};
-      const ${value} = read(depth + 1, ${place});`;
+      const ${value} = read(depth + 1, ${site});`;
   });
-  const readOther = (values: readonly unknown[], depth: number, place: ReadingPlace): unknown => {
+  const readOther = (values: readonly unknown[], depth: number, site: DecodingSite): unknown => {
     const record: Record<string, unknown> = {};
     for (const [index, value] of values.entries()) record[names[index] ?? ""] = value;
     readProperties(record, names.length - values.length, depth);
-    place.learn(Object.keys(record));
+    site.learn(Object.keys(record));
     return record;
   };
-  const places = Object.fromEntries(properties.map(({ place }) => [place, new ReadingPlace()]));
+  const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite()]));
   return compile(
-    { from, read, readOther, freeze: Object.freeze, ...places },
-    `(depth, place) => {
+    { from, read, readOther, freeze: Object.freeze, ...sites },
+    `(depth, site) => {
       const { source } = from;
       let position;
       ${reads.join("\n")}
@@ -116,7 +116,7 @@ function makeRecordReader(names: readonly string[]): RecordReader | undefined {
   ) as RecordReader | undefined;
 }
 
-function read(depth: number, place: ReadingPlace | undefined): unknown {
+function read(depth: number, site: DecodingSite | undefined): unknown {
   const first = readByte();
   switch (first >> 5) {
     case 0:
@@ -130,12 +130,12 @@ function read(depth: number, place: ReadingPlace | undefined): unknown {
       return readText(readLength(first));
     case 4:
       from.weight += HEAVY;
-      return readArray(readLength(first), depth, place);
+      return readArray(readLength(first), depth, site);
     case 5:
-      return readRecord(first, depth, place);
+      return readRecord(first, depth, site);
     case 6:
       from.weight += HEAVY;
-      return readTagged(readArgument(first), depth, place);
+      return readTagged(readArgument(first), depth, site);
     default:
       return readSimple(first);
   }
@@ -159,27 +159,27 @@ function readSimple(first: number): unknown {
   }
 }
 
-function readArray(length: number, depth: number, place: ReadingPlace | undefined): unknown {
+function readArray(length: number, depth: number, site: DecodingSite | undefined): unknown {
   enter(depth);
   const array: unknown[] = [];
-  for (let i = 0; i < length; i++) array.push(read(depth + 1, place));
+  for (let i = 0; i < length; i++) array.push(read(depth + 1, site));
   return Object.freeze(array);
 }
 
-function readRecord(first: number, depth: number, place: ReadingPlace | undefined): unknown {
+function readRecord(first: number, depth: number, site: DecodingSite | undefined): unknown {
   const { position, weight } = from;
   const length = readLength(first);
   enter(depth);
-  if (place === undefined) return readProperties({}, length, depth);
-  const known = place.planFor(length);
+  if (site === undefined) return readProperties({}, length, depth);
+  const known = site.codeFor(length);
   if (known !== undefined) {
-    const record = known(depth, place);
+    const record = known(depth, site);
     from.weight += length;
     if (from.weight - weight <= FEW_PROPERTIES) lastRead.add(record, position - 1, from.position);
     return record;
   }
   const record = readProperties({}, length, depth);
-  place.learn(Object.keys(record));
+  site.learn(Object.keys(record));
   return record;
 }
 
@@ -220,7 +220,7 @@ function defineOwn(record: object, name: string, value: unknown): void {
   Object.defineProperty(record, name, { value, enumerable: true, configurable: true, writable: true });
 }
 
-function readTagged(tag: number, depth: number, place: ReadingPlace | undefined): unknown {
+function readTagged(tag: number, depth: number, site: DecodingSite | undefined): unknown {
   switch (tag) {
     case 2:
       return readMagnitude();
@@ -229,7 +229,7 @@ function readTagged(tag: number, depth: number, place: ReadingPlace | undefined)
     case TAG_SET:
       return frozenSet(readMembers(readHeadOf(4), depth));
     case TAG_MAP:
-      return frozenMap(readEntries(readHeadOf(5), depth, place));
+      return frozenMap(readEntries(readHeadOf(5), depth, site));
     case TAG_WTF8:
       return readWtf8();
     default:
@@ -245,10 +245,10 @@ function* readMembers(length: number, depth: number): Iterable<unknown> {
 function* readEntries(
   length: number,
   depth: number,
-  place: ReadingPlace | undefined,
+  site: DecodingSite | undefined,
 ): Iterable<readonly [unknown, unknown]> {
   enter(depth);
-  for (let i = 0; i < length; i++) yield [readKey(), read(depth + 1, place)];
+  for (let i = 0; i < length; i++) yield [readKey(), read(depth + 1, site)];
 }
 
 function readKey(): unknown {

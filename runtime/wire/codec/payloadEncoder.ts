@@ -48,12 +48,12 @@ const utf8 = new TextEncoder();
  * @param site Learns the payload's shape, which affects only speed.
  * @throws PayloadError with the path of the first value that is not plain data.
  */
-export function encodePayload(payload: unknown, place?: WritingPlace): Uint8Array {
+export function encodePayload(payload: unknown, site?: EncodingSite): Uint8Array {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
   out.start = out.position;
   try {
-    write(payload, 0, place);
+    write(payload, 0, site);
   } catch (error) {
     out.position = out.start;
     throw error === REFUSED ? explainRefusal(payload) : error;
@@ -77,26 +77,26 @@ export function resetEncoder(): void {
 type RecordWriter = (record: object, names: readonly string[], depth: number) => boolean;
 
 /** A site whose encoded records mostly have one shape: a message type, or a property of one. */
-export class WritingPlace extends LearnedShapes<RecordWriter> {
+export class EncodingSite extends LearnedShapes<RecordWriter> {
   constructor() {
     super(makeRecordWriter);
   }
 }
 
 function makeRecordWriter(names: readonly string[]): RecordWriter | undefined {
-  const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, place: `p${String(index)}` }));
+  const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
   const heads = names.map((name, index) => [...(index === 0 ? [0xa0 | names.length] : []), ...encodedName(name)]);
   const isOther = names.map((name, index) => `names[${String(index)}] !== "${name}"`).join(" || ");
   const values = properties.map(({ name, value }) => `${value} = record.${name}`).join(", ");
-  const writes = properties.map(({ value, place }, index) => {
+  const writes = properties.map(({ value, site }, index) => {
     const head = heads[index] ?? [];
     const bytes = head.map((byte, offset) => `slab[position + ${String(offset)}] = ${String(byte)};`).join(" ");
     return `reserve(${String(head.length)}); slab = out.slab; position = out.position;
-      ${bytes} out.position = position + ${String(head.length)}; write(${value}, depth + 1, ${place});`;
+      ${bytes} out.position = position + ${String(head.length)}; write(${value}, depth + 1, ${site});`;
   });
-  const places = Object.fromEntries(properties.map(({ place }) => [place, new WritingPlace()]));
+  const sites = Object.fromEntries(properties.map(({ site }) => [site, new EncodingSite()]));
   return compile(
-    { out, reserve, write, ...places },
+    { out, reserve, write, ...sites },
     `(record, names, depth) => {
       if (${isOther}) return false;
       const ${values};
@@ -109,31 +109,31 @@ function makeRecordWriter(names: readonly string[]): RecordWriter | undefined {
 }
 
 /** Avoids `switch (typeof value)`, for which V8 materializes the type name and compares strings. */
-function write(value: unknown, depth: number, place: WritingPlace | undefined): void {
+function write(value: unknown, depth: number, site: EncodingSite | undefined): void {
   if (typeof value === "string") writeText(value);
   else if (typeof value === "number") writeNumber(value);
   else if (value === null) writeByte(0xf6);
-  else if (typeof value === "object") writeObject(value, depth, place);
+  else if (typeof value === "object") writeObject(value, depth, site);
   else if (typeof value === "boolean") writeByte(value ? 0xf5 : 0xf4);
   else if (value === undefined) writeByte(0xf7);
   else if (typeof value === "bigint") writeBigint(value);
   else throw REFUSED;
 }
 
-function writeObject(value: object, depth: number, place: WritingPlace | undefined): void {
+function writeObject(value: object, depth: number, site: EncodingSite | undefined): void {
   if (depth >= MAX_NESTING) throw REFUSED;
   const received = lastRead.indexOf(value);
   // A record's depth cannot exceed its number of properties.
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
   switch (kindOf(value)) {
     case "record":
-      return writeRecord(value as Readonly<Record<string, unknown>>, depth, place);
+      return writeRecord(value as Readonly<Record<string, unknown>>, depth, site);
     case "bytes":
       return writeBytes(value as Uint8Array);
     case "array":
-      return writeArray(value as readonly unknown[], depth, place);
+      return writeArray(value as readonly unknown[], depth, site);
     case "map":
-      return writeMap(value as ReadonlyMap<unknown, unknown>, depth, place);
+      return writeMap(value as ReadonlyMap<unknown, unknown>, depth, site);
     case "set":
       return writeSet(value as ReadonlySet<unknown>);
     case "other":
@@ -156,15 +156,15 @@ function writeReceived(index: number): void {
   out.position += length;
 }
 
-function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, place: WritingPlace | undefined): void {
+function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, site: EncodingSite | undefined): void {
   const names = Object.keys(value);
-  if (place?.planFor(names.length)?.(value, names, depth) === true) return;
+  if (site?.codeFor(names.length)?.(value, names, depth) === true) return;
   let present = 0;
   for (const name of names) {
     if (Object.getOwnPropertyDescriptor(value, name)?.get !== undefined) throw REFUSED;
     if (value[name] !== undefined) present++;
   }
-  if (present === names.length) place?.learn(names);
+  if (present === names.length) site?.learn(names);
   writeHead(0xa0, present);
   for (const name of names) {
     const property = value[name];
@@ -174,17 +174,17 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, pl
   }
 }
 
-function writeArray(value: readonly unknown[], depth: number, place: WritingPlace | undefined): void {
+function writeArray(value: readonly unknown[], depth: number, site: EncodingSite | undefined): void {
   writeHead(0x80, value.length);
-  for (const element of value) write(element, depth + 1, place);
+  for (const element of value) write(element, depth + 1, site);
 }
 
-function writeMap(value: ReadonlyMap<unknown, unknown>, depth: number, place: WritingPlace | undefined): void {
+function writeMap(value: ReadonlyMap<unknown, unknown>, depth: number, site: EncodingSite | undefined): void {
   writeHead(0xc0, TAG_MAP);
   writeHead(0xa0, value.size);
   for (const [key, element] of value) {
     writeKey(key);
-    write(element, depth + 1, place);
+    write(element, depth + 1, site);
   }
 }
 

@@ -25,9 +25,9 @@ export function notANumber(payload: unknown): PayloadError {
 export function findNaN(value: unknown, path: string): string | undefined {
   if (typeof value === "number") return Number.isNaN(value) ? path : undefined;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
-  if (value instanceof Map || value instanceof Set) return firstFault([...value].flat(), (part) => findNaN(part, path));
+  if (value instanceof Map || value instanceof Set) return firstFault([...value].flat(), (element) => findNaN(element, path));
   const within = (name: string): string => (Array.isArray(value) ? `${path}[${name}]` : joinPath(path, name));
-  return firstFault(Object.entries(value), ([name, part]) => findNaN(part, within(name)));
+  return firstFault(Object.entries(value), ([name, element]) => findNaN(element, within(name)));
 }
 
 /** Describes the first unserializable value within `value`, or returns undefined if there is none. */
@@ -96,9 +96,9 @@ function findFaultInKey(key: unknown, path: string): string | undefined {
   return findFault(key, path, []);
 }
 
-function firstFault<T>(parts: Iterable<T>, fault: (part: T) => string | undefined): string | undefined {
-  for (const part of parts) {
-    const found = fault(part);
+function firstFault<T>(elements: Iterable<T>, fault: (element: T) => string | undefined): string | undefined {
+  for (const element of elements) {
+    const found = fault(element);
     if (found !== undefined) return found;
   }
   return undefined;

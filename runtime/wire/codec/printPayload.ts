@@ -18,7 +18,7 @@ function print(value: unknown, arrange: (properties: Properties) => Properties):
   if (typeof value === "bigint") return `${String(value)}n`;
   if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
   if (value instanceof Uint8Array) return `bytes(${Buffer.from(value).toString("hex")})`;
-  const inner = (part: unknown): string => print(part, arrange);
+  const inner = (element: unknown): string => print(element, arrange);
   if (value instanceof Map)
     return `Map { ${printList([...value], ([key, entry]) => `${inner(key)} => ${inner(entry)}`)} }`;
   if (value instanceof Set) return `Set { ${printList([...value], inner)} }`;

@@ -44,11 +44,11 @@ describe("fragments", () => {
             const chosen = again ? pieces[at] : pieces.splice(at, 1)[0];
             if (chosen === undefined) continue;
             const { whole: complete } = fragments.add(chosen, chosen.fragment);
-            if (complete !== undefined) whole.push(complete.map(({ fragment }) => fragment?.part ?? -1));
+            if (complete !== undefined) whole.push(complete.map(({ fragment }) => fragment?.partition ?? -1));
           }
           for (const left of pieces) {
             const { whole: complete } = fragments.add(left, left.fragment);
-            if (complete !== undefined) whole.push(complete.map(({ fragment }) => fragment?.part ?? -1));
+            if (complete !== undefined) whole.push(complete.map(({ fragment }) => fragment?.partition ?? -1));
           }
           const all = Array.from({ length: of }, (_, n) => n);
           expect(whole).toEqual(Array.from({ length: rounds }, () => all));

@@ -30,7 +30,7 @@ describe("a restarted node", () => {
     expect(cluster.log).toEqual([]);
     // The first partition sent its fragment in an earlier incarnation, so the message never completes.
     expect(cluster.answers).toEqual([]);
-    expect(cluster.client.channels?.fragments.map(({ fragment }) => [fragment?.epoch, fragment?.part])).toEqual([
+    expect(cluster.client.channels?.fragments.map(({ fragment }) => [fragment?.epoch, fragment?.partition])).toEqual([
       [0, 0],
       [1, 1],
       [1, 2],

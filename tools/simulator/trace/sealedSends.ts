@@ -24,7 +24,7 @@ export class SealedSends {
   add(outgoing: Outgoing, origin: DeployedInstance): SealedSend {
     const name = nameOf(outgoing, origin);
     const known = this.#sends.get(name);
-    const partition = outgoing.fragment?.part ?? 0;
+    const partition = outgoing.fragment?.partition ?? 0;
     // A second fragment from the same partition begins a separate message.
     const send =
       known === undefined || known.fragments.has(partition) ? { fragments: new Map(), message: undefined } : known;
@@ -36,7 +36,7 @@ export class SealedSends {
   /** Returns the fragments in partition order, or undefined if some are missing. */
   complete(send: SealedSend): readonly Outgoing[] | undefined {
     const fragments = [...send.fragments].sort(([a], [b]) => a - b).map(([, outgoing]) => outgoing);
-    if (fragments.length < (fragments[0]?.fragment?.of ?? 1)) return undefined;
+    if (fragments.length < (fragments[0]?.fragment?.partitions ?? 1)) return undefined;
     this.#completed++;
     return fragments;
   }

@@ -76,12 +76,12 @@ export class RunReplayer {
 
   /** Returns the largest partition count of any component. */
   maxPartitions(setup: RunSetup): number {
-    const roles = [...this.#planFor(setup).deployment.roles.values()];
+    const roles = [...this.#codeFor(setup).deployment.roles.values()];
     return Math.max(...roles.flatMap(({ components }) => components.map(({ partitions }) => partitions)));
   }
 
   original(setup: RunSetup): Deployment {
-    return this.#planFor(setup).original;
+    return this.#codeFor(setup).original;
   }
 
   /**
@@ -91,7 +91,7 @@ export class RunReplayer {
    * @throws Error if the setup does not match the system.
    */
   verify(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
-    const plan = this.#planFor(setup);
+    const plan = this.#codeFor(setup);
     const { operations, faults } = setup;
     let made: Choices = { schedule: [], network: [], workload: [], faults: [] };
     const planned = (): SimulationOptions => {
@@ -105,7 +105,7 @@ export class RunReplayer {
     return { setup, choices: made, problem, idle, run, ranAway };
   }
 
-  #planFor({ clients, operations, partitions, faults }: RunSetup): PlannedRuns {
+  #codeFor({ clients, operations, partitions, faults }: RunSetup): PlannedRuns {
     const key = JSON.stringify([clients, operations, partitions, faults]);
     const known = this.#plans.get(key);
     if (known !== undefined) return known;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import { decodeMessage, decodePayload, ReadingPlace } from "../../../../runtime/wire/codec/payloadDecoder.ts";
-import { encodePayload, WritingPlace } from "../../../../runtime/wire/codec/payloadEncoder.ts";
+import { decodeMessage, decodePayload, DecodingSite } from "../../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload, EncodingSite } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../../runtime/wire/codec/payloadError.ts";
 import { MAX_NESTING } from "../../../../runtime/wire/codec/plainData.ts";
 
@@ -36,13 +36,13 @@ const record = fc.letrec<{ record: object; inside: unknown }>((tie) => ({
   ),
 })).record;
 
-interface Places {
-  readonly writing: WritingPlace;
-  readonly reading: ReadingPlace;
+interface Sites {
+  readonly writing: EncodingSite;
+  readonly reading: DecodingSite;
 }
 
-function taught(payload: unknown): Places {
-  const places = { writing: new WritingPlace(), reading: new ReadingPlace() };
+function trainedOn(payload: unknown): Sites {
+  const places = { writing: new EncodingSite(), reading: new DecodingSite() };
   const bytes = encodePayload(payload);
   for (let i = 0; i < PLENTY; i++) {
     encodePayload(payload, places.writing);
@@ -65,7 +65,7 @@ describe("shape learning", () => {
   it("changes neither encoded bytes nor decoded values, for any training data", () => {
     fc.assert(
       fc.property(record, fc.array(record, { maxLength: 4 }), (known, others) => {
-        const { writing, reading } = taught(known);
+        const { writing, reading } = trainedOn(known);
         for (const payload of [known, ...others, ...others.map((other) => ({ ...known, ...other }))]) {
           const bytes = encodePayload(payload);
           expect(encodePayload(payload, writing)).toStrictEqual(bytes);
@@ -80,7 +80,7 @@ describe("shape learning", () => {
     fc.assert(
       fc.property(record, record, (first, second) => {
         const received = [first, second]
-          .map((payload) => ({ payload, ...taught({ payload }) }))
+          .map((payload) => ({ payload, ...trainedOn({ payload }) }))
           .map(({ payload, reading }) => decodePayload(encodePayload({ payload }), reading));
         expect(encodePayload(received)).toStrictEqual(encodePayload([{ payload: first }, { payload: second }]));
       }),
@@ -90,14 +90,14 @@ describe("shape learning", () => {
 
   it("encodes the current content of a forwarded byte array, which cannot be frozen", () => {
     const known = { inner: { bytes: Uint8Array.of(1) } };
-    const received = decodePayload(encodePayload(known), taught(known).reading) as typeof known;
+    const received = decodePayload(encodePayload(known), trainedOn(known).reading) as typeof known;
     received.inner.bytes[0] = 2;
     expect(encodePayload(received)).toStrictEqual(encodePayload({ inner: { bytes: Uint8Array.of(2) } }));
   });
 
   it("applies the nesting limit to forwarded records", () => {
     const known = { a: { b: { c: 1 } } };
-    let nested = decodePayload(encodePayload(known), taught(known).reading);
+    let nested = decodePayload(encodePayload(known), trainedOn(known).reading);
     for (let depth = 2; depth < MAX_NESTING; depth++) nested = [nested];
     expect(() => encodePayload(nested)).toThrow(PayloadError);
   });
@@ -109,7 +109,7 @@ describe("shape learning", () => {
       value: { client: "client-1", list: [{ n: 1 }, { n: 0.5 }] },
       payload: new Uint8Array(9),
     };
-    const { reading } = taught(known);
+    const { reading } = trainedOn(known);
     const whole = encodePayload(known);
     fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 3 }), (damages) => {
@@ -125,7 +125,7 @@ describe("shape learning", () => {
   });
 
   it("rejects the values that the generic encoder rejects", () => {
-    const { writing } = taught({ id: "a", run: 1 });
+    const { writing } = trainedOn({ id: "a", run: 1 });
     expect(() => encodePayload({ id: "a", run: () => 1 }, writing)).toThrow(/payload\.run is a function/);
     expect(encodePayload({ id: "a", run: undefined }, writing)).toStrictEqual(encodePayload({ id: "a" }));
   });
@@ -137,8 +137,8 @@ describe("shape learning", () => {
         return 1;
       },
     };
-    expect(() => encodePayload(computed, new WritingPlace())).toThrow(/payload\.run is an accessor/);
-    expect(encodePayload(computed, taught({ id: "a", run: 1 }).writing)).toStrictEqual(
+    expect(() => encodePayload(computed, new EncodingSite())).toThrow(/payload\.run is an accessor/);
+    expect(encodePayload(computed, trainedOn({ id: "a", run: 1 }).writing)).toStrictEqual(
       encodePayload({ id: "a", run: 1 }),
     );
   });
@@ -149,26 +149,26 @@ describe("shape learning", () => {
         return encodePayload("b").length;
       },
     };
-    expect(() => encodePayload(sends, taught({ id: 1 }).writing)).toThrow(/An accessor in a payload sends/);
+    expect(() => encodePayload(sends, trainedOn({ id: 1 }).writing)).toThrow(/An accessor in a payload sends/);
     expect(encodePayload("still works")).toHaveLength(12);
   });
 
   it("yields frozen records", () => {
-    const { reading } = taught({ id: "a", inside: { n: 1 } });
+    const { reading } = trainedOn({ id: "a", inside: { n: 1 } });
     const received = decodePayload(encodePayload({ id: "b", inside: { n: 2 } }), reading) as { inside: { n: number } };
     expect([Object.isFrozen(received), Object.isFrozen(received.inside)]).toEqual([true, true]);
   });
 
   it("relearns a site whose shape changes", () => {
-    const { writing, reading } = taught({ old: 1, id: "a" });
-    const before = reading.planFor(2);
+    const { writing, reading } = trainedOn({ old: 1, id: "a" });
+    const before = reading.codeFor(2);
     for (let i = 0; i < 2_000; i++) {
       const payload = { id: i, young: { n: i } };
       const bytes = encodePayload(payload, writing);
       expect(decodePayload(bytes, reading)).toStrictEqual(payload);
     }
-    expect(reading.planFor(2)).toBeDefined();
-    expect(reading.planFor(2)).not.toBe(before);
-    expect(writing.planFor(2)?.({ id: 1, young: 2 }, ["id", "young"], 0)).toBe(true);
+    expect(reading.codeFor(2)).toBeDefined();
+    expect(reading.codeFor(2)).not.toBe(before);
+    expect(writing.codeFor(2)?.({ id: 1, young: 2 }, ["id", "young"], 0)).toBe(true);
   });
 });

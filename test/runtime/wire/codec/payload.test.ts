@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { decodeMessage, decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../../runtime/wire/codec/payloadError.ts";
-import { fromWire, toJson, toWire } from "../../../../runtime/wire/codec/readablePayload.ts";
+import { fromWire, toJson, toWire } from "../../../../runtime/wire/codec/jsonPayload.ts";
 
 const text = fc.oneof(
   fc.string({ unit: "binary" }),

@@ -11,10 +11,10 @@ import { fromTaggedJson, toTaggedJson } from "./taggedJson.ts";
 const MARK = [0xd9, 0x01, 0x06, 0x5a] as const;
 const HEAD_BYTES = MARK.length + 4;
 
-const isWanted = process.env["RIVEN_PAYLOADS"] === "json";
+const sendsJson = process.env["RIVEN_PAYLOADS"] === "json";
 
 /** Converts a CBOR payload to the configured wire form. */
-export const toWire: (payload: Uint8Array) => Uint8Array = isWanted ? toJson : (payload) => payload;
+export const toWire: (payload: Uint8Array) => Uint8Array = sendsJson ? toJson : (payload) => payload;
 
 /**
  * Converts a received payload to CBOR.

@@ -5,7 +5,7 @@ import type { ChangeListener } from "./membraneTracker.ts";
  * Runtime state that is stored in an instance's write-ahead log like a durable field. Its name begins with `#`, which
  * no durable field's name can.
  */
-export interface OwnState {
+export interface RuntimeState {
   /** The value as of the last activation or, just after recovery, as the previous incarnation stored it. */
   readonly slot: FieldSlot;
   /** Reports the changes since the last log record. It is called while an activation's record is written. */

@@ -1,10 +1,10 @@
-/** What must hold of everything that clients see. */
+/** Invariants over the clients' history. */
 import {
   keyValueMap,
   linearizable,
   type KeyValueInput,
   type KeyValueOutput,
-  type Meaning,
+  type EventMeaning,
 } from "riven/linearizability";
 import type { ExternalEvent, Invariant } from "riven/runtime";
 import type { Command, Operation } from "./protocol.ts";
@@ -14,8 +14,8 @@ function inputOf(operation: Operation): KeyValueInput {
   return kind === "get" ? { f: kind, key } : { f: kind, key, value: operation.value };
 }
 
-/** A command may be sent more than once, and answered by every replica: it is asked for once, and the first answer counts. */
-function meaningOf({ kind, message, payload }: ExternalEvent): Meaning<KeyValueInput, KeyValueOutput> | undefined {
+/** A command may be retried and answered several times. Its first request and first reply delimit it. */
+function meaningOf({ kind, message, payload }: ExternalEvent): EventMeaning<KeyValueInput, KeyValueOutput> | undefined {
   if (kind === "sent" && message === "request") {
     const { sequence, operation } = payload as Command;
     return { calls: String(sequence), input: inputOf(operation) };

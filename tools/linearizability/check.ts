@@ -1,58 +1,71 @@
-/** Whether a history is one of a linearizable object. */
+/** Limits the time and memory of a check. A check that reaches a limit reports "budget exhausted". */
 import { assertOperation, type Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 import { partitionsOf, type Partition } from "./partitions.ts";
 import { search, type DeadEnd, type SearchProgress } from "./search.ts";
-import { isRightInOrder } from "./sequential.ts";
+import { isValidSequentially } from "./sequential.ts";
 import { shrinkToWitness, type Witness } from "./witness.ts";
 
 export interface Budget {
-  /** How many times the model may be asked what an operation does; a hundred million unless said. */
+  /**
+   * The approximate maximum number of calls to `Model.step`.
+   * @defaultValue 100,000,000
+   */
   readonly steps?: number;
-  /** How much memory the search may use for what it has seen, about; a gibibyte unless said. */
+  /**
+   * The approximate maximum memory for visited configurations, in bytes.
+   * @defaultValue 1 GiB
+   */
   readonly bytes?: number;
 }
 
+/** A progress report. `steps` counts all partitions so far, and `bytes` only the current one. */
 export interface CheckProgress extends SearchProgress {
-  /** The operations of the part that is being searched, and how many parts are done, of how many. */
+  /** The number of operations in the partition being searched. */
   readonly operations: number;
   readonly partitionsDone: number;
   readonly partitions: number;
 }
 
+/** Options for {@link checkLinearizability}. `onProgress` is called about every 130,000 steps of a search. */
 export interface CheckOptions {
   readonly budget?: Budget;
   readonly onProgress?: (progress: CheckProgress) => void;
 }
 
-/** An order in which the operations of one part can have taken effect. Open operations are there if they have to be. */
+/**
+ * A valid sequential order of one partition's operations. It includes only the open operations that took effect in it.
+ */
 export interface Linearization<Input, Output> {
   readonly key: unknown;
   readonly order: readonly Operation<Input, Output>[];
 }
 
+/** The evidence that a history is not linearizable. */
 export interface Violation<Input, Output> extends DeadEnd<Input, Output> {
-  /** The part that is not linearizable, as the model calls it; undefined when it has no parts. */
+  /** The key of the partition that is not linearizable, or undefined if the model has no `partition` function. */
   readonly key: unknown;
-  /** All operations of that part. */
+  /** All operations of that partition. */
   readonly operations: readonly Operation<Input, Output>[];
   readonly witness: Witness<Input, Output>;
 }
 
-export interface Effort {
+/** The size of a history and the resources that checking it used. */
+export interface CheckStatistics {
   readonly operations: number;
   readonly partitions: number;
   readonly steps: number;
-  /** Of the search that needed most. */
+  /** The peak memory of any one search. */
   readonly bytes: number;
 }
 
-export type Checked<Input, Output> = { readonly effort: Effort } & (
+/** The result of {@link checkLinearizability}. */
+export type CheckResult<Input, Output> = { readonly effort: CheckStatistics } & (
   | { readonly verdict: "linearizable"; readonly linearizations: readonly Linearization<Input, Output>[] }
   | { readonly verdict: "violated"; readonly violation: Violation<Input, Output> }
   | {
       readonly verdict: "budget exhausted";
-      /** The parts that could not be decided; all others are linearizable. */
+      /** The partitions that exhausted the budget. All others are linearizable. */
       readonly undecided: readonly Partition<Input, Output>[];
     }
 );
@@ -61,32 +74,44 @@ const DEFAULT_BUDGET = { steps: 100_000_000, bytes: 2 ** 30 };
 const WITNESS_STEPS = 1_000_000;
 
 /**
- * Decides whether there is an order of the operations that respects real time and in which the model does what clients saw.
+ * Decides whether the operations have a sequential order that respects real time and in which the model produces the
+ * observed outputs.
  *
- * @param history In any order.
- * @returns One of three verdicts: with an order for each part of the object; with the first part that was found to have none, and the
- *   proof of that, made as small as its own budget allows; or neither, when the budget ended before. Never more than the budget, and no exception for a history that is large.
- * @throws RangeError for an operation that returns before it is invoked.
+ * @param history The operations, in any order.
+ * @returns "linearizable" with an order for each partition, "violated" with a minimized witness from the first
+ *   partition that has no order, or "budget exhausted". A large history exhausts the budget; it does not throw.
+ * @throws RangeError if an operation returns before it is invoked.
+ * @example
+ * ```ts
+ * const result = checkLinearizability(
+ *   [
+ *     { process: 0, input: { f: "write", value: 1 }, invoked: 0, returned: 3 },
+ *     { process: 1, input: { f: "read" }, output: 1, invoked: 1, returned: 2 },
+ *   ],
+ *   register<number>(),
+ * );
+ * result.verdict; // "linearizable"
+ * ```
  */
 export function checkLinearizability<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
   { budget, onProgress }: CheckOptions = {},
-): Checked<Input, Output> {
+): CheckResult<Input, Output> {
   for (const operation of history) assertOperation(operation);
   const limits = { ...DEFAULT_BUDGET, ...budget };
   const partitions = partitionsOf(history, model);
   const linearizations: Linearization<Input, Output>[] = [];
   const undecided: Partition<Input, Output>[] = [];
   let [steps, bytes] = [0, 0];
-  const effort = (): Effort => ({ operations: history.length, partitions: partitions.length, steps, bytes });
+  const effort = (): CheckStatistics => ({ operations: history.length, partitions: partitions.length, steps, bytes });
   for (const [done, { key, operations }] of partitions.entries()) {
-    if (isRightInOrder(operations, model)) {
+    if (isValidSequentially(operations, model)) {
       steps += operations.length;
       linearizations.push({ key, order: operations });
       continue;
     }
-    // Those that come later are larger, and get what is left over.
+    // // Later partitions are larger, so they inherit the unused budget.
     const share = Math.max(0, limits.steps - steps) / (partitions.length - done);
     const report =
       onProgress &&

@@ -1,35 +1,35 @@
 /**
- * A history as Wing and Gong's search walks through it: the invocations and responses of the operations that return, in
- * the order of their times, as a doubly linked list from which operations are lifted as they take effect (Lowe's version). Beside it
- * the open operations, each with the place in that order from which on it may take effect.
+ * A history in the form that Wing and Gong's search traverses (Lowe's version). The invocations and responses of
+ * completed operations form a doubly linked list in time order, and an operation is lifted out of the list when it
+ * takes effect. Open operations are stored separately, each with the first list position at which it may take effect.
  */
 import { isOpen, type Operation } from "./history.ts";
 import { at } from "./typedArrays.ts";
 
 export class Entries<Input, Output> {
-  /** Those that return, in the order of their invocations. */
+  /** The operations that returned, in invocation order. */
   readonly completed: readonly Operation<Input, Output>[];
-  /** Those that do not and can matter, in the order of their invocations. */
+  /** The open operations that can affect a completed one, in invocation order. */
   readonly open: readonly Operation<Input, Output>[];
-  /** The entry of each completed operation's invocation, and of its response. */
+  /** Maps each completed operation to the entry of its invocation. `returnOf` does the same for its response. */
   readonly callOf: Int32Array;
   readonly returnOf: Int32Array;
-  /** The operation of each entry. */
+  /** Maps each entry to its operation. */
   readonly operationOf: Int32Array;
   readonly isReturn: Uint8Array;
-  /** The first entry after the invocation of each open operation. */
+  /** Maps each open operation to the first entry after its invocation. */
   readonly openFrom: Int32Array;
-  /** The place before the first entry. */
+  /** The sentinel before the first entry. */
   readonly head: number;
   private readonly next: Int32Array;
   private readonly previous: Int32Array;
 
-  /** @param canMatter Whether an open operation can change what others see. */
+  /** @param canMatter Tests whether an open operation can change the output of another operation. */
   constructor(
     operations: readonly Operation<Input, Output>[],
     canMatter: (operation: Operation<Input, Output>) => boolean,
   ) {
-    const byInvocation = sortedUnlessSorted(operations, ({ invoked }) => invoked);
+    const byInvocation = ensureSorted(operations, ({ invoked }) => invoked);
     this.completed = byInvocation.filter((operation) => !isOpen(operation));
     const lastReturn = this.completed.reduce(
       (last, { returned }) => Math.max(last, returned),
@@ -56,13 +56,13 @@ export class Entries<Input, Output> {
     return at(this.next, entry);
   }
 
-  /** Takes an operation out of the list. */
+  /** Removes an operation from the list. */
   lift(operation: number): void {
     this.unlink(at(this.callOf, operation));
     this.unlink(at(this.returnOf, operation));
   }
 
-  /** Puts the operation back that was lifted last. */
+  /** Restores the most recently lifted operation. */
   unlift(operation: number): void {
     this.relink(at(this.returnOf, operation));
     this.relink(at(this.callOf, operation));
@@ -80,10 +80,12 @@ export class Entries<Input, Output> {
     if (after < this.head) this.previous[after] = entry;
   }
 
-  /** Of an invocation and a response at the same time the invocation comes first: they are concurrent. */
+  /**
+   * Numbers the entries in time order. On a tie the invocation comes first, which makes the two operations concurrent.
+   */
   private place(): void {
     const { completed, open } = this;
-    const returns = sortedUnlessSorted([...completed.keys()], (operation) => completed[operation]?.returned ?? 0);
+    const returns = ensureSorted([...completed.keys()], (operation) => completed[operation]?.returned ?? 0);
     let [entry, called, opened] = [0, 0, 0];
     for (const operation of returns) {
       const returned = completed[operation]?.returned ?? 0;
@@ -105,7 +107,7 @@ export class Entries<Input, Output> {
   }
 }
 
-function sortedUnlessSorted<One>(list: readonly One[], time: (one: One) => number): readonly One[] {
+function ensureSorted<One>(list: readonly One[], time: (one: One) => number): readonly One[] {
   let last = Number.NEGATIVE_INFINITY;
   for (const one of list) {
     const now = time(one);

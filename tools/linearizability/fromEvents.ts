@@ -1,26 +1,31 @@
-/** Operations from what the clients of a system sent and received, and invariants that ask for a linearizable system. */
+/** Derives operations and invariants from the messages that the clients of a simulated run send and receive. */
 import type { ExternalEvent, Invariant } from "../../runtime/index.ts";
 import { checkLinearizability, type Budget } from "./check.ts";
 import { explain } from "./explain.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 
-/** What an event is to an operation. */
-export type Meaning<Input, Output> =
-  /** The client asks for it. Asking again, under the same id, is the same operation. */
+/** The role of an event in an operation. `calls` and `answers` hold the operation's id, which is unique per client. */
+export type EventMeaning<Input, Output> =
+  /** An invocation. A retry with the same id belongs to the same operation. */
   | { readonly calls: string; readonly input: Input }
-  /** The client hears what came of it; only the first answer counts. Undefined: that it is done, and no more. */
+  /** A response. Only the first one counts. An undefined output reports completion without a value. */
   | { readonly answers: string; readonly output: Output | undefined };
 
 /**
- * The operations of a run.
+ * Builds the history of a simulated run. Times are indexes into `events`.
  *
- * @param meaning What an event is; undefined when it is nothing. Ids of operations are those of one client.
- * @throws Error for an answer to something that the client has not asked for.
+ * @param meaning Classifies an event, or returns undefined to ignore it.
+ * @throws Error if a client receives a response to an operation that it did not invoke.
+ * @example
+ * ```ts
+ * const history = historyOf(events, meaningOf);
+ * checkLinearizability(history, counter());
+ * ```
  */
 export function historyOf<Input, Output>(
   events: readonly ExternalEvent[],
-  meaning: (event: ExternalEvent) => Meaning<Input, Output> | undefined,
+  meaning: (event: ExternalEvent) => EventMeaning<Input, Output> | undefined,
 ): readonly Operation<Input, Output>[] {
   const operations = new Map<string, Operation<Input, Output>>();
   for (const [time, event] of events.entries()) {
@@ -33,7 +38,7 @@ export function historyOf<Input, Output>(
       if (known !== undefined) continue;
       operations.set(id, { process, input: one.input, invoked: time, returned: Number.POSITIVE_INFINITY });
     } else if (known === undefined) {
-      throw new Error(`${process} got an answer to ${one.answers}, which it has not asked for.`);
+      throw new Error(`${process} received a response to operation ${one.answers}, which it did not invoke.`);
     } else if (known.returned === Number.POSITIVE_INFINITY) {
       operations.set(id, { ...known, output: one.output, returned: time });
     }
@@ -42,13 +47,20 @@ export function historyOf<Input, Output>(
 }
 
 /**
- * An invariant of a system: to its clients it is one object that does one operation at a time.
+ * Creates an invariant that holds if the clients' history is linearizable with respect to `model`.
  *
- * It throws with a small proof when that is not so, and when the budget does not suffice to tell.
+ * The invariant throws an Error with a minimized witness if the history is not linearizable. It also throws if the
+ * budget is exhausted.
+ *
+ * @param meaning Classifies an event, or returns undefined to ignore it.
+ * @example
+ * ```ts
+ * const invariants = [linearizable(counter(), meaningOf, { budget: { steps: 1_000_000 } })];
+ * ```
  */
 export function linearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
-  meaning: (event: ExternalEvent) => Meaning<Input, Output> | undefined,
+  meaning: (event: ExternalEvent) => EventMeaning<Input, Output> | undefined,
   {
     name = `the system is a linearizable ${model.name}`,
     budget,

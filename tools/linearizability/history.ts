@@ -1,19 +1,18 @@
-/** What clients did and saw, as a checker takes it. */
 
 /**
  * One operation of one client.
  *
- * Times are positions in real time, of any unit: only their order counts. Of two operations the first precedes the second
- * when it returned before (not at the same time as) the second was invoked; otherwise they are concurrent.
+ * Times may have any unit, because only their order matters. An operation precedes another if it returned strictly
+ * before the other was invoked. Otherwise the two are concurrent.
  */
 export interface Operation<Input = unknown, Output = unknown> {
-  /** Who issued it. Only for people: a process may have several operations under way. */
+  /** The client, used only for display. A process may have several operations in flight. */
   readonly process: string | number;
   readonly input: Input;
-  /** What came back. Undefined when nobody knows, or when there is nothing to know. */
+  /** The result, or undefined if it is unknown or the operation has none. */
   readonly output?: Output | undefined;
   readonly invoked: number;
-  /** `Infinity` for an operation that is open: it may take effect at any time after it was invoked, or never. */
+  /** `Infinity` marks an open operation, which may take effect at any time after its invocation, or never. */
   readonly returned: number;
 }
 
@@ -21,16 +20,16 @@ export function isOpen({ returned }: Operation): boolean {
   return returned === Number.POSITIVE_INFINITY;
 }
 
-/** The same operation, had nobody seen it return. */
-export function forgotten<Input, Output>(operation: Operation<Input, Output>): Operation<Input, Output> {
+/** Returns the operation as an open one. */
+export function withoutResponse<Input, Output>(operation: Operation<Input, Output>): Operation<Input, Output> {
   return { ...operation, output: undefined, returned: Number.POSITIVE_INFINITY };
 }
 
-/** @throws RangeError for an operation that returns before it is invoked. */
+/** @throws RangeError if the operation returns before it is invoked. */
 export function assertOperation({ process, invoked, returned }: Operation): void {
   if (Number.isFinite(invoked) && returned >= invoked) return;
   throw new RangeError(
     `An operation of process ${String(process)} is invoked at ${invoked} and returns at ${returned}: ` +
-      "it has to be invoked at a finite time, and to return at or after that, or at Infinity.",
+      "`invoked` must be finite, and `returned` must not precede it.",
   );
 }

@@ -1,11 +1,11 @@
-/** A linearizability checker: `riven/linearizability`. */
+/** The entry point `riven/linearizability`: a linearizability checker with models, history readers and renderers. */
 export {
   checkLinearizability,
   type Budget,
-  type Checked,
+  type CheckResult,
   type CheckOptions,
   type CheckProgress,
-  type Effort,
+  type CheckStatistics,
   type Linearization,
   type Violation,
 } from "./check.ts";
@@ -20,11 +20,11 @@ export { counter, type CounterInput, type CounterOutput } from "./models/counter
 export { lock, type LockInput, type LockOutput } from "./models/lock.ts";
 export { appendOnlyList, logAtMostOnce, type ListInput, type ListOutput } from "./models/list.ts";
 export { describer, explain, explainViolation } from "./explain.ts";
-export { historyOf, linearizable, type Meaning } from "./fromEvents.ts";
+export { historyOf, linearizable, type EventMeaning } from "./fromEvents.ts";
 export { operationsOf, type Dialect, type HistoryEvent } from "./readers/events.ts";
 export { HistoryError } from "./readers/historyError.ts";
 export { formatOf, readHistory, type HistoryFormat } from "./readers/readHistory.ts";
-export { spokenModels, type DialectOptions, type Spoken } from "./readers/dialects.ts";
-export { renderHistoryAsSvg, type Picture } from "./render/svg.ts";
+export { builtInModels, type DialectOptions, type ModelWithDialect } from "./readers/dialects.ts";
+export { renderHistoryAsSvg, type SvgOptions } from "./render/svg.ts";
 export { renderHistory } from "./render/text.ts";
-export type { Drawing } from "./render/timeline.ts";
+export type { RenderOptions } from "./render/timeline.ts";

@@ -1,22 +1,22 @@
-/** Values that models compare by what is in them. */
+/** A primitive that represents a value in structural comparisons. */
 
 export type ValueKey = string | number | boolean | bigint | null | undefined;
 
 /**
- * Something that is the same primitive for two values exactly when the values are equal: primitives stand for themselves,
- * arrays and records for their text.
+ * Returns a primitive that two values share exactly when they are structurally equal. Arrays and plain objects are
+ * represented by their canonical text.
  *
- * @throws TypeError for what is neither, such as a function or a Map.
+ * @throws TypeError for any other object, such as a function or a Map.
  */
 export function keyOfValue(value: unknown): ValueKey {
   const key = keyOfPlainValue(value);
   if (key !== undefined || value === undefined) return key;
   throw new TypeError(
-    "Values are compared by what is in them, so they have to be primitives, arrays and plain records.",
+    "Values are compared structurally, so they must be primitives, arrays or plain objects.",
   );
 }
 
-/** As {@link keyOfValue}, but undefined for what cannot be compared. */
+/** Works like {@link keyOfValue}, but returns undefined instead of throwing. */
 export function keyOfPlainValue(value: unknown): ValueKey {
   switch (typeof value) {
     case "number":
@@ -43,10 +43,10 @@ export function equalValues(a: unknown, b: unknown): boolean {
   );
 }
 
-/** Begins the texts of what is not a text itself. */
+/** Prefixes encoded values, so that they cannot collide with plain strings. */
 const MARK = "\u0000";
 
-/** JSON with sorted keys, and with what JSON does not have: `undefined`, NaN and the like, and big integers. */
+/** Prints JSON with sorted keys, extended with `undefined`, non-finite numbers and bigints. */
 function canonicalText(value: unknown): string | undefined {
   if (value === undefined) return "undefined";
   if (typeof value === "bigint") return `${String(value)}n`;
@@ -71,10 +71,10 @@ function joined(parts: readonly (string | undefined)[], open: string, close: str
   return parts.includes(undefined) ? undefined : open + parts.join(",") + close;
 }
 
-/** A value for people: as JSON, cut when it is long. */
+/** Formats a value as JSON for display, truncating long values. */
 export function showValue(value: unknown): string {
   const text = typeof value === "bigint" || typeof value === "undefined" ? String(value) : JSON.stringify(value);
-  return text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text;
+  return text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH - 1)}…` : text;
 }
 
-const LONGEST = 40;
+const MAX_LENGTH = 40;

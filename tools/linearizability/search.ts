@@ -1,17 +1,17 @@
 /**
- * Wing and Gong's search for a linearization ("Testing and verifying concurrent objects", 1993), depth first, with Lowe's
- * cache of configurations, and without recursion.
+ * Wing and Gong's search for a linearization ("Testing and verifying concurrent objects", 1993), as an iterative
+ * depth-first search with Lowe's configuration cache.
  *
- * In each configuration those operations may take effect next that were invoked before the first response of one that has not.
- * Besides what the cache cuts off, three things are never tried, because they cannot be needed:
+ * In each configuration, the candidates are the pending operations invoked before the earliest pending response.
+ * Besides the cache, three rules prune moves without losing a linearization:
  *
- * - anything else, where a completed read is possible: an operation that changes no state, whichever it is in. Whatever order
- *   there is from here on, it can be moved to its front, and the others see the same.
- * - an open operation that would not change the state: it can as well take effect later, or never.
- * - an open operation while one with the same input is left that was invoked earlier: whatever the later one is good for, the
- *   earlier one is.
+ * - If a completed read is possible, no other move is tried. A read preserves every state, so it can move to the front
+ *   of any remaining order without affecting other operations.
+ * - An open operation that would not change the state is skipped, because it can take effect later or never.
+ * - An open operation is skipped while an earlier one with the same input is pending, because the earlier one can
+ *   replace it.
  *
- * The search ends with an order of all operations that return, or when there is nothing left to try, or with its budget.
+ * The search ends when it has ordered all completed operations, has no moves left, or exhausts its budget.
  */
 import { Entries } from "./entries.ts";
 import type { Operation } from "./history.ts";
@@ -26,17 +26,19 @@ export interface Limits {
   readonly bytes: number;
 }
 
-/** How far a search got. */
+/** The furthest point that a failed search reached. */
 export interface DeadEnd<Input, Output> {
-  /** An order in which operations can take effect, as long as any that was found. */
+  /** The longest valid order found that ends at this point. */
   readonly order: readonly Operation<Input, Output>[];
-  /** The operation that has to take effect next, because all others returned later; in none of the states it can. */
+  /**
+   * The pending operation with the earliest response. It must take effect next, but is impossible in all of `states`.
+   */
   readonly next: Operation<Input, Output>;
-  /** States, at most {@link MOST_STATES}, in which all that had returned before the next operation had taken effect. */
+  /** Up to 8 states in which every operation that returned before `next` has taken effect. */
   readonly states: readonly unknown[];
 }
 
-export type Found<Input, Output> = { readonly steps: number; readonly bytes: number } & (
+export type SearchResult<Input, Output> = { readonly steps: number; readonly bytes: number } & (
   | { readonly verdict: "linearizable"; readonly order: readonly Operation<Input, Output>[] }
   | { readonly verdict: "violated"; readonly deadEnd: DeadEnd<Input, Output> }
   | { readonly verdict: "budget exhausted"; readonly placed: number }
@@ -45,14 +47,14 @@ export type Found<Input, Output> = { readonly steps: number; readonly bytes: num
 export interface SearchProgress {
   readonly steps: number;
   readonly bytes: number;
-  /** How many operations have taken effect in the configuration that is being looked at. */
+  /** The number of completed operations that have taken effect in the current configuration. */
   readonly placed: number;
 }
 
-const MOST_STATES = 8;
+const MAX_STATES = 8;
 const BYTES_OF_STATE = 100;
 const REPORT_EVERY = 2 ** 17;
-/** What {@link Search.step} says of an operation that is impossible. */
+/** The result of {@link Search.step} for an impossible operation. */
 const IMPOSSIBLE = -1;
 const NONE = -1;
 
@@ -61,11 +63,14 @@ export function search<State, Input, Output>(
   model: Model<State, Input, Output>,
   limits: Limits,
   onProgress?: (progress: SearchProgress) => void,
-): Found<Input, Output> {
+): SearchResult<Input, Output> {
   return new Search(operations, model, limits, onProgress).run();
 }
 
-/** A move is the entry of an invocation, or an open operation counted from the number of entries on. */
+/**
+ * A move is encoded as the entry of a completed operation's invocation, or as `firstOpen + 1` plus the index of an open
+ * operation.
+ */
 class Search<State, Input, Output> {
   private readonly model: Model<State, Input, Output>;
   private readonly limits: Limits;
@@ -76,32 +81,32 @@ class Search<State, Input, Output> {
   private readonly numbers = new Numbering();
   private readonly states: State[] = [];
   private readonly visited: Visited;
-  /** The open operation with the same input that was invoked before, or {@link NONE}. */
+  /** Maps each open operation to the previous one with the same input, or to {@link NONE}. */
   private readonly twins: Int32Array;
   private readonly tookEffect: Uint8Array;
-  /** Whether a completed operation is a read. */
+  /** Flags the completed operations that are reads. */
   private readonly reads: Uint8Array;
 
-  /** Where the search is; the cache is asked about it. */
-  private readonly here: Configuration;
+  /** The current configuration, updated in place. */
+  private readonly current: Configuration;
   private placed = 0;
   private steps = 0;
   private reported = 0;
   private noRoom = false;
 
-  /** How the search got here: the moves, and what was before each. */
+  /** The height of the search stack, which the following arrays store. */
   private depth = 0;
   private readonly moves: Int32Array;
   private readonly statesBefore: Int32Array;
   private readonly highsBefore: Int32Array;
-  /** Whether a move was the only one that had to be tried. */
+  /** Flags the moves that have no alternative to try. */
   private readonly forced: Uint8Array;
 
-  /** The dead end that is reported: the one that had to wait for the last response, and of these the longest. */
+  /** The response entry of the dead end to report: the latest one, with ties broken by depth. */
   private farthest = NONE;
   private farthestDepth = 0;
   private readonly farthestMoves: Int32Array;
-  /** How many of the moves are those of {@link farthestMoves}. */
+  /** The length of the common prefix of `moves` and {@link farthestMoves}. */
   private shared = 0;
   private readonly farthestStates = new Set<number>();
 
@@ -121,7 +126,7 @@ class Search<State, Input, Output> {
     this.twins = twinsOf(open);
     this.tookEffect = new Uint8Array(open.length);
     this.reads = Uint8Array.from(completed, ({ input, output }) => (model.isRead?.(input, output) === true ? 1 : 0));
-    this.here = {
+    this.current = {
       state: this.numberOf(model.init()),
       high: 0,
       stragglers: new Int32Array(completed.length),
@@ -137,7 +142,7 @@ class Search<State, Input, Output> {
     this.farthestMoves = new Int32Array(longest);
   }
 
-  run(): Found<Input, Output> {
+  run(): SearchResult<Input, Output> {
     const { completed, head } = this.entries;
     let tried = NONE;
     while (this.placed < completed.length) {
@@ -145,13 +150,13 @@ class Search<State, Input, Output> {
         return { verdict: "budget exhausted", placed: this.placed, steps: this.steps, bytes: this.bytes };
       }
       this.report();
-      const moved = (tried === NONE && this.moveWithoutChoice()) || this.moveOn(tried === NONE ? head : tried);
+      const moved = (tried === NONE && this.applyRead()) || this.tryNextMove(tried === NONE ? head : tried);
       if (moved) {
         tried = NONE;
         continue;
       }
       this.recordDeadEnd();
-      tried = this.goBack();
+      tried = this.backtrack();
       if (tried === NONE) {
         return { verdict: "violated", deadEnd: this.deadEnd(), steps: this.steps, bytes: this.bytes };
       }
@@ -178,9 +183,9 @@ class Search<State, Input, Output> {
     this.onProgress({ steps: this.steps, bytes: this.bytes, placed: this.placed });
   }
 
-  /** Makes the move of a completed read, if one is possible: no other has to be tried. */
-  private moveWithoutChoice(): boolean {
-    const { entries, here } = this;
+  /** Applies a completed read if one is possible. No alternative needs to be tried. */
+  private applyRead(): boolean {
+    const { entries, current: here } = this;
     let call = entries.after(entries.head);
     for (; at(entries.isReturn, call) === 0; call = entries.after(call)) {
       const isRead = at(this.reads, at(entries.operationOf, call)) === 1;
@@ -192,8 +197,11 @@ class Search<State, Input, Output> {
     return false;
   }
 
-  /** Makes the next move after one that was tried (the head of the list: none yet) that leads to something new. */
-  private moveOn(tried: number): boolean {
+  /**
+   * Makes the first move after `tried` that reaches a new configuration. The list head means that no move was tried
+   * yet.
+   */
+  private tryNextMove(tried: number): boolean {
     const { entries } = this;
     if (tried <= entries.head) {
       let call = entries.after(tried);
@@ -201,11 +209,11 @@ class Search<State, Input, Output> {
         if (this.tryMove(call, this.stepCompleted(call))) return true;
       }
     }
-    return this.moveOnOpen(tried <= entries.head ? 0 : tried - this.firstOpen);
+    return this.tryOpenMove(tried <= entries.head ? 0 : tried - this.firstOpen);
   }
 
-  private moveOnOpen(from: number): boolean {
-    const { entries, here, twins, tookEffect } = this;
+  private tryOpenMove(from: number): boolean {
+    const { entries, current: here, twins, tookEffect } = this;
     if (from >= tookEffect.length) return false;
     const deadline = this.firstReturn();
     for (let operation = from; operation < tookEffect.length; operation++) {
@@ -219,12 +227,12 @@ class Search<State, Input, Output> {
     return false;
   }
 
-  /** Makes a move unless it is impossible, or leads to where the search has been. */
+  /** Makes a move unless it is impossible or reaches a visited configuration. */
   private tryMove(move: number, state: number): boolean {
     if (state === IMPOSSIBLE) return false;
     this.make(move, state, false);
     this.findStragglers();
-    const addition = this.visited.add(this.here);
+    const addition = this.visited.add(this.current);
     if (addition === "new") return true;
     if (addition === "no room") this.noRoom = true;
     this.undo();
@@ -232,7 +240,7 @@ class Search<State, Input, Output> {
   }
 
   private make(move: number, state: number, isForced: boolean): void {
-    const { depth, here, entries } = this;
+    const { depth, current: here, entries } = this;
     this.moves[depth] = move;
     this.statesBefore[depth] = here.state;
     this.highsBefore[depth] = here.high;
@@ -251,9 +259,9 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Takes back the last move, and returns it. */
+  /** Reverts the last move and returns it. */
   private undo(): number {
-    const { here, entries } = this;
+    const { current: here, entries } = this;
     this.depth -= 1;
     const move = at(this.moves, this.depth);
     this.shared = Math.min(this.shared, this.depth);
@@ -270,8 +278,8 @@ class Search<State, Input, Output> {
     return move;
   }
 
-  /** Takes back moves up to one that had alternatives, and returns it; {@link NONE} when there is none. */
-  private goBack(): number {
+  /** Backtracks to the last move that has alternatives and returns it, or {@link NONE}. */
+  private backtrack(): number {
     while (this.depth > 0) {
       const move = this.undo();
       if (at(this.forced, this.depth) === 0) return move;
@@ -280,7 +288,7 @@ class Search<State, Input, Output> {
   }
 
   private findStragglers(): void {
-    const { entries, here } = this;
+    const { entries, current: here } = this;
     here.stragglerCount = 0;
     let call = entries.after(entries.head);
     for (; call < entries.head && at(entries.isReturn, call) === 0; call = entries.after(call)) {
@@ -301,11 +309,11 @@ class Search<State, Input, Output> {
     return this.step(this.entries.completed[at(this.entries.operationOf, call)]);
   }
 
-  /** The number of the state after an operation. */
+  /** Returns the number of the state after `operation`. */
   private step(operation: Operation<Input, Output> | undefined): number {
     this.steps += 1;
     if (operation === undefined) return IMPOSSIBLE;
-    const state = this.states[this.here.state] as State;
+    const state = this.states[this.current.state] as State;
     const step = this.model.step(state, operation.input, operation.output);
     return step.ok ? this.numberOf(step.state) : IMPOSSIBLE;
   }
@@ -318,9 +326,9 @@ class Search<State, Input, Output> {
 
   private recordDeadEnd(): void {
     const end = this.firstReturn();
-    if (end < this.farthest || (end === this.farthest && this.farthestStates.size >= MOST_STATES)) return;
+    if (end < this.farthest || (end === this.farthest && this.farthestStates.size >= MAX_STATES)) return;
     if (end > this.farthest) this.farthestStates.clear();
-    this.farthestStates.add(this.here.state);
+    this.farthestStates.add(this.current.state);
     if (end > this.farthest || this.depth > this.farthestDepth) {
       this.farthest = end;
       this.farthestDepth = this.depth;
@@ -332,7 +340,7 @@ class Search<State, Input, Output> {
   private deadEnd(): DeadEnd<Input, Output> {
     const { entries } = this;
     const next = entries.completed[at(entries.operationOf, this.farthest)];
-    if (next === undefined) throw new Error("A history without operations was found to be wrong.");
+    if (next === undefined) throw new Error("The search reached a dead end without a pending operation.");
     return {
       next,
       order: this.orderOf(this.farthestMoves, this.farthestDepth),
@@ -358,7 +366,7 @@ function twinsOf(open: readonly Operation[]): Int32Array {
   });
 }
 
-/** Into the first `count` of a list in ascending order. */
+/** Inserts `value` into the first `count` elements of `list`, which are in ascending order. */
 function insert(list: Int32Array, count: number, value: number): void {
   let place = count;
   for (; place > 0 && at(list, place - 1) > value; place--) list[place] = at(list, place - 1);

@@ -1,9 +1,9 @@
-/** Histories in which nothing is concurrent: there is one order, and nothing to search. */
+/** A fast path for histories without concurrency, which have only one order. */
 import { isOpen, type Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 
-/** Whether a history, in the order given, is such a one and right; false says nothing. */
-export function isRightInOrder<State, Input, Output>(
+/** Tests whether a history is sequential and valid in the given order. A false result is inconclusive. */
+export function isValidSequentially<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
 ): boolean {

@@ -1,16 +1,16 @@
 /**
- * The configurations that a search has been in (Lowe, "Testing for linearizability", 2017): which operations have taken
- * effect, and the state.
+ * The set of visited configurations (Lowe, "Testing for linearizability", 2017). A configuration consists of a state
+ * and the operations that have taken effect.
  *
- * Which of the operations that return have taken effect is said in few words: all of the first `high` in the order of their
- * invocations but for some stragglers. A straggler had not returned when the last of those was invoked, so there are never
- * more of them than operations were under way at one moment, however long the history is. Open operations are listed.
+ * The completed operations that have taken effect are encoded as the first `high` in invocation order, minus a list of
+ * stragglers. A straggler had not returned when the last of these was invoked, so the number of stragglers is bounded
+ * by the history's concurrency, not by its length. Open operations are listed explicitly.
  *
- * A configuration in which fewer open operations have taken effect can do whatever one can do in which more have: what has
- * not taken effect may do so at any later time, or never. So a configuration is new unless one of the same state and
- * operations is there whose open operations are a subset of its own.
+ * An open operation that has not taken effect may do so at any later time, or never. A configuration therefore subsumes
+ * any other with the same state and completed operations and a superset of its open operations. A configuration is new
+ * only if no stored one subsumes it.
  *
- * The table is open addressing over typed arrays: a `Set` of V8 ends at 2^24 entries.
+ * The table uses open addressing over typed arrays, because a V8 `Set` is limited to 2^24 entries.
  */
 import { at, doubled } from "./typedArrays.ts";
 
@@ -35,19 +35,18 @@ export type Addition = "new" | "known" | "no room";
 export class Visited {
   private words: Int32Array;
   private used = 0;
-  /** Where a configuration begins in {@link words}, plus one; 0 is an empty slot. */
+  /** Each slot holds a configuration's offset in {@link words} plus one, or 0 if it is empty. */
   private slots: Uint32Array;
   private hashes: Int32Array;
-  private readonly mostBytes: number;
+  private readonly maxBytes: number;
   size = 0;
-  /** How much memory all of this takes. */
   bytes = 0;
-  /** What it has cost so far to look at configurations of the same hash: one for each, and for so many words. */
+  /** The cost of comparing configurations with equal hashes: one per comparison, plus one per 16 open operations. */
   comparisons = 0;
 
-  /** @param capacity How many slots there are to begin with: a power of two. */
-  constructor(mostBytes: number, capacity = 64) {
-    this.mostBytes = mostBytes;
+  /** @param capacity The initial number of slots, a power of two. */
+  constructor(maxBytes: number, capacity = 64) {
+    this.maxBytes = maxBytes;
     this.words = new Int32Array(8 * capacity);
     this.slots = new Uint32Array(capacity);
     this.hashes = new Int32Array(capacity);
@@ -71,7 +70,7 @@ export class Visited {
     return "new";
   }
 
-  /** Whether whatever can be done in a configuration can be done in the one at `offset`. */
+  /** Tests whether the configuration at `offset` subsumes the given one. */
   private covers(offset: number, { state, high, stragglers, stragglerCount, open, openCount }: Configuration): boolean {
     const { words } = this;
     if (at(words, offset + STATE) !== state || at(words, offset + HIGH) !== high) return false;
@@ -110,7 +109,7 @@ export class Visited {
 
   private hasRoomFor(length: number): boolean {
     while (this.used + length > this.words.length) {
-      if (this.bytes + this.words.byteLength > this.mostBytes) return false;
+      if (this.bytes + this.words.byteLength > this.maxBytes) return false;
       const larger = doubled(this.words);
       if (larger === undefined) return false;
       this.words = larger;
@@ -125,7 +124,7 @@ export class Visited {
 
   private grow(): boolean {
     const { slots, hashes } = this;
-    if (this.bytes + slots.byteLength + hashes.byteLength > this.mostBytes) return false;
+    if (this.bytes + slots.byteLength + hashes.byteLength > this.maxBytes) return false;
     const [largerSlots, largerHashes] = [doubled(slots), doubled(hashes)];
     if (largerSlots === undefined || largerHashes === undefined) return false;
     this.slots = largerSlots.fill(0);
@@ -143,7 +142,7 @@ export class Visited {
   }
 }
 
-/** Of all but the open operations: a configuration is compared to those with others. */
+/** Excludes the open operations, so that configurations that may subsume each other collide. */
 function hashOf({ state, high, stragglers, stragglerCount }: Configuration): number {
   let hash = mix(mix(0x9e3779b9 | 0, state), high);
   for (let i = 0; i < stragglerCount; i++) hash = mix(hash, at(stragglers, i));
@@ -152,7 +151,7 @@ function hashOf({ state, high, stragglers, stragglerCount }: Configuration): num
   return hash ^ (hash >>> 16);
 }
 
-/** A round of MurmurHash3 (Appleby, in the public domain). */
+/** Applies one round of MurmurHash3 (Austin Appleby, public domain). */
 function mix(hash: number, word: number): number {
   const scrambled = Math.imul(word, 0xcc9e2d51);
   const turned = hash ^ Math.imul((scrambled << 15) | (scrambled >>> 17), 0x1b873593);

@@ -4,7 +4,7 @@ import {
   linearizable,
   type CounterInput,
   type CounterOutput,
-  type Meaning,
+  type EventMeaning,
 } from "../../../tools/linearizability/index.ts";
 import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
@@ -12,7 +12,7 @@ function event(client: string, kind: "sent" | "received", message: string, paylo
   return { kind, node: { role: "Client", id: client }, other: { role: "Server", id: "server" }, message, payload };
 }
 
-function meaningOf({ kind, message, payload }: ExternalEvent): Meaning<CounterInput, CounterOutput> | undefined {
+function meaningOf({ kind, message, payload }: ExternalEvent): EventMeaning<CounterInput, CounterOutput> | undefined {
   const { id, value } = payload as { readonly id: string; readonly value?: number };
   if (kind === "sent") return { calls: id, input: message === "read" ? { f: "read" } : { f: "add", value: 1 } };
   return message === "told" ? { answers: id, output: value } : undefined;
@@ -29,7 +29,7 @@ const events = [
   event("b", "sent", "read", { id: "2" }),
 ];
 
-test("operations are asked for once, and answered once", () => {
+test("ignores repeated invocations and responses", () => {
   expect(historyOf(events, meaningOf)).toEqual([
     { process: "a", input: { f: "add", value: 1 }, output: 1, invoked: 0, returned: 4 },
     { process: "b", input: { f: "read" }, output: 1, invoked: 1, returned: 5 },
@@ -37,26 +37,26 @@ test("operations are asked for once, and answered once", () => {
   ]);
 });
 
-test("an answer that nobody has asked for is refused", () => {
-  expect(() => historyOf(events.slice(4), meaningOf)).toThrow("a got an answer to 1, which it has not asked for.");
+test("rejects a response without an invocation", () => {
+  expect(() => historyOf(events.slice(4), meaningOf)).toThrow("a received a response to operation 1, which it did not invoke.");
 });
 
-describe("as an invariant", () => {
+describe("the linearizable invariant", () => {
   const wrong = [...events, event("b", "received", "told", { id: "2", value: 0 })];
 
-  test("it holds of what is linearizable", () => {
+  test("holds for a linearizable history", () => {
     const { name, holds } = linearizable(counter(), meaningOf);
     expect(name).toBe("the system is a linearizable counter");
     expect(holds(events)).toBe(true);
   });
 
-  test("it throws with a proof of what is not", () => {
+  test("throws with a witness for a violation", () => {
     expect(() => linearizable(counter(), meaningOf, { name: "it counts" }).holds(wrong)).toThrow(
       /not linearizable: 3 operations on a counter[^]*read → 0/,
     );
   });
 
-  test("it throws when the budget does not suffice", () => {
+  test("throws when the budget is exhausted", () => {
     expect(() => linearizable(counter(), meaningOf, { budget: { steps: 0 } }).holds(events)).toThrow("not decided");
   });
 });

@@ -1,4 +1,4 @@
-/** Histories with known verdicts: of quizzes and papers in their essence, and what real systems have done, told small. */
+/** Histories with known verdicts, reduced from quizzes, papers and the behaviour of real systems. */
 import {
   checkLinearizability,
   keyValueMap,
@@ -7,7 +7,7 @@ import {
   queue,
   readHistory,
   register,
-  spokenModels,
+  builtInModels,
   type Operation,
 } from "../../../tools/linearizability/index.ts";
 
@@ -24,24 +24,24 @@ function op<Input, Output>(
 const read = { f: "read" } as const;
 const write = (value: number) => ({ f: "write", value }) as const;
 
-/** A log as Jepsen writes it. */
+/** Checks a history in Jepsen's log format. */
 function log(...lines: readonly string[]): string {
   return lines.map((line) => `INFO  jepsen.util - ${line.replaceAll(" | ", "\t")}\n`).join("");
 }
 
 function verdictOfLog(text: string): string {
-  const spoken = spokenModels["register"]?.({ failedCasAnswers: true });
-  if (spoken === undefined) throw new Error("There is no register.");
-  return checkLinearizability(operationsOf(readHistory(text), spoken.dialect), spoken.model).verdict;
+  const builtIn = builtInModels["register"]?.({ failedCasAnswers: true });
+  if (builtIn === undefined) throw new Error("There is no register.");
+  return checkLinearizability(operationsOf(readHistory(text), builtIn.dialect), builtIn.model).verdict;
 }
 
 describe("a register", () => {
-  test("two reads during one write may see it and not see it, in the order of their effects", () => {
+  test("lets two reads during a write disagree only in linearization order", () => {
     const history = [op(0, write(1), undefined, 0, 100), op(1, read, 1, 25, 75), op(2, read, null, 30, 60)];
     expect(checkLinearizability(history, register<number>()).verdict).toBe("linearizable");
   });
 
-  test("a read after a read that saw a write sees it too", () => {
+  test("requires a read to see a write that an earlier read saw", () => {
     const history = [op(0, write(1), undefined, 0, 100), op(1, read, 1, 10, 30), op(2, read, null, 40, 90)];
     const checked = checkLinearizability(history, register<number>());
     expect(checked).toMatchObject({ verdict: "violated", violation: { next: { output: null } } });
@@ -50,12 +50,12 @@ describe("a register", () => {
     expect(checked.violation.witness.open.map(({ process }) => process)).toEqual([0]);
   });
 
-  test("operations that begin when another ends are concurrent with it", () => {
+  test("treats an invocation at the time of a response as concurrent", () => {
     const history = [op(0, write(1), undefined, 0, 10), op(1, read, null, 10, 10), op(1, read, 1, 10, 10)];
     expect(checkLinearizability(history, register<number>()).verdict).toBe("linearizable");
   });
 
-  test("an open write may take effect late, once, or never", () => {
+  test("lets an open write take effect late, once, or never", () => {
     const open = op(0, write(1), undefined, 0);
     const one = register<number>(0);
     const verdict = (...values: readonly number[]): string =>
@@ -65,7 +65,7 @@ describe("a register", () => {
     expect(verdict(0, 1, 0)).toBe("violated");
   });
 
-  test("a write that repeats what is there is needed where it is needed", () => {
+  test("still applies a write that repeats the current value", () => {
     const history = [
       op(0, write(1), undefined, 0, 1),
       op(0, write(1), undefined, 2, 9),
@@ -77,7 +77,7 @@ describe("a register", () => {
   });
 });
 
-describe("what a store without quorum reads does", () => {
+describe("a store without quorum reads", () => {
   const stale = [
     "0 | :invoke | :write | 1",
     "0 | :ok | :write | 1",
@@ -87,24 +87,24 @@ describe("what a store without quorum reads does", () => {
     "2 | :ok | :read | 1",
   ];
 
-  test("a stale read is found", () => {
+  test("detects a stale read", () => {
     expect(verdictOfLog(log(...stale))).toBe("violated");
   });
 
-  test("and excused by a write of the same value of which nobody knows the end", () => {
+  test("accepts the read if an open write has the same value", () => {
     expect(verdictOfLog(log("9 | :invoke | :write | 1", "9 | :info | :write | :timed-out", ...stale))).toBe(
       "linearizable",
     );
   });
 
-  test("a compare-and-set that fails has found another value", () => {
+  test("treats a failed compare-and-set as observing another value", () => {
     const end = ["3 | :invoke | :cas | [2 4]", "3 | :fail | :cas | [2 4]"];
     expect(verdictOfLog(log(...stale.slice(0, 4), ...end))).toBe("violated");
     expect(verdictOfLog(log(...stale.slice(0, 4), end[0] ?? "", "3 | :info | :cas | :timed-out"))).toBe("linearizable");
   });
 });
 
-test("of many keys, the one that is wrong is named", () => {
+test("names the key that has the violation", () => {
   const history = ["a", "b", "c"].flatMap((key, i) => [
     op(i, { f: "put", key, value: "1" } as const, undefined, 0, 10),
     op(i, { f: "append", key, value: "2" } as const, undefined, 11, 20),
@@ -114,7 +114,7 @@ test("of many keys, the one that is wrong is named", () => {
   expect(checked).toMatchObject({ verdict: "violated", violation: { key: "b" }, effort: { partitions: 3 } });
 });
 
-test("a queue gives what came first first", () => {
+test("requires FIFO order of a queue", () => {
   const enqueue = (value: number) => ({ f: "enqueue", value }) as const;
   const dequeue = { f: "dequeue" } as const;
   const overlapping = [op(0, enqueue(1), undefined, 0, 5), op(1, enqueue(2), undefined, 1, 4), op(2, dequeue, 2, 6, 7)];
@@ -123,7 +123,7 @@ test("a queue gives what came first first", () => {
   expect(checkLinearizability(apart, queue()).verdict).toBe("violated");
 });
 
-test("a command that is sent twice is in the log once", () => {
+test("requires a retransmitted command to appear once in the log", () => {
   const append = { f: "append", value: "x" } as const;
   const history = (list: readonly string[]) => [
     op(0, append, undefined, 0),

@@ -4,7 +4,7 @@ import {
   HistoryError,
   operationsOf,
   readHistory,
-  spokenModels,
+  builtInModels,
   type HistoryEvent,
   type Operation,
 } from "../../../tools/linearizability/index.ts";
@@ -14,14 +14,14 @@ function eventsOf(text: string, options: { readonly independent?: boolean } = {}
 }
 
 function operationsIn(text: string, model: string, options: { readonly independent?: boolean } = {}) {
-  const spoken = spokenModels[model]?.({});
-  if (spoken === undefined) throw new Error(`There is no ${model}.`);
-  return { spoken, operations: operationsOf(readHistory(text, formatOf(text), options), spoken.dialect) };
+  const builtIn = builtInModels[model]?.({});
+  if (builtIn === undefined) throw new Error(`There is no ${model}.`);
+  return { builtIn, operations: operationsOf(readHistory(text, formatOf(text), options), builtIn.dialect) };
 }
 
 const json = (...events: readonly object[]): string => events.map((event) => JSON.stringify(event)).join("\n");
 
-test("JSON lines", () => {
+test("reads JSON lines", () => {
   const text = json(
     { process: "a", type: "invoke", f: "put", key: "k", value: "1", time: 5 },
     { process: 1, type: "invoke", f: "get", key: "k", time: 6 },
@@ -35,7 +35,7 @@ test("JSON lines", () => {
   ]);
 });
 
-test("EDN, as maps one after the other with what Jepsen adds to them", () => {
+test("reads top-level EDN maps and ignores Jepsen's extra data", () => {
   const text = [
     "{:process 0, :type :invoke, :f :write, :value 3, :time 12, :index 0}",
     "#jepsen.history.Op{:index 1, :time 13, :type :info, :process :nemesis, :f :start, :value nil}",
@@ -51,7 +51,7 @@ test("EDN, as maps one after the other with what Jepsen adds to them", () => {
   ]);
 });
 
-test.each(["[", "("])("EDN, in one sequence that begins with %s", (opening) => {
+test.each(["[", "("])("reads an EDN sequence that begins with %s", (opening) => {
   const closing = opening === "[" ? "]" : ")";
   const text = `; a comment\n${opening}{:process 0 :type :invoke :f :cas :value [1 2]}\n {:process 0 :type :fail :f :cas :value [1 2]}${closing}\n`;
   expect(eventsOf(text)).toMatchObject([
@@ -61,7 +61,7 @@ test.each(["[", "("])("EDN, in one sequence that begins with %s", (opening) => {
   expect(operationsIn(text, "register").operations).toEqual([]);
 });
 
-test("EDN of independent keys", () => {
+test("reads EDN with independent keys", () => {
   const text = [
     "{:process 0 :type :invoke :f :cas :value [7 [1 2]]}",
     "{:process 0 :type :ok :f :cas :value [7 [1 2]]}",
@@ -71,18 +71,18 @@ test("EDN of independent keys", () => {
   ]);
 });
 
-test("EDN of a key-value store, as Porcupine keeps it", () => {
+test("reads Porcupine's key-value EDN", () => {
   const text = [
     '{:process 0, :type :invoke, :f :append, :key "0", :value "x 0 0 y"}',
     '{:process 1, :type :invoke, :f :get, :key "0", :value nil}',
     '{:process 0, :type :ok, :f :append, :key "0", :value "x 0 0 y"}',
     '{:process 1, :type :ok, :f :get, :key "0", :value "x 0 0 y"}',
   ].join("\n");
-  const { spoken, operations } = operationsIn(text, "kv");
-  expect(checkLinearizability(operations, spoken.model).verdict).toBe("linearizable");
+  const { builtIn, operations } = operationsIn(text, "kv");
+  expect(checkLinearizability(operations, builtIn.model).verdict).toBe("linearizable");
 });
 
-test("logs of Jepsen, in which other lines say nothing", () => {
+test("reads a Jepsen log and ignores other lines", () => {
   const text = [
     "INFO  jepsen.core - Worker 0 starting",
     "INFO  jepsen.util - 2 \t:invoke :write \t38 \t:hint 0",
@@ -96,7 +96,7 @@ test("logs of Jepsen, in which other lines say nothing", () => {
   ]);
 });
 
-test("what each model reads", () => {
+test("parses the operations of each model", () => {
   const answered = (model: string, f: string, argument: unknown, answer: unknown): Operation | undefined =>
     operationsIn(
       json({ process: 0, type: "invoke", f, value: argument }, { process: 0, type: "ok", f, value: answer }),
@@ -115,32 +115,32 @@ test("what each model reads", () => {
 const invoke = { process: 0, type: "invoke", f: "read" };
 
 test.each<readonly [name: string, text: string, line: number, message: string]>([
-  ["no JSON", `${json(invoke)}\n{"process": `, 2, "not JSON"],
-  ["no record", '{"process": 0, "type": "invoke", "f": "read"}\n3', 2, "record"],
-  ["a name that is not known", json({ ...invoke, valve: 1 }), 1, '"valve"'],
-  ["no process", json({ type: "ok", f: "read" }), 1, '"process"'],
-  ["a type that is not known", json({ ...invoke, type: "okay" }), 1, '"type"'],
-  ["time that goes back", json({ ...invoke, time: 2 }, { ...invoke, process: 1, time: 1 }), 2, "before"],
-  ["two operations of a process", json(invoke, invoke), 2, "line 1"],
-  ["an answer to nothing", json({ ...invoke, type: "ok" }), 1, "no read under way"],
-  ["an answer to something else", json(invoke, { ...invoke, type: "ok", f: "write" }), 2, "has invoked read"],
-  ["an operation that is not known", json({ ...invoke, f: "peek" }), 1, "read, write and cas"],
+  ["invalid JSON", `${json(invoke)}\n{"process": `, 2, "not JSON"],
+  ["a line that is not an object", '{"process": 0, "type": "invoke", "f": "read"}\n3', 2, "must be an object"],
+  ["an unknown property", json({ ...invoke, valve: 1 }), 1, '"valve"'],
+  ["a missing process", json({ type: "ok", f: "read" }), 1, '"process"'],
+  ["an unknown type", json({ ...invoke, type: "okay" }), 1, '"type"'],
+  ["a decreasing time", json({ ...invoke, time: 2 }, { ...invoke, process: 1, time: 1 }), 2, "before"],
+  ["two pending operations of one process", json(invoke, invoke), 2, "line 1"],
+  ["a response without an invocation", json({ ...invoke, type: "ok" }), 1, "no read in flight"],
+  ["a response to another operation", json(invoke, { ...invoke, type: "ok", f: "write" }), 2, "invoked read"],
+  ["an unknown operation", json({ ...invoke, f: "peek" }), 1, "read, write and cas"],
   ["a cas of one value", json({ ...invoke, f: "cas", value: 3 }), 1, "[expected, new]"],
-  ["a map that is not closed", "{:process 0\n :type :ok", 1, "never closed"],
+  ["an unclosed map", "{:process 0\n :type :ok", 1, "never closed"],
   ["a key without a value", "{:process}", 1, "key without a value"],
-  ["a text that is not closed", '{:process 0 :value "abc\n', 1, "never closed"],
-  ["a number that is none", "\n{:process 1/2x}", 2, "1/2x"],
-  ["a bracket too many", "{:process 0 ]}", 1, "nothing has opened"],
-  ["an escape that is not known", '{:process "\\q"}', 1, "\\q"],
-  ["something after the list", "[]\n{:process 0}", 2, "more after the list"],
-  ["a list that does not end", "[{:process :nemesis}\n", 2, "ends before"],
-  ["something nested too deep", `{:value ${"[".repeat(100_000)}`, 1, "levels deep"],
+  ["an unclosed string", '{:process 0 :value "abc\n', 1, "never closed"],
+  ["a malformed number", "\n{:process 1/2x}", 2, "1/2x"],
+  ["an unmatched bracket", "{:process 0 ]}", 1, "Unmatched ]"],
+  ["an unknown escape", '{:process "\\q"}', 1, "\\q"],
+  ["input after the list", "[]\n{:process 0}", 2, "input after the list"],
+  ["an unclosed list", "[{:process :nemesis}\n", 2, "ends before"],
+  ["excessive nesting", `{:value ${"[".repeat(100_000)}`, 1, "levels deep"],
   ["an event without a type", "{:process 0 :f :read}", 1, ":type"],
   ["an event without a process", "{:type :ok :f :read}", 1, ":process"],
-  ["a field that is there twice", "{:process 0 :process 1}", 1, "twice"],
-  ["an event that is no map", "#{1 2}", 1, "is a map"],
-  ["a line of a log without a value", "INFO  jepsen.util - 0\t:invoke\t:read", 1, "its value"],
-])("%s is refused with its line", (_name, text, line, message) => {
+  ["a duplicate field", "{:process 0 :process 1}", 1, "twice"],
+  ["an event that is not a map", "#{1 2}", 1, "must be a map"],
+  ["a log line without a value", "INFO  jepsen.util - 0\t:invoke\t:read", 1, "its value"],
+])("rejects %s and reports the line", (_name, text, line, message) => {
   let thrown: unknown;
   try {
     operationsIn(text, "register");
@@ -152,7 +152,7 @@ test.each<readonly [name: string, text: string, line: number, message: string]>(
   expect(String(thrown)).toContain(message);
 });
 
-test("independent keys have to be there", () => {
+test("rejects a value without a key when keys are independent", () => {
   expect(() => eventsOf("{:process 0 :type :invoke :f :read :value nil}", { independent: true })).toThrow(
     "[key value]",
   );

@@ -8,8 +8,8 @@ import {
   HistoryError,
   operationsOf,
   readHistory,
-  spokenModels,
-  type Checked,
+  builtInModels,
+  type CheckResult,
   type HistoryEvent,
   type HistoryFormat,
   type Operation,
@@ -44,7 +44,7 @@ export function declareLinearizable(program: Command, run: Run): void {
     .argument("<file>", "the history file")
     .addOption(
       new Option("--model <name>", "the sequential model to check against")
-        .choices(Object.keys(spokenModels))
+        .choices(Object.keys(builtInModels))
         .makeOptionMandatory(),
     )
     .addOption(
@@ -73,7 +73,7 @@ export function declareLinearizable(program: Command, run: Run): void {
 
 function linearizable(file: string, options: LinearizableCommandOptions, { io, colours, progress }: Context): Outcome {
   const path = resolve(io.cwd, file);
-  const create = spokenModels[options.model];
+  const create = builtInModels[options.model];
   if (create === undefined) throw new Error(`There is no model ${options.model}.`);
   const { model, dialect } = create({
     absent: options.absentIsEmpty === true ? "" : null,
@@ -125,7 +125,7 @@ function read(path: string, name: string): string {
   }
 }
 
-/** What tests nothing passes nothing; most likely a file without events is one of another kind. */
+/** Rejects an empty history. It would pass vacuously, and usually means that the file has a different format. */
 function* atLeastOne(events: Iterable<HistoryEvent>, name: string): Generator<HistoryEvent> {
   let none = true;
   for (const event of events) {
@@ -145,7 +145,7 @@ function understood<T>(name: string, work: () => T): T {
   }
 }
 
-function resultOf(checked: Checked<unknown, unknown>, describe: (input: unknown, output: unknown) => string): object {
+function resultOf(checked: CheckResult<unknown, unknown>, describe: (input: unknown, output: unknown) => string): object {
   const { verdict, effort } = checked;
   const plain = ({ process, input, output, invoked, returned }: Operation): object => ({
     process,

@@ -1,12 +1,11 @@
-/** The picture of a verdict. */
-import { describer, renderHistoryAsSvg, type Checked, type Model } from "../../linearizability/index.ts";
+import { describer, renderHistoryAsSvg, type CheckResult, type Model } from "../../linearizability/index.ts";
 
-/** More than this nobody looks at, and browsers do not like it either. */
+/** Larger diagrams are unreadable, and slow to render in a browser. */
 const MAX_OPERATIONS = 400;
 
-/** An SVG document; undefined when there is too much to draw. */
+/** Draws a verdict as an SVG document. Returns undefined if the history is too large or undecided. */
 export function drawing(
-  checked: Checked<unknown, unknown>,
+  checked: CheckResult<unknown, unknown>,
   model: Model<unknown, unknown, unknown>,
 ): string | undefined {
   const describe = describer(model);

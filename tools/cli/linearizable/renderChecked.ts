@@ -1,9 +1,9 @@
-/** A verdict on a history, for people. */
+/** Renders the verdict on a history as text. */
 import type { Colours } from "../../../plugin/diagnostics/index.ts";
-import { explain, type Checked, type Model } from "../../linearizability/index.ts";
+import { explain, type CheckResult, type Model } from "../../linearizability/index.ts";
 
 export function renderChecked(
-  checked: Checked<unknown, unknown>,
+  checked: CheckResult<unknown, unknown>,
   model: Model<unknown, unknown, unknown>,
   colours: Colours,
 ): string {

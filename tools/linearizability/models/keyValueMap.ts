@@ -1,4 +1,4 @@
-/** Texts under keys: what is put, and appended to. */
+/** An operation on a map with string values. */
 import { impossible, type Model } from "../model.ts";
 import { showValue } from "../plainValue.ts";
 import { keyed } from "./keyed.ts";
@@ -12,12 +12,20 @@ export type KeyValueInput = { readonly key: unknown } & (
 );
 
 /**
- * Of `get` what is there, of `cas` whether that was what was expected. The others may say what is there afterwards, or
- * nothing. Null: nothing is there.
+ * The value for `get`, or whether the comparison succeeded for `cas`. Other operations may report the new value. Null
+ * means that the key is absent.
  */
 export type KeyValueOutput = string | boolean | null;
 
-/** @param absent What a key without a value reads as; null unless said. Some systems say an empty text. */
+/**
+ * Creates a model of a map with string values. Each key is checked separately.
+ *
+ * @param absent The value read from an absent key. The default is null; some systems return the empty string.
+ * @example
+ * ```ts
+ * checkLinearizability(history, keyValueMap(""));
+ * ```
+ */
 export function keyValueMap(absent: "" | null = null): Model<string | null, KeyValueInput, KeyValueOutput> {
   const afterwards = (state: string | null, output: KeyValueOutput | undefined) =>
     output === undefined || output === state ? { ok: true as const, state } : impossible;
@@ -37,9 +45,9 @@ export function keyValueMap(absent: "" | null = null): Model<string | null, KeyV
         case "delete":
           return afterwards(absent, output);
         case "cas": {
-          const isThere = state === input.from;
-          if (output !== undefined && output !== isThere) return impossible;
-          return { ok: true, state: isThere ? input.to : state };
+          const matches = state === input.from;
+          if (output !== undefined && output !== matches) return impossible;
+          return { ok: true, state: matches ? input.to : state };
         }
       }
     },

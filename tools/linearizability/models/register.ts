@@ -1,4 +1,4 @@
-/** One value that is read, written, and compared with another before it is replaced; under each key one. */
+/** An operation on a compare-and-set register. */
 import { impossible, type Model } from "../model.ts";
 import { equalValues, keyOfValue, showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
@@ -10,10 +10,18 @@ export type RegisterInput<Value> = Keyed &
     | { readonly f: "cas"; readonly from: Value; readonly to: Value }
   );
 
-/** Of a read the value, of a `cas` whether it was what was expected; of a write nothing. */
+/** The value for `read`, or whether the comparison succeeded for `cas`. `write` has no output. */
 export type RegisterOutput<Value> = Value | boolean | null;
 
-/** @param initial What is there before anything is written; null unless said. */
+/**
+ * Creates a model of a compare-and-set register. Values are compared structurally.
+ *
+ * @param initial The value before the first write. The default is null.
+ * @example
+ * ```ts
+ * checkLinearizability(history, register<number>(0));
+ * ```
+ */
 export function register<Value>(
   initial: Value | null = null,
 ): Model<Value | null, RegisterInput<Value>, RegisterOutput<Value>> {
@@ -30,9 +38,9 @@ export function register<Value>(
         case "write":
           return { ok: true, state: input.value };
         case "cas": {
-          const isThere = equalValues(state, input.from);
-          if (output !== undefined && output !== isThere) return impossible;
-          return { ok: true, state: isThere ? input.to : state };
+          const matches = equalValues(state, input.from);
+          if (output !== undefined && output !== matches) return impossible;
+          return { ok: true, state: matches ? input.to : state };
         }
       }
     },

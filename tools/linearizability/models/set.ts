@@ -1,4 +1,4 @@
-/** A set of values, under each key one. */
+/** An operation on a set. */
 import { impossible, type Model, type Step } from "../model.ts";
 import { keyOfValue, showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
@@ -11,12 +11,23 @@ export type SetInput = Keyed &
     | { readonly f: "read" }
   );
 
-/** Of a read the values in any order, each once; of `contains` whether it is there; `add` and `remove` may say whether they changed anything. */
+/**
+ * The elements, in any order, for `read`, or membership for `contains`. `add` and `remove` may report whether they
+ * changed the set.
+ */
 export type SetOutput = readonly unknown[] | boolean;
 
-/** The texts of the values, in order. */
+/** The encoded elements, sorted. */
 type SetState = readonly string[];
 
+/**
+ * Creates a model of a set that starts empty. Elements are compared structurally.
+ *
+ * @example
+ * ```ts
+ * checkLinearizability(history, set());
+ * ```
+ */
 export function set(): Model<SetState, SetInput, SetOutput> {
   return {
     name: "set",
@@ -39,14 +50,14 @@ export function set(): Model<SetState, SetInput, SetOutput> {
         }
         case "remove": {
           const text = textOf(input.value);
-          const wasThere = state.includes(text);
-          return answer(wasThere ? state.filter((one) => one !== text) : state, wasThere, output);
+          const wasPresent = state.includes(text);
+          return answer(wasPresent ? state.filter((one) => one !== text) : state, wasPresent, output);
         }
       }
     },
     describe: (input, output) => {
-      const said = output === undefined ? "" : ` → ${showValue(output)}`;
-      return input.f === "read" ? `read${said}` : `${input.f} ${showValue(input.value)}${said}`;
+      const suffix = output === undefined ? "" : ` → ${showValue(output)}`;
+      return input.f === "read" ? `read${suffix}` : `${input.f} ${showValue(input.value)}${suffix}`;
     },
   };
 }
@@ -60,7 +71,7 @@ function holdsExactly(state: SetState, values: readonly unknown[]): boolean {
   return texts.length === state.length && texts.every((text, i) => text === state[i]);
 }
 
-/** JSON of what tells values apart: it has no comma outside of quotes, brackets and braces, so lists of it are unambiguous. */
+/** Encodes a value as JSON. Commas occur only inside quotes, so a comma-separated list of encodings is unambiguous. */
 function textOf(value: unknown): string {
   const key = keyOfValue(value);
   return typeof key === "bigint" ? `${String(key)}n` : JSON.stringify(key ?? null);

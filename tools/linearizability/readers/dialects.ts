@@ -1,4 +1,4 @@
-/** How the operations of the models that come with Riven are written in histories. */
+/** Options for interpreting history files with the built-in models. */
 import type { Model } from "../model.ts";
 import { counter, type CounterInput, type CounterOutput } from "../models/counter.ts";
 import { keyValueMap, type KeyValueInput, type KeyValueOutput } from "../models/keyValueMap.ts";
@@ -11,14 +11,20 @@ import { showValue } from "../plainValue.ts";
 import type { Dialect, HistoryEvent } from "./events.ts";
 
 export interface DialectOptions {
-  /** What a key reads as that has no value; null unless said. */
+  /**
+   * The value read from an absent key.
+   * @defaultValue null
+   */
   readonly absent?: "" | null;
-  /** Whether a `cas` that fails has found another value, rather than not happened. */
+  /**
+   * If true, a `cas` with type `fail` observed a different value. Otherwise it did not take effect.
+   * @defaultValue false
+   */
   readonly failedCasAnswers?: boolean;
 }
 
-/** A model, and how its operations are written. */
-export interface Spoken<Input, Output> {
+/** A model together with the dialect that parses its operations. */
+export interface ModelWithDialect<Input, Output> {
   readonly model: Model<unknown, Input, Output>;
   readonly dialect: Dialect<Input, Output>;
 }
@@ -29,25 +35,24 @@ function unknownOperation({ f }: HistoryEvent, known: string): Error {
   return new Error(`This model has no operation ${JSON.stringify(f)}; it has ${known}.`);
 }
 
-/** The two values of a `cas`. */
 function fromAndTo({ value }: HistoryEvent): readonly [unknown, unknown] {
   if (Array.isArray(value) && value.length === 2) return value as unknown as readonly [unknown, unknown];
-  throw new Error(`The value of a cas is [expected, new], not ${showValue(value)}.`);
+  throw new Error(`The value of a cas must be [expected, new], not ${showValue(value)}.`);
 }
 
 function textOf(value: unknown): string {
   if (typeof value === "string") return value;
-  throw new Error(`A value of this model is a text, not ${showValue(value)}.`);
+  throw new Error(`Expected a string value, not ${showValue(value)}.`);
 }
 
 function numberOf(value: unknown): number {
   if (typeof value === "number") return value;
-  throw new Error(`A value of this model is a number, not ${showValue(value)}.`);
+  throw new Error(`Expected a numeric value, not ${showValue(value)}.`);
 }
 
 function listOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  throw new Error(`What is read of this model is a list, not ${showValue(value)}.`);
+  throw new Error(`Expected the read to return a list, not ${showValue(value)}.`);
 }
 
 const booleanOr = <Otherwise>(value: unknown, otherwise: Otherwise): boolean | Otherwise =>
@@ -83,7 +88,7 @@ function keyValueDialect({ absent = null, failedCasAnswers }: DialectOptions): D
   return {
     input: (call) => {
       const { key = null } = call;
-      if (key === null) throw new Error("An operation on a key-value map has a key.");
+      if (key === null) throw new Error("An operation on a key-value map needs a key.");
       switch (call.f) {
         case "get":
         case "read":
@@ -155,7 +160,7 @@ const counterDialect: Dialect<CounterInput, CounterOutput> = {
   output: ({ value }, { f }) => (f === "read" ? numberOf(value) : undefined),
 };
 
-/** The owner is the process, unless the value of the invocation names another. */
+/** The owner is the process, unless the invocation's value names one. */
 const lockDialect: Dialect<LockInput, LockOutput> = {
   input: (call) => {
     if (call.f !== "acquire" && call.f !== "release") throw unknownOperation(call, "acquire and release");
@@ -180,22 +185,22 @@ const listDialect: Dialect<ListInput, ListOutput> = {
   output: ({ value }, { f }) => (f === "read" ? listOf(value) : undefined),
 };
 
-/** Forgets the types of a model: from a file come operations of whichever model it is read for. */
-function spoken<State, Input, Output>(
+/** Erases the type parameters, because the model for a file is chosen at run time. */
+function withDialect<State, Input, Output>(
   model: Model<State, Input, Output>,
   dialect: Dialect<Input, Output>,
-): Spoken<unknown, unknown> {
-  return { model, dialect } as Spoken<unknown, unknown>;
+): ModelWithDialect<unknown, unknown> {
+  return { model, dialect } as ModelWithDialect<unknown, unknown>;
 }
 
-/** By the names that the command line has for them. */
-export const spokenModels: Readonly<Record<string, (options: DialectOptions) => Spoken<unknown, unknown>>> = {
-  register: (options) => spoken(register<unknown>(), registerDialect(options)),
-  kv: (options) => spoken(keyValueMap(options.absent), keyValueDialect(options)),
-  set: () => spoken(set(), setDialect),
-  queue: () => spoken(queue(), queueDialect),
-  counter: () => spoken(counter(), counterDialect),
-  lock: () => spoken(lock(), lockDialect),
-  list: () => spoken(appendOnlyList(), listDialect),
-  log: () => spoken(logAtMostOnce(), listDialect),
+/** The built-in models, by their `--model` names. */
+export const builtInModels: Readonly<Record<string, (options: DialectOptions) => ModelWithDialect<unknown, unknown>>> = {
+  register: (options) => withDialect(register<unknown>(), registerDialect(options)),
+  kv: (options) => withDialect(keyValueMap(options.absent), keyValueDialect(options)),
+  set: () => withDialect(set(), setDialect),
+  queue: () => withDialect(queue(), queueDialect),
+  counter: () => withDialect(counter(), counterDialect),
+  lock: () => withDialect(lock(), lockDialect),
+  list: () => withDialect(appendOnlyList(), listDialect),
+  log: () => withDialect(logAtMostOnce(), listDialect),
 };

@@ -1,14 +1,14 @@
 /**
- * EDN (https://github.com/edn-format/edn), as far as histories need it, read strictly.
+ * A strict parser for the subset of EDN (https://github.com/edn-format/edn) that histories use.
  *
- * Keywords and symbols become {@link EdnName}s, lists and vectors arrays, sets {@link EdnSet}s, maps {@link EdnMap}s; integers
- * that a number does not hold become texts of their digits, characters texts. Of a tagged element (`#inst "..."`, or a record as
- * Clojure prints it) only the element is kept.
+ * Keywords and symbols become {@link EdnName}s, lists and vectors become arrays, sets become {@link EdnSet}s and maps
+ * become {@link EdnMap}s. Characters and unsafe integers become strings. Tags (`#inst "..."`, or a printed Clojure
+ * record) are dropped.
  */
 import { HistoryError } from "./historyError.ts";
 
 export class EdnName {
-  /** With its colon, when it is a keyword. */
+  /** Includes the colon of a keyword. */
   readonly name: string;
   constructor(name: string) {
     this.name = name;
@@ -31,16 +31,16 @@ export class EdnSet {
 
 export type Edn = null | boolean | number | string | EdnName | EdnMap | EdnSet | readonly Edn[];
 
-/** An element of a file, and the line that it begins in. */
+/** A top-level element and the line on which it begins. */
 export interface EdnElement {
   readonly value: Edn;
   readonly line: number;
 }
 
 /**
- * The elements of a file, one at a time. Those of a list or vector that is all there is in the file are given one by one.
+ * Yields the elements of a file. If the file consists of one list or vector, yields its elements instead.
  *
- * @throws HistoryError for what is not EDN.
+ * @throws HistoryError if the text is not valid EDN.
  */
 export function* readEdn(text: string): Generator<EdnElement> {
   const reader = new EdnReader(text);
@@ -51,14 +51,14 @@ export function* readEdn(text: string): Generator<EdnElement> {
     yield element;
   }
   const more = whole === undefined ? undefined : reader.next();
-  if (more !== undefined) throw new HistoryError("There is more after the list that is the history.", more.line);
+  if (more !== undefined) throw new HistoryError("Unexpected input after the list of events.", more.line);
 }
 
 const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const CHARACTERS: Readonly<Record<string, string>> = { newline: "\n", return: "\r", space: " ", tab: "\t" };
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "\\": "\\", '"': '"', b: "\b", f: "\f" };
-/** Deeper than any history, and far less deep than the stack. */
-const DEEPEST = 200;
+/** Exceeds the nesting of any real history and prevents a stack overflow. */
+const MAX_DEPTH = 200;
 
 class EdnReader {
   private readonly text: string;
@@ -70,7 +70,7 @@ class EdnReader {
     this.text = text;
   }
 
-  /** Steps into the list or vector that comes next, if one does, and returns what ends it. */
+  /** Enters the next element if it is a list or vector, and returns its closing delimiter. */
   enterSequence(): string | undefined {
     this.skip();
     const opening = this.text[this.at];
@@ -100,7 +100,7 @@ class EdnReader {
     return new HistoryError(message, line);
   }
 
-  /** Whitespace, commas, comments, and elements that are discarded. */
+  /** Skips whitespace, commas, comments and discarded elements. */
   private skip(): void {
     for (;;) {
       const character = this.text[this.at];
@@ -124,7 +124,7 @@ class EdnReader {
     const character = this.text[this.at];
     switch (character) {
       case undefined:
-        throw this.error("The file ends where something is missing.");
+        throw this.error("Unexpected end of file.");
       case "(":
       case "[":
         return this.sequence(character);
@@ -139,7 +139,7 @@ class EdnReader {
       case ")":
       case "]":
       case "}":
-        throw this.error(`There is a ${character} that nothing has opened.`);
+        throw this.error(`Unmatched ${character}.`);
       default:
         return this.atom();
     }
@@ -148,7 +148,7 @@ class EdnReader {
   private sequence(opening: string): readonly Edn[] {
     const { line } = this;
     const closing = CLOSING[opening] ?? "";
-    if (this.depth >= DEEPEST) throw this.error(`Something is nested more than ${DEEPEST} levels deep.`);
+    if (this.depth >= MAX_DEPTH) throw this.error(`Elements are nested more than ${MAX_DEPTH} levels deep.`);
     this.depth += 1;
     this.at += 1;
     const elements: Edn[] = [];
@@ -175,9 +175,9 @@ class EdnReader {
     }
     this.at += 1;
     const tag = this.atom();
-    if (!(tag instanceof EdnName)) throw this.error("A # is followed by a tag, a set, or an element to discard.");
+    if (!(tag instanceof EdnName)) throw this.error("A # must be followed by a tag, a set, or an element to discard.");
     this.skip();
-    if (this.depth >= DEEPEST) throw this.error(`Something is nested more than ${DEEPEST} levels deep.`);
+    if (this.depth >= MAX_DEPTH) throw this.error(`Elements are nested more than ${MAX_DEPTH} levels deep.`);
     this.depth += 1;
     const value = this.element();
     this.depth -= 1;
@@ -189,7 +189,7 @@ class EdnReader {
     let value = "";
     for (this.at += 1; ; this.at++) {
       const character = this.text[this.at];
-      if (character === undefined) throw this.error("The text is never closed.", line);
+      if (character === undefined) throw this.error("The string is never closed.", line);
       if (character === '"') break;
       if (character === "\n") this.line += 1;
       value += character === "\\" ? this.escape() : character;
@@ -203,12 +203,12 @@ class EdnReader {
     const character = this.text[this.at] ?? "";
     if (character === "u") {
       const digits = this.text.slice(this.at + 1, this.at + 5);
-      if (!/^[\da-fA-F]{4}$/.test(digits)) throw this.error("\\u is followed by four hexadecimal digits.");
+      if (!/^[\da-fA-F]{4}$/.test(digits)) throw this.error("\\u must be followed by four hexadecimal digits.");
       this.at += 4;
       return String.fromCharCode(Number.parseInt(digits, 16));
     }
     const value = ESCAPES[character];
-    if (value === undefined) throw this.error(`\\${character} is not known in a text.`);
+    if (value === undefined) throw this.error(`\\${character} is not a valid escape sequence.`);
     return value;
   }
 
@@ -231,7 +231,7 @@ class EdnReader {
 
   private atom(): Edn {
     const token = this.token(this.at);
-    if (token === "") throw this.error(`${JSON.stringify(this.text[this.at] ?? "")} is not known here.`);
+    if (token === "") throw this.error(`${JSON.stringify(this.text[this.at] ?? "")} is not valid here.`);
     this.at += token.length;
     if (token === "nil") return null;
     if (token === "true") return true;
@@ -242,19 +242,19 @@ class EdnReader {
     }
     if (/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token)) return Number(token.replace(/M$/, ""));
     if (/^[+-]?\d/.test(token)) throw this.error(`${token} is not a number.`);
-    if (token === ":") throw this.error("A keyword has a name after its colon.");
+    if (token === ":") throw this.error("A keyword needs a name after its colon.");
     return new EdnName(token);
   }
 }
 
-/** What a token is made of. */
+/** Matches one character of a token. */
 const ATOM = /[^\s,()[\]{}"\\;]/;
 
 function hexadecimal(digits: string): string {
   return String.fromCharCode(Number.parseInt(digits, 16));
 }
 
-/** As plain data: names are their texts, sets arrays, maps arrays of pairs. */
+/** Converts EDN to plain data. Names become strings, sets become arrays, and maps become arrays of pairs. */
 export function plainEdn(value: Edn): unknown {
   if (value instanceof EdnName) return value.name;
   if (value instanceof EdnMap) return value.entries.map(([key, one]) => [plainEdn(key), plainEdn(one)]);

@@ -1,36 +1,44 @@
-/** What all formats of histories say, and how it becomes operations. */
+/** Defines the events that all history formats share, and pairs them into operations. */
 import type { Operation } from "../history.ts";
 import { HistoryError } from "./historyError.ts";
 
-/** A line of a history. Its place in the file is its time: lines are in the order in which things happened. */
+/** One event of a history file. Events are in chronological order, so their positions serve as times. */
 export interface HistoryEvent {
   readonly process: string | number;
   /**
-   * A process invokes an operation, and then it is `ok`, or has certainly not happened (`fail`), or nobody knows (`info`: it may
-   * have taken effect, may yet do so, or never will).
+   * An `invoke` is followed by `ok` (it took effect), `fail` (it did not) or `info` (unknown: it may take effect at any
+   * later time, or never).
    */
   readonly type: "invoke" | "ok" | "fail" | "info";
   readonly f: string;
   readonly key?: unknown;
-  /** Of an invocation the argument, of an `ok` what came back; null when there is none. */
+  /** The argument of an `invoke` or the result of an `ok`, or null if there is none. */
   readonly value: unknown;
   readonly line: number;
 }
 
-/** How the operations of a model are written in histories. Both functions throw an Error for what the model does not know. */
+/**
+ * Converts events into a model's inputs and outputs. `input` and `output` throw an Error for an event that the model
+ * does not support.
+ */
 export interface Dialect<Input, Output> {
   readonly input: (call: HistoryEvent) => Input;
-  /** Undefined when nothing came back that the model could compare. */
+  /** Returns undefined if the response has no value that the model compares. */
   readonly output: (answer: HistoryEvent, input: Input) => Output | undefined;
-  /** What a `fail` says of an operation; undefined when it says that it has not happened. */
+  /** Returns the output that a `fail` implies, or undefined if the operation did not take effect. */
   readonly failure?: (input: Input) => Output | undefined;
 }
 
 /**
- * The operations of a history.
+ * Pairs invocations with responses. An invocation without a response becomes an open operation.
  *
- * @throws HistoryError for a response without an invocation, an invocation while the process waits for a response, and
- *   what the dialect does not know.
+ * @throws HistoryError for a response without an invocation, a second invocation by a waiting process, or an event that
+ *   the dialect rejects.
+ * @example
+ * ```ts
+ * const { model, dialect } = builtInModels["register"]!({});
+ * checkLinearizability(operationsOf(readHistory(text), dialect), model);
+ * ```
  */
 export function operationsOf<Input, Output>(
   events: Iterable<HistoryEvent>,
@@ -50,21 +58,21 @@ export function operationsOf<Input, Output>(
     if (type === "invoke") {
       if (waiting !== undefined) {
         const { call } = waiting;
-        throw new HistoryError(`${name} invokes ${f} while its ${call.f} of line ${call.line} is under way.`, line);
+        throw new HistoryError(`${name} invokes ${f} while its ${call.f} on line ${call.line} is in flight.`, line);
       }
-      calls.set(process, { call: event, input: understood(() => dialect.input(event), line), invoked: time });
+      calls.set(process, { call: event, input: atLine(() => dialect.input(event), line), invoked: time });
       continue;
     }
-    if (waiting === undefined) throw new HistoryError(`${name} has no ${f} under way that could be ${type}.`, line);
+    if (waiting === undefined) throw new HistoryError(`${name} reports ${type} but has no ${f} in flight.`, line);
     const { call, input, invoked } = waiting;
-    if (call.f !== f) throw new HistoryError(`${name} has invoked ${call.f} in line ${call.line}, not ${f}.`, line);
+    if (call.f !== f) throw new HistoryError(`${name} invoked ${call.f} on line ${call.line}, not ${f}.`, line);
     calls.delete(process);
     switch (type) {
       case "ok":
         operations.push({
           process,
           input,
-          output: understood(() => dialect.output(event, input), line),
+          output: atLine(() => dialect.output(event, input), line),
           invoked,
           returned: time,
         });
@@ -85,7 +93,7 @@ export function operationsOf<Input, Output>(
   return operations;
 }
 
-function understood<T>(read: () => T, line: number): T {
+function atLine<T>(read: () => T, line: number): T {
   try {
     return read();
   } catch (error) {

@@ -1,12 +1,12 @@
-/** Histories as pictures: a row for each process, a bar for each operation, and a point where it takes effect. */
+/** Options for {@link renderHistoryAsSvg}. */
 import type { Operation } from "../history.ts";
-import { layOut, type Drawing, type Drawn } from "./timeline.ts";
+import { layOut, type RenderOptions, type OperationBar } from "./timeline.ts";
 
-export interface Picture<Input, Output> extends Drawing<Input, Output> {
+export interface SvgOptions<Input, Output> extends RenderOptions<Input, Output> {
   readonly title: string;
 }
 
-/** All lengths in pixels. */
+/** Lengths are in pixels. */
 const CHARACTER = 8;
 const ROW = 44;
 const BAR = 26;
@@ -21,10 +21,18 @@ const STYLES = {
   marked: { fill: "#fde0dc", stroke: "#c0392b" },
 } as const;
 
-/** A whole SVG document. The same history gives the same picture. */
+/**
+ * Renders a history as a standalone SVG document, with a row per process, a bar per operation and a dot at each
+ * linearization point. The output is deterministic.
+ *
+ * @example
+ * ```ts
+ * writeFileSync("history.svg", renderHistoryAsSvg(history, { title: "Register", describe: describer(model) }));
+ * ```
+ */
 export function renderHistoryAsSvg<Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  picture: Picture<Input, Output>,
+  picture: SvgOptions<Input, Output>,
 ): string {
   const { rows, columns, drawn } = layOut(operations, picture);
   const left = MARGIN + (Math.max(0, ...rows.map((row) => row.length)) + 2) * CHARACTER;
@@ -54,7 +62,7 @@ export function renderHistoryAsSvg<Input, Output>(
   ].join("\n");
 }
 
-function bar(one: Drawn<unknown, unknown>, left: number, top: number): string {
+function bar(one: OperationBar<unknown, unknown>, left: number, top: number): string {
   const { fill, stroke } = one.isMarked ? STYLES.marked : one.isOpen ? STYLES.open : STYLES.plain;
   const x = left + one.from * CHARACTER;
   const width = (one.to - one.from + 1) * CHARACTER - 2;
@@ -70,8 +78,8 @@ function bar(one: Drawn<unknown, unknown>, left: number, top: number): string {
   ].join("");
 }
 
-/** At the lower edge of the bar, so that it does not hide what is written there. */
-function point({ effect }: Drawn<unknown, unknown>, left: number, top: number): readonly string[] {
+/** Draws a linearization point on the lower edge of the bar, where it does not cover the label. */
+function point({ effect }: OperationBar<unknown, unknown>, left: number, top: number): readonly string[] {
   if (effect === undefined) return [];
   const x = left + effect.column * CHARACTER + CHARACTER / 2;
   const bottom = top + BAR;
@@ -81,11 +89,11 @@ function point({ effect }: Drawn<unknown, unknown>, left: number, top: number): 
   ];
 }
 
-function legendOf(drawn: readonly Drawn<unknown, unknown>[]): string {
+function legendOf(drawn: readonly OperationBar<unknown, unknown>[]): string {
   return [
-    ...(drawn.some(({ isMarked }) => isMarked) ? ["red: these contradict each other"] : []),
+    ...(drawn.some(({ isMarked }) => isMarked) ? ["red: contradictory operations"] : []),
     ...(drawn.some(({ isOpen }) => isOpen) ? ["dashed: may take effect at any later time, or never"] : []),
-    ...(drawn.some(({ effect }) => effect !== undefined) ? ["green: takes effect, in this order"] : []),
+    ...(drawn.some(({ effect }) => effect !== undefined) ? ["green: linearization points"] : []),
     "not to scale",
   ].join(" · ");
 }

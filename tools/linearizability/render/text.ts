@@ -1,16 +1,20 @@
-/** Histories as text: a line for each process. */
 import type { Operation } from "../history.ts";
-import { layOut, type Drawing } from "./timeline.ts";
+import { layOut, type RenderOptions } from "./timeline.ts";
 
 /**
- *     0  [write 1  ]      [read → 2 ]
- *     1        [write 2 ]
+ * Renders a history as text, with a line per process. An open operation has no closing bracket, and a marked operation
+ * has angle brackets.
  *
- * An open operation has no closing bracket; operations that are marked have `<` and `>` instead of brackets.
+ * @example
+ * ```ts
+ * console.log(renderHistory(history, { describe: describer(model) }));
+ * // 0  [write 1  ]
+ * // 1             [read → 1  ]
+ * ```
  */
 export function renderHistory<Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  drawing: Drawing<Input, Output>,
+  drawing: RenderOptions<Input, Output>,
 ): string {
   const { rows, columns, drawn } = layOut(operations, drawing);
   const width = Math.max(0, ...rows.map((row) => row.length));

@@ -1,34 +1,35 @@
 /**
- * Where the operations of a history are drawn: processes from top to bottom, time from left to right. Time is not to scale: each
- * invocation and response has a column after the one before, and far enough for what is written between the two.
+ * Lays out a history with processes from top to bottom and time from left to right. Time is not to scale: each
+ * invocation and response takes the next column that leaves room for the label.
  */
 import { isOpen, type Operation } from "../history.ts";
 
-export interface Drawn<Input, Output> {
+export interface OperationBar<Input, Output> {
   readonly operation: Operation<Input, Output>;
   readonly label: string;
   readonly row: number;
-  /** Columns, in characters. An open operation ends at the end of the drawing. */
+  /** The first column, in characters. An open operation extends to the last column of the timeline. */
   readonly from: number;
   readonly to: number;
   readonly isOpen: boolean;
-  /** The column at which it takes effect, and how manieth it is, from 1; undefined when that is not known. */
+  /** The column and one-based rank of the linearization point, if known. */
   readonly effect: { readonly column: number; readonly place: number } | undefined;
   readonly isMarked: boolean;
 }
 
 export interface Timeline<Input, Output> {
-  /** The process of each row. One with several operations under way at once has several. */
+  /** The process of each row. A process with concurrent operations has several rows. */
   readonly rows: readonly string[];
   readonly columns: number;
-  readonly drawn: readonly Drawn<Input, Output>[];
+  readonly drawn: readonly OperationBar<Input, Output>[];
 }
 
-export interface Drawing<Input, Output> {
+/** Options for rendering a history. `describe` supplies the label of each operation. */
+export interface RenderOptions<Input, Output> {
   readonly describe: (input: Input, output: Output | undefined) => string;
-  /** An order in which operations take effect; a point is drawn for each. */
+  /** A linearization. The SVG renderer draws a point for each of its operations. */
   readonly order?: readonly Operation<Input, Output>[] | undefined;
-  /** Operations that are pointed out: those that contradict each other. */
+  /** The operations to highlight, usually those of a contradiction. */
   readonly marked?: readonly Operation<Input, Output>[] | undefined;
 }
 
@@ -40,7 +41,7 @@ interface Edge {
 
 export function layOut<Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  { describe, order = [], marked = [] }: Drawing<Input, Output>,
+  { describe, order = [], marked = [] }: RenderOptions<Input, Output>,
 ): Timeline<Input, Output> {
   const labels = operations.map(({ input, output }) => printable(describe(input, output)));
   const edges = edgesOf(operations);
@@ -81,7 +82,7 @@ export function layOut<Input, Output>(
   };
 }
 
-/** Left and right of a label, with the brackets. */
+/** The columns around a label, including the brackets. */
 const PADDING = 3;
 
 function edgesOf(operations: readonly Operation[]): readonly Edge[] {
@@ -118,7 +119,7 @@ function rowsOf(
   return { rows: lanes.map(({ process }) => process), rowOf };
 }
 
-/** As early as an operation can take effect, after those that take effect before it. */
+/** Places each linearization point as early as its operation and the previous point allow. */
 function effectsOf<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   order: readonly Operation<Input, Output>[],
@@ -139,7 +140,7 @@ function effectsOf<Input, Output>(
   return effects;
 }
 
-/** Without what would break a line, or turn its direction. */
+/** Replaces characters that would break a line or change its direction. */
 function printable(text: string): string {
   return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu, "\uFFFD");
 }

@@ -10,7 +10,7 @@ import { sceneOf, type Scene, type View } from "./scene.ts";
 const DIRECTIONS: readonly Arrangement["direction"][] = ["LR", "TB"];
 
 /** The typical space available on the page. The arrangement that fits it at the largest scale wins. */
-const ROOM: Size = { width: 1100, height: 820 };
+const VIEWPORT: Size = { width: 1100, height: 820 };
 
 /**
  * Lays out both views in the same direction, so that they are easy to compare.
@@ -25,25 +25,25 @@ export async function computeLayout(picture: Picture): Promise<Layouts> {
   );
   const graphviz = await peer.Graphviz.load();
   const arranged = (view: View, direction: Arrangement["direction"]): Layout =>
-    largest([true, false].map((together) => arrange(graphviz, sceneOf(picture, view), { direction, together })));
+    largest([true, false].map((globalRanking) => arrange(graphviz, sceneOf(picture, view), { direction, globalRanking })));
   const after = largest(DIRECTIONS.map((direction) => arranged("after", direction)));
   return { before: arranged("before", after.direction), after };
 }
 
 function largest(layouts: readonly Layout[]): Layout {
-  const scale = ({ width, height }: Size): number => Math.min(ROOM.width / width, ROOM.height / height);
+  const scale = ({ width, height }: Size): number => Math.min(VIEWPORT.width / width, VIEWPORT.height / height);
   return layouts.reduce((best, layout) => (scale(layout) > scale(best) * 1.05 ? layout : best));
 }
 
 function arrange(graphviz: Graphviz, scene: Scene, arrangement: Arrangement): Layout {
   const cards = new Map(scene.cards.map((card) => [card.id, measureCard(card)]));
   const bundles = bundleMessages(scene);
-  const drawn = JSON.parse(graphviz.layout(toDot(scene, cards, bundles, arrangement), "json")) as Drawn;
+  const drawn = JSON.parse(graphviz.layout(toDot(scene, cards, bundles, arrangement), "json")) as GraphvizOutput;
   return { ...readLayout(drawn, cards, bundles), direction: arrangement.direction };
 }
 
 /** The subset of Graphviz's JSON output that is used. Its origin is the lower left corner. */
-interface Drawn {
+interface GraphvizOutput {
   readonly bb: string;
   readonly objects?: readonly { readonly name: string; readonly bb?: string; readonly pos?: string }[];
   readonly edges?: readonly { readonly pos: string }[];
@@ -52,7 +52,7 @@ interface Drawn {
 const MARGIN = 8;
 
 function readLayout(
-  { bb, objects = [], edges = [] }: Drawn,
+  { bb, objects = [], edges = [] }: GraphvizOutput,
   cards: ReadonlyMap<string, CardMeasures>,
   bundles: readonly Bundle[],
 ): Omit<Layout, "direction"> {
@@ -82,7 +82,7 @@ function readLayout(
     lines: bundles.map(({ size, ...bundle }, index): Line => ({
       ...bundle,
       label: boxOf(labelId(index), size),
-      halves: [pathOf(2 * index), pathOf(2 * index + 1)],
+      segments: [pathOf(2 * index), pathOf(2 * index + 1)],
     })),
   };
 }

@@ -1,4 +1,4 @@
-/** Where everything stands in one view, as plain JSON. */
+/** The geometry of a view, as plain JSON. */
 import type { Chip, Size } from "./measures.ts";
 import type { View } from "./scene.ts";
 
@@ -12,9 +12,9 @@ export type Point = readonly [x: number, y: number];
 export type Layouts = { readonly [V in View]: Layout };
 
 export interface Layout extends Size {
-  /** Where most messages of a request go: to the right, or down. */
+  /** The main direction of message flow: left to right, or top to bottom. */
   readonly direction: "LR" | "TB";
-  /** What surrounds the cards of a role; one that has a single card needs none. */
+  /** The frame around each role that has several cards. */
   readonly roles: { readonly [role: string]: Box };
   readonly cards: { readonly [card: string]: PlacedCard };
   readonly lines: readonly Line[];
@@ -24,13 +24,15 @@ export interface PlacedCard extends Box {
   readonly chips: readonly Chip[];
 }
 
-/** What goes between two cards, either way. It is drawn in two halves, with the names of the messages between them. */
+/**
+ * The messages between two cards, in either direction. The line has two segments with the message names between them.
+ */
 export interface Line {
   readonly ends: readonly [card: string, card: string];
   readonly internal: boolean;
-  /** Positions in the messages of the picture. */
+  /** Indexes into `Picture.messages`. */
   readonly messages: readonly number[];
   readonly label: Box;
-  /** From the first card to the names, and from them to the second: for the attribute `d` of SVG paths. */
-  readonly halves: readonly [string, string];
+  /** SVG path data from the first card to the label, and from the label to the second card. */
+  readonly segments: readonly [string, string];
 }

@@ -1,7 +1,4 @@
-/**
- * How large things are, before anybody draws them. Names are set in a monospaced face, so their width is known without a
- * browser: those that systems have are 0.6 of their size wide, or a little narrower.
- */
+/** Computes sizes without a browser. Names use a monospaced font, and common ones are at most about 0.6 em wide. */
 import type { CardRow, FieldPicture, Message } from "../picture/picture.ts";
 import type { SceneCard } from "./scene.ts";
 
@@ -10,17 +7,17 @@ export const SMALL_TEXT = 11;
 export const ROW = 20;
 export const HEADER = 32;
 export const PADDING = 12;
-/** Of a name on a line between two cards. */
+/** The height of one message name in a line's label. */
 export const LABEL_ROW = 17;
-/** Before a name: what kind of thing it is, or which way it goes. */
+/** The width of the icon or arrowhead before a name. */
 export const ICON = 15;
 const LABEL_PADDING = 7;
 const CHIP_ROW = 17;
 const CHIP_GAP = 9;
-const LEAST_WIDTH = 120;
-/** Partitions show as a stack of cards: so much is seen of the lowest. */
+const MIN_WIDTH = 120;
+/** The offset of the lowest card in the stack that represents partitions. */
 export const STACK = 6;
-/** State beyond this goes to the next line. */
+/** The width at which field names wrap. */
 const CHIPS_WIDTH = 190;
 const BADGE = 34;
 
@@ -33,7 +30,7 @@ export function textWidth(text: string, size = TEXT): number {
   return Math.ceil(text.length * size * 0.602);
 }
 
-/** A piece of state in a card, relative to its corner. */
+/** The position of a field name, relative to the corner of its card. */
 export interface Chip {
   readonly field: string;
   readonly x: number;
@@ -42,7 +39,7 @@ export interface Chip {
 }
 
 export interface CardMeasures extends Size {
-  /** With the cards behind it. */
+  /** The size including the stacked cards behind it. */
   readonly outer: Size;
   readonly chips: readonly Chip[];
 }
@@ -55,7 +52,7 @@ export function measureCard(card: SceneCard): CardMeasures {
   });
   const names = state.map(({ name }) => textWidth(name, SMALL_TEXT));
   const inner = Math.max(
-    LEAST_WIDTH - 2 * PADDING,
+    MIN_WIDTH - 2 * PADDING,
     textWidth(heading, TEXT + 1) + (card.partitions > 1 ? BADGE : 0),
     ...rows,
     ...names,
@@ -86,14 +83,13 @@ function layChips(fields: readonly FieldPicture[], width: number, top: number): 
 
 const LONGEST_NOTE = 16;
 
-/** What decides which partition handles something, as far as it fits. */
-export function noteOf({ key, together }: CardRow): string {
-  if (together) return "on all";
-  if (key === null || key.startsWith("nothing: ")) return "";
+/** Returns a row's partition key, truncated to fit. */
+export function noteOf({ key, replicated }: CardRow): string {
+  if (replicated) return "on all";
+  if (key === null || key.startsWith("no key ")) return "";
   return key.length > LONGEST_NOTE ? `${key.slice(0, LONGEST_NOTE - 1)}…` : key;
 }
 
-/** Of the names on a line. */
 export function measureLabel(messages: readonly Message[]): Size {
   return {
     width: Math.max(...messages.map(({ name }) => textWidth(name, SMALL_TEXT))) + ICON + 2 * LABEL_PADDING,

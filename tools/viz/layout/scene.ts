@@ -1,18 +1,18 @@
-/** One of the two views of a protocol: as written, a role is one card; rewritten, it has one for each component. */
+/** Selects the protocol as written, with a card per role, or as rewritten, with a card per component. */
 import type { Card, FieldPicture, Message, Picture } from "../picture/picture.ts";
 
 export type View = "before" | "after";
 
 export interface Scene {
   readonly cards: readonly SceneCard[];
-  /** Those that there are in this view, with their positions in the picture. */
+  /** The messages that exist in this view, with their indexes in the picture. */
   readonly messages: readonly SceneMessage[];
 }
 
 export interface SceneCard extends Card {
   readonly heading: string;
   readonly external: boolean;
-  /** What it keeps. */
+  /** The mutable fields that the card stores. */
   readonly state: readonly FieldPicture[];
 }
 
@@ -38,12 +38,12 @@ function rewritten({ cards, roles }: Picture): readonly SceneCard[] {
 
 function asWritten({ cards, roles }: Picture, messages: readonly SceneMessage[]): Scene {
   const roleOf = (id: string): string => cards.find((card) => card.id === id)?.role ?? id;
-  const ways = messages.map((message) => ({ ...message, from: roleOf(message.from), to: roleOf(message.to) }));
+  const routes = messages.map((message) => ({ ...message, from: roleOf(message.from), to: roleOf(message.to) }));
   return {
-    // Several ways of the rewritten protocol may have been one.
-    messages: ways.filter(
-      (way, index) =>
-        !ways.slice(0, index).some(({ from, receiver }) => from === way.from && receiver === way.receiver),
+    // // Several routes of the rewritten protocol may correspond to one original route.
+    messages: routes.filter(
+      (route, index) =>
+        !routes.slice(0, index).some(({ from, receiver }) => from === route.from && receiver === route.receiver),
     ),
     cards: roles.map(({ name, external, fields, handlers }): SceneCard => {
       const rows = cards.flatMap((card) => (card.role === name ? card.rows : []));
@@ -51,8 +51,8 @@ function asWritten({ cards, roles }: Picture, messages: readonly SceneMessage[])
         ...{ id: name, role: name, component: "main", provided: false, partitions: 1, external, heading: name },
         ...{ decoupledBy: null, partitionedBy: null, proofs: [] },
         rows: handlers.flatMap((handler) => {
-          const row = rows.find((one) => one.name === handler.name && one.kind !== "part");
-          return row === undefined ? [] : [{ ...row, key: null, together: false }];
+          const row = rows.find((one) => one.name === handler.name && one.kind !== "fragment");
+          return row === undefined ? [] : [{ ...row, key: null, replicated: false }];
         }),
         state: fields.filter(({ mutable }) => mutable),
       };

@@ -1,4 +1,4 @@
-/** The page: what is looked at on the left, what there is to say of it on the right. */
+/** The page: the diagram on the left, and details of the selection on the right. */
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Layout, Layouts } from "../layout/layout.ts";
@@ -13,7 +13,7 @@ import { ThemeSwitch } from "./theme.tsx";
 import { MomentDetails } from "./timeline/momentDetails.tsx";
 import { RunView } from "./timeline/runView.tsx";
 
-export interface Shown {
+export interface PageData {
   readonly picture: Picture;
   readonly layouts: Layouts;
 }
@@ -24,13 +24,13 @@ const TABS: readonly { readonly tab: Tab; readonly name: string; readonly key: s
   { tab: "before", name: "As written", key: "1" },
   { tab: "after", name: "Rewritten", key: "2" },
   { tab: "both", name: "Both", key: "3" },
-  { tab: "run", name: "A run", key: "4" },
+  { tab: "run", name: "Run", key: "4" },
 ];
 
-/** Both views fit on most screens up to this width. */
+/** The maximum combined width at which both views fit on most screens. */
 const SIDE_BY_SIDE = 900;
 
-export function App({ picture, layouts }: Shown): JSX.Element {
+export function App({ picture, layouts }: PageData): JSX.Element {
   const [tab, setTab] = useState<Tab>(() => firstTab({ picture, layouts }));
   const [selection, setSelection] = useState<Selection>(() => selectionIn(location.hash));
   const [chosen, setMoment] = useState(() => (selection.kind === "moment" ? Number(selection.id) : 0));
@@ -41,14 +41,14 @@ export function App({ picture, layouts }: Shown): JSX.Element {
 
   const { run } = picture;
   const tabs = TABS.filter((one) => one.tab !== "run" || run !== null);
-  const within = (wanted: number): number => Math.min(Math.max(wanted, 0), (run?.run.rows.length ?? 1) - 1);
-  const moment = within(chosen); // a link may be from another run
-  const stepTo = (wanted: number): void => {
-    const next = within(wanted);
+  const clamp = (index: number): number => Math.min(Math.max(index, 0), (run?.run.rows.length ?? 1) - 1);
+  const moment = clamp(chosen); // // The link may refer to another run.
+  const stepTo = (index: number): void => {
+    const next = clamp(index);
     const at = { kind: "moment", id: String(next) } as const;
     setMoment(next);
     setSelection(at);
-    // Each step would be one more to go back from.
+    // // Steps should not fill the browser history.
     history.replaceState(null, "", hrefOf(at));
   };
 
@@ -64,7 +64,7 @@ export function App({ picture, layouts }: Shown): JSX.Element {
     return () => removeEventListener("hashchange", follow);
   }, []);
 
-  // Before the page is painted: whoever sees it may press a key.
+  // // Registers the listener before the first paint, so that no key press is lost.
   useLayoutEffect(() => {
     const press = (event: KeyboardEvent): void => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
@@ -98,7 +98,7 @@ export function App({ picture, layouts }: Shown): JSX.Element {
         <h1>{picture.name}</h1>
         <div class="tabs" role="group" aria-label="View">
           {tabs.map(({ tab: one, name, key }) => (
-            <button key={one} type="button" aria-pressed={one === tab} title={`Key ${key}`} onClick={() => setTab(one)}>
+            <button key={one} type="button" aria-pressed={one === tab} title={`Shortcut: ${key}`} onClick={() => setTab(one)}>
               {name}
             </button>
           ))}
@@ -120,7 +120,7 @@ export function App({ picture, layouts }: Shown): JSX.Element {
           )}
           <div class={`views ${tab}`}>
             {views.map((view) => (
-              <figure key={tab === "both" ? view : "one"} style={{ minWidth: leastWidth(layouts[view]) }}>
+              <figure key={tab === "both" ? view : "one"} style={{ minWidth: minWidthOf(layouts[view]) }}>
                 {tab === "both" && <figcaption>{view === "before" ? "As written" : "Rewritten"}</figcaption>}
                 <Diagram
                   picture={picture}
@@ -148,14 +148,14 @@ export function App({ picture, layouts }: Shown): JSX.Element {
   );
 }
 
-/** Smaller than this nobody can read a diagram: then there is more of it to the side. */
-const LEAST_WIDTH = 720;
+/** A diagram scrolls instead of shrinking below this width, where it would be illegible. */
+const MIN_WIDTH = 720;
 
-function leastWidth({ width }: Layout): string {
-  return `${String(Math.min(width, LEAST_WIDTH))}px`;
+function minWidthOf({ width }: Layout): string {
+  return `${String(Math.min(width, MIN_WIDTH))}px`;
 }
 
-function firstTab({ picture, layouts: { before, after } }: Shown): Tab {
+function firstTab({ picture, layouts: { before, after } }: PageData): Tab {
   if (picture.run !== null) return "run";
   if (!picture.cards.some(({ proofs }) => proofs.length > 0)) return "before";
   return before.width + after.width <= SIDE_BY_SIDE ? "both" : "after";

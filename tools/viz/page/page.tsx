@@ -1,8 +1,8 @@
-/** Begins the page, with the data that the command has put into it. */
+/** The browser entry point. It renders the data that `riven viz` embedded in the page. */
 import { render } from "preact";
-import { App, type Shown } from "./app.tsx";
+import { App, type PageData } from "./app.tsx";
 
 const data = document.getElementById("data")?.textContent;
 const place = document.getElementById("page");
-if (data === undefined || place === null) throw new Error("This page was not made by riven viz.");
-render(<App {...(JSON.parse(data) as Shown)} />, place);
+if (data === undefined || place === null) throw new Error("This page has no data. Generate it with riven viz.");
+render(<App {...(JSON.parse(data) as PageData)} />, place);

@@ -1,4 +1,4 @@
-/** The processes that a role becomes. */
+/** Creates a card for each component and coordinator of the rewritten protocol. */
 import { decouplingRules, type EmittedFile, partitioningRules, printKey } from "../../../plugin/internal.ts";
 import { type Component, findHandler, type Protocol, type Rewrite, type Role } from "../../../plugin/model/index.ts";
 import { emittedMethod, type NameOfFile } from "./excerpts.ts";
@@ -35,8 +35,8 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
     proofs.find(({ rule }) => rules.some(({ name }) => name === rule))?.rule ?? null;
   const placed = (row: CardRow): CardRow => {
     const key = partitioning?.keys[row.name];
-    const together = row.name in (partitioning?.replication?.handlers ?? {});
-    return { ...row, key: key === undefined || together ? null : printKey(key), together, code: codeOf(row.name) };
+    const replicated = row.name in (partitioning?.replication?.handlers ?? {});
+    return { ...row, key: key === undefined || replicated ? null : printKey(key), replicated, code: codeOf(row.name) };
   };
   return {
     ...{ id: cardId(role.name, component.name), role: role.name, component: component.name, provided: false },
@@ -47,7 +47,7 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
     rows: [
       ...handlers.map((handler) => placed(rowOf(role, handler))),
       ...forwards.map(({ name, handler }) =>
-        placed({ name, handler, kind: "part", key: null, together: false, code: null }),
+        placed({ name, handler, kind: "fragment", key: null, replicated: false, code: null }),
       ),
     ],
   };
@@ -55,10 +55,10 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
 
 function rowOf(role: Role, name: string): CardRow {
   const kind = findHandler(role, name)?.trigger.kind === "message" || role.external ? "message" : "timer";
-  return { name, handler: name, kind, key: null, together: false, code: null };
+  return { name, handler: name, kind, key: null, replicated: false, code: null };
 }
 
-/** It puts what all partitions do in one order. */
+/** Creates the card of the coordinator that orders a component's replicated handlers, if it has one. */
 function coordinatorOf({ role, partitioning }: Component): readonly Card[] {
   const replication = partitioning?.replication;
   if (replication === undefined) return [];
@@ -68,7 +68,7 @@ function coordinatorOf({ role, partitioning }: Component): readonly Card[] {
       ...{ id: cardId(role, coordinator), role, component: coordinator, provided: true, partitions: 1 },
       ...{ decoupledBy: null, partitionedBy: null, proofs: [] },
       rows: Object.keys(handlers).map((name) => ({
-        ...{ name, handler: name, kind: "part", key: null, together: false, code: null },
+        ...{ name, handler: name, kind: "fragment", key: null, replicated: false, code: null },
       })),
     },
   ];

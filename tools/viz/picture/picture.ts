@@ -1,22 +1,28 @@
 /**
- * Everything that the page, the SVG and the Mermaid text show of a protocol, as plain JSON; `riven viz --json` prints it.
- * The page is made of it in a browser, so nothing here may need Node.
+ * The data behind the HTML, SVG and Mermaid output, as plain JSON. `riven viz --json` prints it. The page imports this
+ * module in a browser, so it must not depend on Node.
  */
 import type { HandlerDescription, PlannedComponent, Refusal } from "../../../plugin/internal.ts";
 import type { Recording } from "../run/recording.ts";
 
 export interface Picture {
   readonly name: string;
-  /** As the user named it, relative to the working directory. */
+  /** Relative to the working directory. */
   readonly folder: string;
   readonly roles: readonly RolePicture[];
   readonly cards: readonly Card[];
   readonly messages: readonly Message[];
   readonly steps: readonly Step[];
-  /** Errors that keep the plan from being carried out; `riven check` has more to say of them. */
-  readonly problems: readonly Refusal[];
-  /** A simulated run, when one was asked for. */
+  /** The errors that prevent the plan from being applied. */
+  readonly problems: readonly Reason[];
+  /** The simulated run, if one was requested. */
   readonly run: Recording | null;
+}
+
+/** A diagnostic as the page shows it. */
+export interface Reason extends Refusal {
+  /** Describes the code at `place`. */
+  readonly label: string;
 }
 
 export interface RolePicture {
@@ -30,92 +36,90 @@ export interface RolePicture {
 export interface FieldPicture {
   readonly name: string;
   readonly type: string;
-  /** Handlers change it. What none changes is configuration. */
+  /** False for configuration, which no handler writes. */
   readonly mutable: boolean;
   readonly durable: boolean;
-  /** The cards where it is changed; several when all have a copy. */
+  /** The cards that write the field. */
   readonly cards: readonly string[];
-  /** What becomes of it when its component is partitioned: each partition has its own entries, or the same copy. */
-  readonly spread: "entries" | "copies" | null;
+  /** How partitions hold the field: each has its own entries, or each has a replica. */
+  readonly distribution: "partitioned" | "replicated" | null;
 }
 
 export interface HandlerPicture extends HandlerDescription {
-  /** Where its messages enter after the rewrite. */
+  /** The card that receives the handler's messages after the rewrite. */
   readonly card: string;
   readonly code: Code | null;
-  /** Lines of that code that run elsewhere after the rewrite. */
+  /** The line ranges that run in another component after the rewrite. */
   readonly moved: readonly { readonly card: string; readonly from: number; readonly to: number }[];
 }
 
-/** Lines of a source file. */
+/** An excerpt of a source file. */
 export interface Code {
   readonly file: string;
-  /** Of the first line; from 1. */
+  /** The one-based number of the first line. */
   readonly line: number;
   readonly text: string;
 }
 
-/** A process of a role after the rewrite, or several that share its work. Before it, all cards of a role are one. */
+/** A component of a rewritten role, with all its partitions. The original view merges the cards of a role into one. */
 export interface Card {
   /** `Leader.collector` */
   readonly id: string;
   readonly role: string;
   readonly component: string;
-  /** Runs nothing of the author's: the runtime provides it. */
+  /** True for a coordinator, which the runtime provides and which runs no user code. */
   readonly provided: boolean;
   readonly partitions: number;
-  /** The rule that let it become a component of its own, and the one that let it be partitioned. */
+  /** The names of the rules that justify decoupling and partitioning the component. */
   readonly decoupledBy: string | null;
   readonly partitionedBy: string | null;
   readonly proofs: PlannedComponent["proofs"];
   readonly rows: readonly CardRow[];
 }
 
-/** Something that runs there. */
+/** A handler or fragment that runs in a component. */
 export interface CardRow {
   readonly name: string;
-  /** The handler of the author's that it is, or is a part of. */
+  /** The source handler that the row is or belongs to. */
   readonly handler: string;
-  /** `part` is what a rewrite took out of the handler, so before it there is no such thing. */
-  readonly kind: "message" | "timer" | "part";
-  /** What decides which partition runs it; null where there is one, or where all do. */
+  /** A `fragment` is code that the rewrite extracted from a handler, so it exists only in the rewritten view. */
+  readonly kind: "message" | "timer" | "fragment";
+  /** The partition key, or null if the component is not partitioned or the row is replicated. */
   readonly key: string | null;
-  /** Every partition runs it, in the order that a coordinator decides. */
-  readonly together: boolean;
-  /** As Riven has written it. */
+  /** True if every partition runs the row, in the order that a coordinator decides. */
+  readonly replicated: boolean;
+  /** The generated code. */
   readonly code: Code | null;
 }
 
-/** A message from one card to another, before the rewrite, after it, or both. */
+/** A message from one card to another. */
 export interface Message {
   readonly name: string;
   readonly from: string;
   readonly to: string;
   readonly when: "before" | "after" | "both";
-  /** `internal`: between parts of one node; it exists because of the rewrite. */
+  /** An `internal` message is one that the rewrite introduced between the components of one node. */
   readonly kind: "message" | "internal";
-  /** The handlers that send it, and the one that it is for, as `Role.handler`. */
+  /** Senders and the receiver have the form `Role.handler`. An external sender is just `Role`. */
   readonly senders: readonly string[];
   readonly receiver: string;
-  /** What it is routed by after the rewrite. */
+  /** The routing key after the rewrite. */
   readonly key: string | null;
-  /** What the channel of an internal one promises. */
+  /** The delivery guarantee of an internal message. */
   readonly channel: string | null;
 }
 
-/** A rewrite that was done, could be done, or was refused. */
+/** An applied, possible or refused rewrite. */
 export interface Step {
   readonly role: string;
   readonly verdict: "done" | "possible" | "refused";
-  /** `decouple`: something gets a component of its own. `partition`: a component is spread. */
   readonly kind: "decouple" | "partition";
-  /** What it is about, in a few words. */
   readonly title: string;
-  /** The rule that proves it, and why it does. */
+  /** The rule that justifies the rewrite. `statement` says why it applies. */
   readonly rule: string | null;
   readonly statement: string | null;
-  /** What to look at for more. */
+  /** The element that the step links to. */
   readonly about: { readonly kind: "card" | "handler" | "field"; readonly id: string } | null;
-  /** Why it was refused. */
-  readonly reasons: readonly Refusal[];
+  /** The diagnostics of a refused rewrite. */
+  readonly reasons: readonly Reason[];
 }

@@ -1,4 +1,4 @@
-/** Runs a system once in the simulator, and keeps all that there is to see of it. */
+/** Simulates one run and records its events and state changes. */
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import type { Choices } from "../../simulator/index.ts";
 import { count } from "../../../plugin/diagnostics/index.ts";
@@ -15,24 +15,24 @@ export interface RecordRunOptions {
   readonly system: SystemDefinition;
   readonly rewritten: RewrittenSystem;
   readonly setup: RunSetup;
-  /** Those that the seed stands for unless said. */
+  /** @defaultValue The choices that the seed generates. */
   readonly choices?: Choices | undefined;
 }
 
-/** More than this nobody steps through, and the page would get slow. */
-const MOST_STEPS = 3000;
+/** Longer runs are impractical to step through and make the page slow. */
+const MAX_STEPS = 3000;
 
 export function recordRun({ system, rewritten, setup, choices }: RecordRunOptions): Recording {
   const reruns = new RunReplayer({ system, rewritten });
   const [observer, states] = [new EvidenceCollector(), new StateRecorder()];
-  const { run, problem } = reruns.verify(setup, choices, { observer, maxSteps: MOST_STEPS, watch: states.watch });
-  if (run === undefined) throw new UsageError(`There is no run to look at: ${problem?.summary ?? "it was cut short"}`);
+  const { run, problem } = reruns.verify(setup, choices, { observer, maxSteps: MAX_STEPS, watch: states.watch });
+  if (run === undefined) throw new UsageError(`Cannot record a run: ${problem?.summary ?? "the simulation ended early"}`);
   const title = [
     `seed ${String(setup.seed)}`,
     count(setup.clients, "client"),
     `${count(setup.operations, "operation")} each`,
     ...(setup.faults === false ? [] : ["with faults"]),
-    ...(run.isQuiescent ? [] : [`cut off after ${count(MOST_STEPS, "step")}`]),
+    ...(run.isQuiescent ? [] : [`truncated after ${count(MAX_STEPS, "step")}`]),
   ].join(", ");
   const roles = Object.fromEntries(run.deployment.nodes.map(({ id, role }) => [id, role]));
   const { changes } = states;

@@ -1,9 +1,11 @@
-/** A diagram as a picture. One file, no scripts, no fonts of its own; for light and for dark pages. */
+/**
+ * Renders a counterexample diagram as a standalone SVG without scripts or embedded fonts, in light and dark colours.
+ */
 import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
 import { fit, fold } from "./fit.ts";
 import { STYLE } from "./svgStyle.ts";
 
-/** Of the monospaced fonts that the style asks for, the widest. */
+/** The character width, in pixels, of the widest font in the style sheet. */
 const CHARACTER = 7.25;
 const MARGIN = 28;
 const ROW = 32;
@@ -11,10 +13,10 @@ const LINE = 17;
 const HEADER = 46;
 const BETWEEN_PANELS = 44;
 const TEXT_GAP = 18;
-/** Characters in a line to the right of the lifelines; what is longer is in the tooltip. */
-const MOST_TEXT = 58;
+/** The maximum number of characters to the right of the lifelines. The tooltip has the full text. */
+const MAX_TEXT = 58;
 const REMARK_WIDTH = 64;
-const LEAST_COLUMN = 84;
+const MIN_COLUMN = 84;
 const LONGEST_LABEL = 20;
 
 interface Placed {
@@ -50,7 +52,7 @@ function renderPanel(panel: Panel): Placed {
   const { heading, lifelines, rows, remarks } = panel;
   const columns = columnsOf(lifelines);
   const textAt = columns.end + TEXT_GAP;
-  const texts = rows.flatMap((row) => [fit(textOf(row, rows), MOST_TEXT), ...row.details.flatMap(linesOf)]);
+  const texts = rows.flatMap((row) => [fit(textOf(row, rows), MAX_TEXT), ...row.details.flatMap(linesOf)]);
   const remarkLines = remarks.flatMap(({ text, mark }) =>
     fold(text, REMARK_WIDTH).map((line, i) => ({ line, mark, first: i === 0 })),
   );
@@ -91,7 +93,7 @@ interface Columns {
 function columnsOf(lifelines: readonly Lifeline[]): Columns {
   const widths = lifelines.map(({ node, instance }) => {
     const longest = Math.min(Math.max(node.length, instance?.length ?? 0), LONGEST_LABEL);
-    return Math.max(longest * CHARACTER + 20, LEAST_COLUMN);
+    return Math.max(longest * CHARACTER + 20, MIN_COLUMN);
   });
   const starts = widths.map((_, i) => widths.slice(0, i).reduce((sum, one) => sum + one + 8, 0));
   return {
@@ -115,14 +117,14 @@ function renderLifeline({ node, instance, external }: Lifeline, x: number, width
   ].join("");
 }
 
-/** A tint for what stands out. */
+/** Tints the background of a marked row. */
 function renderBackground({ mark, details }: Row, top: number, width: number): string {
   if (mark === undefined) return "";
   const height = ROW - 4 + details.flatMap(linesOf).length * LINE;
   return `<rect class="tint ${mark}" x="-8" y="${px(top + 2)}" width="${px(width + 16)}" height="${px(height)}" rx="5"/>`;
 }
 
-/** From where the message left to where it came: steep ones have been on their way for long. */
+/** Draws an arrow from a message's send to its delivery, so a steeper arrow means a longer delay. */
 function renderArrow(row: Row, at: readonly number[], tops: readonly number[], index: number): string {
   const { arrow, lost, mark } = row;
   if (arrow === undefined) return "";
@@ -148,7 +150,7 @@ function renderRow(row: Row, rows: readonly Row[], at: readonly number[], top: n
   return [
     `<g class="row"><title>${escape(full.join("\n"))}</title>`,
     row.lost ? "" : renderDot(row, x, y),
-    label(fit(textOf(row, rows), MOST_TEXT), textAt, y + 4.5, `text ${mark ?? ""}`),
+    label(fit(textOf(row, rows), MAX_TEXT), textAt, y + 4.5, `text ${mark ?? ""}`),
     ...details
       .flatMap(linesOf)
       .map((line, i) => label(line, textAt, y + 4.5 + (i + 1) * LINE, `text ${mark ?? "detail"}`)),
@@ -168,15 +170,15 @@ function cross(x: number, y: number, kind: string): string {
   return `<path class="cross ${kind}" d="M${left} ${above}L${right} ${below}M${left} ${below}L${right} ${above}"/>`;
 }
 
-/** The name of what happened, with where its message came from when that has a number. */
+/** Returns a row's text, followed by the number of the sending activation if it has one. */
 function textOf({ text, arrow, number }: Row, rows: readonly Row[]): string {
   const sender = arrow?.row === undefined ? undefined : rows[arrow.row]?.number;
   const from = sender === undefined || sender === number ? "" : ` from (${String(sender)})`;
-  return `${fit(text, MOST_TEXT - from.length)}${from}`;
+  return `${fit(text, MAX_TEXT - from.length)}${from}`;
 }
 
 function linesOf({ text }: Detail): readonly string[] {
-  return fold(text, MOST_TEXT - 2).map((line, i) => `${i === 0 ? "→" : " "} ${line}`);
+  return fold(text, MAX_TEXT - 2).map((line, i) => `${i === 0 ? "→" : " "} ${line}`);
 }
 
 function heightOf({ details }: Row): number {

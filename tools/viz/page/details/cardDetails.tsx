@@ -1,11 +1,11 @@
-/** A component: why it may be one, what runs there, and what it keeps. */
+/** Shows a component's proofs, state and handlers. */
 import type { JSX } from "preact";
 import type { Card, Picture } from "../../picture/picture.ts";
 import { CodeBlock } from "../code.tsx";
 import { markOf } from "../palette.ts";
 import { Prose } from "../prose.tsx";
 import { hrefOf } from "../selection.ts";
-import { Heading, Names } from "./parts.tsx";
+import { Heading, Names } from "./elements.tsx";
 import { StepList } from "./steps.tsx";
 
 export function CardDetails({ picture, card }: { readonly picture: Picture; readonly card: Card }): JSX.Element {
@@ -17,12 +17,11 @@ export function CardDetails({ picture, card }: { readonly picture: Picture; read
   return (
     <article>
       <Heading of={role} name={component} mark={markOf(decoupledBy)}>
-        {partitions > 1 ? `${String(partitions)} partitions` : "one process"} of each {role}
+        {partitions > 1 ? `${String(partitions)} partitions` : "one process"} per {role}
       </Heading>
       {provided && (
         <p>
-          Riven provides it. What every partition has to do goes through it, so that all do it in the same order, while
-          they stand still.
+          Riven provides this coordinator. It orders the messages that every partition must handle, and the partitions apply each one at a barrier.
         </p>
       )}
       {proofs.map(({ rule, statement, facts }) => (
@@ -42,29 +41,29 @@ export function CardDetails({ picture, card }: { readonly picture: Picture; read
       ))}
       {fields.length > 0 && (
         <section>
-          <h3>Keeps</h3>
+          <h3>State</h3>
           <Names
-            names={fields.map(({ name, type, durable, spread }) => ({
+            names={fields.map(({ name, type, durable, distribution }) => ({
               name,
               href: hrefOf({ kind: "field", id: `${role}.${name}` }),
-              note: [type, durable ? "durable" : "", spread === "copies" ? "a copy on each partition" : ""]
-                .filter((part) => part !== "")
+              note: [type, durable ? "durable" : "", distribution === "replicated" ? "replicated on each partition" : ""]
+                .filter((note) => note !== "")
                 .join(", "),
             }))}
           />
         </section>
       )}
       <section>
-        <h3>Runs</h3>
-        {rows.map(({ name, handler, key, together, code }) => (
+        <h3>Handlers</h3>
+        {rows.map(({ name, handler, key, replicated, code }) => (
           <details key={name} class="runs">
             <summary>
               <code>{name}</code>
-              <small>{together ? "on all partitions" : key === null ? "" : `by ${key}`}</small>
+              <small>{replicated ? "on all partitions" : key === null ? "" : `by ${key}`}</small>
             </summary>
             {code !== null && <CodeBlock code={code} />}
             <a href={hrefOf({ kind: "handler", id: `${role}.${handler}` })}>
-              {name === handler ? "As written" : `Part of ${handler}`}
+              {name === handler ? "As written" : `Fragment of ${handler}`}
             </a>
           </details>
         ))}

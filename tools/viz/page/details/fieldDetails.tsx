@@ -1,9 +1,9 @@
-/** A piece of state: who uses it, and where it is kept. */
+/** Shows the components that store a field and the handlers that access it. */
 import type { JSX } from "preact";
 import type { FieldPicture, Picture } from "../../picture/picture.ts";
 import { mentions } from "../diagram/related.ts";
 import { hrefOf } from "../selection.ts";
-import { Heading, Names } from "./parts.tsx";
+import { Heading, Names } from "./elements.tsx";
 import { StepList } from "./steps.tsx";
 
 interface FieldDetailsProps {
@@ -13,7 +13,7 @@ interface FieldDetailsProps {
 }
 
 export function FieldDetails({ picture, role, field }: FieldDetailsProps): JSX.Element {
-  const { name, type, durable, cards, spread } = field;
+  const { name, type, durable, cards, distribution } = field;
   const users = picture.roles.find((one) => one.name === role)?.handlers ?? [];
   const uses = users.flatMap((handler) => {
     const lines = [...handler.reads.map((read) => `reads ${read}`), ...handler.writes].filter((line) =>
@@ -29,16 +29,16 @@ export function FieldDetails({ picture, role, field }: FieldDetailsProps): JSX.E
         {durable && ", durable"}
       </Heading>
       <section>
-        <h3>Kept by</h3>
+        <h3>Stored in</h3>
         <Names
           names={cards.map((id) => ({
             name: id,
             href: hrefOf({ kind: "card", id }),
             note:
-              spread === "copies"
-                ? "a copy on each partition"
-                : spread === "entries"
-                  ? "each partition has entries of its own"
+              distribution === "replicated"
+                ? "replicated on each partition"
+                : distribution === "partitioned"
+                  ? "each partition has its own entries"
                   : "",
           }))}
         />

@@ -1,10 +1,10 @@
-/** A handler: its source with what leaves it, what became of it, and what it touches. */
+/** Shows a handler's source, generated code and footprint. */
 import type { JSX } from "preact";
 import type { HandlerPicture, Picture } from "../../picture/picture.ts";
 import { CodeBlock } from "../code.tsx";
 import { markOf, type Mark } from "../palette.ts";
 import { hrefOf } from "../selection.ts";
-import { Heading, Names } from "./parts.tsx";
+import { Heading, Names } from "./elements.tsx";
 import { StepList } from "./steps.tsx";
 
 interface HandlerDetailsProps {
@@ -14,7 +14,7 @@ interface HandlerDetailsProps {
 }
 
 export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps): JSX.Element {
-  const { name, signature, code, moved, reads, writes, sends, opaque: opaque, mayThrow } = handler;
+  const { name, signature, code, moved, reads, writes, sends, opaque, mayThrow } = handler;
   const cards = picture.cards.filter((card) => card.role === role && !card.provided);
   const markOfCard = (id: string): Mark => markOf(cards.find((card) => card.id === id)?.decoupledBy ?? null);
   const runs = cards.flatMap((card) => card.rows.filter((row) => row.handler === name).map((row) => ({ card, row })));
@@ -43,18 +43,18 @@ export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps):
             <details key={`${card.id} ${row.name}`} class="runs" open={runs.length < 3}>
               <summary>
                 <a href={hrefOf({ kind: "card", id: card.id })}>{card.component}</a> <code>{row.name}</code>
-                <small>{row.together ? "on all partitions" : row.key === null ? "" : `by ${row.key}`}</small>
+                <small>{row.replicated ? "on all partitions" : row.key === null ? "" : `by ${row.key}`}</small>
               </summary>
               {row.code !== null && <CodeBlock code={row.code} />}
             </details>
           ))}
         </section>
       )}
-      <Touches title="Reads" lines={reads} />
-      <Touches title="Changes" lines={writes} />
-      <Touches title="Sends" lines={sends} />
-      <Touches title="Not understood" lines={opaque} />
-      <Touches title="May throw" lines={mayThrow} />
+      <AccessList title="Reads" lines={reads} />
+      <AccessList title="Writes" lines={writes} />
+      <AccessList title="Sends" lines={sends} />
+      <AccessList title="Opaque code" lines={opaque} />
+      <AccessList title="May throw" lines={mayThrow} />
       {steps.length > 0 && (
         <section>
           <h3>Other rewrites</h3>
@@ -65,7 +65,7 @@ export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps):
   );
 }
 
-function Touches({ title, lines }: { readonly title: string; readonly lines: readonly string[] }): JSX.Element | null {
+function AccessList({ title, lines }: { readonly title: string; readonly lines: readonly string[] }): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
     <section>

@@ -1,8 +1,8 @@
-/** A message: from where to where, and how it finds its way. */
+/** Shows a message's endpoints, routing key and delivery guarantee. */
 import type { JSX } from "preact";
 import type { Message } from "../../picture/picture.ts";
 import { hrefOf } from "../selection.ts";
-import { Heading, Names } from "./parts.tsx";
+import { Heading, Names } from "./elements.tsx";
 
 export function MessageDetails({ message }: { readonly message: Message }): JSX.Element {
   const { name, from, to, key, kind, channel, senders, receiver, when } = message;
@@ -11,12 +11,12 @@ export function MessageDetails({ message }: { readonly message: Message }): JSX.
     <article>
       <Heading of={role} name={name}>
         {kind === "internal"
-          ? `Between the parts of one ${role}; it exists because of the rewrite.`
+          ? `The rewrite introduces this message between the components of one ${role}.`
           : when === "before"
-            ? "As written. After the rewrite it goes another way."
+            ? "The original route, which the rewrite changes."
             : when === "after"
-              ? "After the rewrite. As written it goes another way."
-              : "The same way before and after."}
+              ? "The rewritten route, which differs from the original."
+              : "The rewrite does not change this route."}
       </Heading>
       <dl class="facts">
         <dt>From</dt>
@@ -38,7 +38,7 @@ export function MessageDetails({ message }: { readonly message: Message }): JSX.
         {channel !== null && (
           <>
             <dt>Channel</dt>
-            <dd>{PROMISES[channel] ?? channel}</dd>
+            <dd>{GUARANTEES[channel] ?? channel}</dd>
           </>
         )}
       </dl>
@@ -52,17 +52,17 @@ export function MessageDetails({ message }: { readonly message: Message }): JSX.
         />
       </section>
       <section>
-        <h3>{kind === "internal" ? "Part of" : "Handled by"}</h3>
+        <h3>{kind === "internal" ? "Fragment of" : "Handled by"}</h3>
         <Names names={[{ name: receiver, href: hrefOf({ kind: "handler", id: receiver }) }]} />
       </section>
     </article>
   );
 }
 
-const PROMISES: { readonly [channel: string]: string } = {
+const GUARANTEES: { readonly [channel: string]: string } = {
   once: "At most once, in any order.",
-  repeatable: "At least once while both ends live, in any order: what it does may be done twice.",
-  ordered: "Exactly once, in the order in which it was sent.",
-  acknowledged: "Exactly once and in order; nothing else leaves the sender before it has been applied.",
-  "to all partitions": "To every partition; they stand still until all have it.",
+  repeatable: "At least once while both ends are up, in any order. Its effects may be repeated.",
+  ordered: "Exactly once, in send order.",
+  acknowledged: "Exactly once and in order. The sender holds its other output until the message has been applied.",
+  "to all partitions": "To every partition. The partitions wait at a barrier until all have received it.",
 };

@@ -1,8 +1,8 @@
-/** A role as it is written: what it becomes, what it keeps and what it handles. */
+/** Shows a role's components, state and handlers. */
 import type { JSX } from "preact";
 import type { Picture, RolePicture } from "../../picture/picture.ts";
 import { hrefOf } from "../selection.ts";
-import { Heading, Names } from "./parts.tsx";
+import { Heading, Names } from "./elements.tsx";
 import { StepList } from "./steps.tsx";
 
 export function RoleDetails({ picture, role }: { readonly picture: Picture; readonly role: RolePicture }): JSX.Element {
@@ -14,12 +14,12 @@ export function RoleDetails({ picture, role }: { readonly picture: Picture; read
   return (
     <article>
       <Heading of="Role" name={name}>
-        {external ? "Outside of the system: clients, or other systems. " : ""}
+        {external ? "An external role, such as a client or another system. " : ""}
         {place}
       </Heading>
       {isRewritten && (
         <section>
-          <h3>Becomes</h3>
+          <h3>Components</h3>
           <Names
             names={cards.map(({ id, component, partitions, decoupledBy }) => ({
               name: partitions > 1 ? `${component} ×${String(partitions)}` : component,
@@ -31,7 +31,7 @@ export function RoleDetails({ picture, role }: { readonly picture: Picture; read
       )}
       {state.length > 0 && (
         <section>
-          <h3>Keeps</h3>
+          <h3>State</h3>
           <Names
             names={state.map((field) => ({
               name: field.name,
@@ -42,7 +42,7 @@ export function RoleDetails({ picture, role }: { readonly picture: Picture; read
         </section>
       )}
       <section>
-        <h3>Handles</h3>
+        <h3>Handlers</h3>
         <Names
           names={handlers.map((handler) => ({
             name: handler.name,

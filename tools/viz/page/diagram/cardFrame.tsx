@@ -1,4 +1,4 @@
-/** The card of a role or of a component, without what stands on it. Partitions are a stack of cards. */
+/** Draws the frame of a role or component. A partitioned component appears as a stack of cards. */
 import type { JSX } from "preact";
 import type { PlacedCard } from "../../layout/layout.ts";
 import { PADDING, STACK } from "../../layout/measures.ts";
@@ -8,8 +8,8 @@ import { Target, type Targeting } from "./target.tsx";
 
 export interface OnCard extends Targeting {
   readonly place: PlacedCard | undefined;
-  /** It has nothing to do with what is asked about. */
-  readonly far: boolean;
+  /** True if the element is unrelated to the selection. */
+  readonly dimmed: boolean;
 }
 
 interface CardFrameProps extends OnCard {

@@ -1,4 +1,4 @@
-/** The protocol as cards and lines, as written or as rewritten. What is in both views moves from one place to the other. */
+/** Draws a protocol as cards and lines. Elements that exist in both views animate between their positions. */
 import type { JSX } from "preact";
 import type { Layout } from "../../layout/layout.ts";
 import { sceneOf, type View } from "../../layout/scene.ts";
@@ -15,9 +15,9 @@ export interface DiagramProps {
   readonly picture: Picture;
   readonly layout: Layout;
   readonly view: View;
-  /** What stands out, with all that belongs to it. */
+  /** The element to highlight, together with related elements. */
   readonly selection: Selection;
-  /** Left out: it is a picture to look at, without links. */
+  /** If omitted, the diagram is static and has no links. */
   readonly onPoint?: ((selection: Selection) => void) | undefined;
 }
 
@@ -27,7 +27,7 @@ export function Diagram({ picture, layout, view, selection, onPoint }: DiagramPr
   const { cards, messages } = sceneOf(picture, view);
   const related = relatedMessages(picture, selection);
   const target = { selection, onPoint };
-  const isFar = (card: string): boolean =>
+  const isDimmed = (card: string): boolean =>
     related !== undefined &&
     !isAbout(selection, card, picture) &&
     !messages.some(
@@ -71,14 +71,14 @@ export function Diagram({ picture, layout, view, selection, onPoint }: DiagramPr
       {cards.map((card) => (
         <CardFrame
           key={`${view} ${card.id}`}
-          {...{ ...target, card, place: layout.cards[card.id], mark: markOf(card.decoupledBy), far: isFar(card.id) }}
+          {...{ ...target, card, place: layout.cards[card.id], mark: markOf(card.decoupledBy), dimmed: isDimmed(card.id) }}
         />
       ))}
       {cards.flatMap((card) =>
         card.rows.map((row, index) => (
           <Row
             key={`${card.role}.${row.name} ${String(card.provided)}`}
-            {...{ ...target, card, row, index, place: layout.cards[card.id], far: isFar(card.id) }}
+            {...{ ...target, card, row, index, place: layout.cards[card.id], dimmed: isDimmed(card.id) }}
             mark={markOf(rules.get(placeAfter(picture, card.role, row.name)) ?? null)}
           />
         )),
@@ -87,7 +87,7 @@ export function Diagram({ picture, layout, view, selection, onPoint }: DiagramPr
         (layout.cards[card.id]?.chips ?? []).map((chip) => (
           <StateName
             key={`${card.role}.${chip.field}`}
-            {...{ ...target, role: card.role, chip, place: layout.cards[card.id], far: isFar(card.id) }}
+            {...{ ...target, role: card.role, chip, place: layout.cards[card.id], dimmed: isDimmed(card.id) }}
           />
         )),
       )}
@@ -95,7 +95,10 @@ export function Diagram({ picture, layout, view, selection, onPoint }: DiagramPr
   );
 }
 
-/** Where something runs in the end. Before the rewrite its colour says that it will move. */
+/**
+ * Returns the card that runs a row after the rewrite. The original view uses that card's colour to show which rows will
+ * move.
+ */
 function placeAfter({ cards }: Picture, role: string, name: string): string {
   return (
     cards.find((card) => card.role === role && !card.provided && card.rows.some((row) => row.name === name))?.id ?? ""

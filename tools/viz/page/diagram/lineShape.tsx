@@ -1,4 +1,4 @@
-/** What goes between two cards: a line, and the names of the messages on it, each with where it goes. */
+/** Draws the line between two cards, labelled with the name and direction of each message. */
 import type { JSX } from "preact";
 import type { Box, Layout, Line } from "../../layout/layout.ts";
 import { LABEL_ROW } from "../../layout/measures.ts";
@@ -14,21 +14,21 @@ interface LineShapeProps extends Targeting {
 }
 
 export function LineShape({ picture, layout, line, related, ...target }: LineShapeProps): JSX.Element {
-  const { ends, internal, label, halves } = line;
+  const { ends, internal, label, segments: halves } = line;
   const shown = line.messages.flatMap((index) => {
     const message = picture.messages[index];
     return message === undefined ? [] : [{ message, index, mark: markOf(ruleFor(picture, message)) }];
   });
-  const isFar = related !== undefined && !shown.some(({ message }) => related.has(message));
+  const isDimmed = related !== undefined && !shown.some(({ message }) => related.has(message));
   const mark = shown.every((one) => one.mark === shown[0]?.mark) ? (shown[0]?.mark ?? "plain") : "plain";
-  /** The end that a message goes to: the card, or the role that it belongs to. */
+  /** Returns the index of the end that receives a message. An end is a card or the card's role. */
   const endOf = ({ to }: Message): number => (ends[1] === to || to.startsWith(`${ends[1]}.`) ? 1 : 0);
   const marker = (end: number): string | undefined =>
     shown.some(({ message }) => endOf(message) === end) ? `url(#head-${mark})` : undefined;
   const angle = angleBetween(layout.cards[ends[0]], layout.cards[ends[1]]);
   const way = `way ${mark} ${internal ? "internal" : ""}`;
   return (
-    <g class={`line ${isFar ? "far" : ""}`}>
+    <g class={`line ${isDimmed ? "dimmed" : ""}`}>
       <path class={way} d={halves[0]} marker-start={marker(0)} />
       <path class={way} d={halves[1]} marker-end={marker(1)} />
       {shown.map(({ message, index, mark: own }, row) => (
@@ -36,7 +36,7 @@ export function LineShape({ picture, layout, line, related, ...target }: LineSha
           key={index}
           of={{ kind: "message", id: String(index) }}
           name={`message ${message.name} from ${message.from} to ${message.to}`}
-          far={!isFar && related?.has(message) === false}
+          dimmed={!isDimmed && related?.has(message) === false}
           at={{ x: label.x, y: label.y + 2 + row * LABEL_ROW }}
           {...target}
         >
@@ -51,7 +51,7 @@ export function LineShape({ picture, layout, line, related, ...target }: LineSha
   );
 }
 
-/** The rule that has changed the way of a message, or will. */
+/** Returns the rule that reroutes a message, if any. */
 function ruleFor({ cards, messages }: Picture, { from, to, when, name, receiver, kind }: Message): string | null {
   const later = messages.find(
     (one) => one.when === "after" && one.kind === kind && one.name === name && one.receiver === receiver,
@@ -72,7 +72,7 @@ function Pointer({ angle, mark }: { readonly angle: number; readonly mark: Mark 
   );
 }
 
-/** To the right, down, left or up: whichever is nearest. */
+/** Returns the direction between two boxes, rounded to a multiple of 90 degrees. */
 function angleBetween(from: Box | undefined, to: Box | undefined): number {
   if (from === undefined || to === undefined) return 0;
   const dx = to.x + to.width / 2 - (from.x + from.width / 2);

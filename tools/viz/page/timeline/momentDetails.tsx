@@ -1,10 +1,10 @@
-/** What happened at a moment of a run, and what every part of every node holds after it. */
+/** Shows one event of a run and the state of every instance after it. */
 import type { JSX } from "preact";
 import type { Picture } from "../../picture/picture.ts";
 import type { Recording } from "../../run/recording.ts";
 import { Prose } from "../prose.tsx";
 import { hrefOf } from "../selection.ts";
-import { stateAt, type HeldState } from "./stateAt.ts";
+import { stateAt, type InstanceState } from "./stateAt.ts";
 
 interface MomentDetailsProps {
   readonly picture: Picture;
@@ -17,7 +17,7 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
   const row = run.rows[moment];
   const lifeline = run.lifelines[row?.at ?? -1];
   const held = stateAt(recording, run.steps?.[moment] ?? 0);
-  const isHere = ({ node, part }: HeldState): boolean => node === lifeline?.node && part === (lifeline.instance ?? null);
+  const isHere = ({ node, instance }: InstanceState): boolean => node === lifeline?.node && instance === (lifeline.instance ?? null);
   const role = roles[lifeline?.node ?? ""] ?? "";
   const handler = picture.cards
     .filter((card) => card.role === role && !card.provided)
@@ -50,7 +50,7 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
           </header>
           {row.full.length > 1 && (
             <section>
-              <h3>What it did</h3>
+              <h3>Effects</h3>
               <ul class="did">
                 {row.full.slice(1).map((line, index) => (
                   <li key={index}>
@@ -68,22 +68,22 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
         </>
       )}
       <section>
-        <h3>State after it</h3>
-        {held.length === 0 && <p class="dim">Nobody keeps anything yet.</p>}
+        <h3>State after this event</h3>
+        {held.length === 0 && <p class="dim">No instance has state yet.</p>}
         {[...held.filter(isHere), ...held.filter((one) => !isHere(one))].map((one) => (
-          <Held key={`${one.node} ${String(one.part)}`} {...one} here={isHere(one)} />
+          <InstanceStateView key={`${one.node} ${String(one.instance)}`} {...one} here={isHere(one)} />
         ))}
       </section>
     </article>
   );
 }
 
-/** Open where something has changed, or happened. */
-function Held({ node, part, values, here }: HeldState & { readonly here: boolean }): JSX.Element {
+/** Starts expanded if the event ran on this instance or changed its state. */
+function InstanceStateView({ node, instance, values, here }: InstanceState & { readonly here: boolean }): JSX.Element {
   return (
     <details class="held" open={here || values.some(({ changed }) => changed !== undefined)}>
       <summary>
-        {node} <b>{part}</b>
+        {node} <b>{instance}</b>
       </summary>
       <dl>
         {values.map(({ path, value, changed }) => (

@@ -1,36 +1,36 @@
-/** What every part of every node holds at some step of a run. */
+/** The state of one instance at a step of a run. */
 import type { Recording } from "../../run/recording.ts";
 
-export interface HeldState {
+export interface InstanceState {
   readonly node: string;
-  readonly part: string | null;
-  readonly values: readonly HeldValue[];
+  readonly instance: string | null;
+  readonly values: readonly StateEntry[];
 }
 
-interface HeldValue {
+interface StateEntry {
   readonly path: string;
   readonly value: string;
-  /** This step has put it there, and what there was before; null: nothing. */
+  /** Set if this step wrote the value. `from` is the previous value, or null if there was none. */
   readonly changed: { readonly from: string | null } | undefined;
 }
 
-/** Parts that hold nothing are left out; what is gone since this step is there with an empty value. */
-export function stateAt({ changes }: Recording, step: number): readonly HeldState[] {
-  const parts = new Map<string, { node: string; part: string | null; values: Map<string, HeldValue> }>();
-  for (const { step: when, node, part, values } of changes) {
+/** Returns the state of every instance that has any. An entry that this step deleted has an empty value. */
+export function stateAt({ changes }: Recording, step: number): readonly InstanceState[] {
+  const instances = new Map<string, { node: string; instance: string | null; values: Map<string, StateEntry> }>();
+  for (const { step: when, node, instance, values } of changes) {
     if (when > step) break;
-    const id = JSON.stringify([node, part]);
-    const held = parts.get(id) ?? { node, part, values: new Map<string, HeldValue>() };
-    parts.set(id, held);
+    const id = JSON.stringify([node, instance]);
+    const state = instances.get(id) ?? { node, instance, values: new Map<string, StateEntry>() };
+    instances.set(id, state);
     for (const [path, value] of values) {
-      const from = held.values.get(path)?.value ?? null;
+      const from = state.values.get(path)?.value ?? null;
       const changed = when === step && when >= 0 ? { from } : undefined;
-      if (value === null && changed === undefined) held.values.delete(path);
-      else held.values.set(path, { path, value: value ?? "", changed });
+      if (value === null && changed === undefined) state.values.delete(path);
+      else state.values.set(path, { path, value: value ?? "", changed });
     }
   }
-  return [...parts.values()].flatMap(({ node, part, values }) => {
+  return [...instances.values()].flatMap(({ node, instance, values }) => {
     const shown = [...values.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
-    return shown.length === 0 ? [] : [{ node, part, values: shown }];
+    return shown.length === 0 ? [] : [{ node, instance, values: shown }];
   });
 }

@@ -1,9 +1,9 @@
-/** What the pages of several kinds of things have in common. */
+/** Elements shared by the detail panels. */
 import type { ComponentChildren, JSX } from "preact";
 import type { Mark } from "../palette.ts";
 
 interface HeadingProps {
-  /** The role that it belongs to. */
+  /** The role that owns the item. */
   readonly of: string;
   readonly name: string;
   readonly mark?: Mark;
@@ -30,7 +30,7 @@ interface Name {
   readonly note?: string | undefined;
 }
 
-/** A list of names, with what there is to say of each. */
+/** Lists names, each with an optional link and note. */
 export function Names({ names }: { readonly names: readonly Name[] }): JSX.Element {
   return (
     <ul class="names">

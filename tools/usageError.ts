@@ -1,4 +1,4 @@
-/** Something that the user can put right: printed as one message, without a stack, and the exit code is 2. */
+/** An error that the user can correct. The command line prints it without a stack trace and exits with code 2. */
 export class UsageError extends Error {
   readonly help: string | undefined;
 
@@ -9,8 +9,8 @@ export class UsageError extends Error {
 }
 
 /**
- * Performs something that reports what the user can put right as a plain Error: a port in use, a process that died, output
- * that does not fit the protocol. Errors of any other kind are bugs, and pass.
+ * Runs `work` and converts a plain `Error`, such as a port in use or a dead child process, to a {@link UsageError}.
+ * Subclasses of `Error` propagate unchanged, because they usually indicate a bug.
  */
 export async function theUsersErrors<T>(work: () => T | Promise<T>): Promise<T> {
   try {

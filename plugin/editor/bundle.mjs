@@ -1,16 +1,18 @@
 /**
- * Makes one CommonJS file of everything that analyses in an editor: `node bundle.mjs FILE`. TypeScript servers load nothing else, and the
- * language server starts faster with one file than with hundreds. ts-morph runs there on the TypeScript that it is
- * given instead of the one that it carries: the two number the kinds of types differently, and what a server's plugin reads is the server's.
+ * Bundles the editor analysis into one CommonJS file: `node bundle.mjs FILE`. tsserver loads only CommonJS plugins, and
+ * the language server starts faster from one file than from hundreds.
  *
- * Other files are found relative to this one, so it belongs as deep in the package as the modules that it is made of.
+ * In the bundle, ts-morph uses the host's TypeScript instead of its own copy. Type flags differ between TypeScript
+ * versions, and the plugin reads the host's program.
+ *
+ * The bundle locates other files relative to itself, so it must be as deep in the package as its source modules.
  */
 import { build } from "esbuild";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
-/** The TypeScript comes before anything else is evaluated. */
+/** The host's TypeScript must be set before any other module is evaluated. */
 const ENTRY = `
 let plugin;
 module.exports = ({ typescript }) => {

@@ -1,4 +1,4 @@
-/** The entry file through which tools use the incremental engine of the editors. */
+/** The entry file through which tools use the editors' incremental engine. */
 export { Engine } from "./engine/engine.ts";
 export { findProtocol } from "./engine/findProtocol.ts";
 export { messageOf } from "./messageOf.ts";

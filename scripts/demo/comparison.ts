@@ -1,4 +1,4 @@
-/** Two runs of one protocol side by side: as written, and rewritten. */
+/** Compares a run of the original protocol with a run of the rewritten one. */
 import { renderTable } from "../../plugin/diagnostics/renderTable.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
 
@@ -20,12 +20,14 @@ export function renderComparison(base: RunResult, rewritten: RunResult): string 
   ]);
 }
 
-/** How many times less the busiest process of the rewritten system does for a command. */
+/** Returns the factor by which the rewrite reduces the busiest process's CPU time per command. */
 export function reliefOfBusiest(base: RunResult, rewritten: RunResult): number {
   return base.busiest.cpuMicrosecondsPerCommand / rewritten.busiest.cpuMicrosecondsPerCommand;
 }
 
-/** Messages that leave together cost less each, and a busy machine lets more of them gather. */
+/**
+ * Returns the busiest process's messages per write. Larger batches cost less per message, and grow on a busy machine.
+ */
 function batchSize(run: RunResult): number {
   return run.processes.find(({ name }) => name === run.busiest.name)?.messagesPerWrite ?? 0;
 }

@@ -1,6 +1,6 @@
 /**
- * The walk through the house: one sample, from the source to measured processes, by the commands that anyone could
- * type. `npm run demo -- --seconds 10` measures longer.
+ * Takes one sample from source to measured processes, using ordinary `riven` commands. `npm run demo -- --seconds 10`
+ * measures for longer.
  */
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
@@ -30,19 +30,19 @@ const io: Io = {
 };
 const colours = coloursFor(io.colour);
 
-/** Says what comes next and why, and shows the command line for it. */
+/** Prints the introduction and the command line of a step. */
 function announce(text: string, argv: readonly string[]): void {
   io.out(`\n${wrap(text)}\n\n${colours.bold(`$ riven ${argv.join(" ")}`)}\n`);
 }
 
-/** One step of the demo, as a user would see it. A step that fails ends the demo. */
+/** Runs a step and prints its output. A failed step ends the demo. */
 async function show(text: string, ...argv: readonly string[]): Promise<void> {
   announce(text, argv);
   const exitCode = await main(argv, io);
   if (exitCode !== 0) throw new StepFailed(argv, exitCode);
 }
 
-/** A measured run: the numbers, for the comparison. */
+/** Runs a step and returns its measurements. */
 async function measure(text: string, ...argv: readonly string[]): Promise<RunResult> {
   announce(text, argv);
   let json = "";
@@ -75,35 +75,35 @@ async function demo(): Promise<void> {
     "128",
   ];
   await show(
-    `${SAMPLE}/protocol.ts is a protocol as one would write it: plain classes, one process for each node. Is it in order?`,
+    `${SAMPLE}/protocol.ts defines a protocol as plain classes, with one process per node. First, check it for errors.`,
     "check",
     SAMPLE,
   );
   await show(
-    "What Riven sees in it: who sends what, what touches which state, and by which keys it could be spread.",
+    "Riven infers the state and messages of each handler, and the ways to decouple and partition each role.",
     "explain",
     SAMPLE,
   );
   await show(
-    "The plan beside it asks for components and partitions. Riven analyses each step, tests the result against the original, and writes it.",
+    "The plan requests components and partitions. Riven checks each step, tests the result against the original, and writes it.",
     "build",
     SAMPLE,
   );
   await show(
-    "Not taking its own word for it, Riven runs the result in a simulator that delivers messages in any order, and replays the original against each run.",
+    "As an independent check, Riven runs the result in a simulator that delivers messages in any order, and replays the original against each run.",
     "verify",
     SAMPLE,
     "--seeds",
     SEEDS,
   );
   const base = await measure(
-    "Now both for real, each node or component as a process of its own. As written:",
+    "Now measure both versions over TCP, with one process per instance. The original protocol:",
     "run",
     SAMPLE,
     "--base",
     ...load,
   );
-  const rewritten = await measure("And rewritten:", "run", SAMPLE, "--partitions", PARTITIONS, ...load);
+  const rewritten = await measure("The rewritten protocol:", "run", SAMPLE, "--partitions", PARTITIONS, ...load);
   io.out(`\n${renderComparison(base, rewritten)}\n\n${meaning(reliefOfBusiest(base, rewritten))}\n`);
   io.out(`\n${colours.dim(`The demo took ${((performance.now() - started) / 1000).toFixed(0)} s.`)}\n`);
 }
@@ -111,14 +111,13 @@ async function demo(): Promise<void> {
 function meaning(relief: number): string {
   return [
     wrap(
-      `CPU per command of the busiest process is what bounds a cluster, where each process has a core of its own. Here it ` +
-        `fell to 1/${relief.toFixed(1)}: about ${relief.toFixed(1)} times more commands before any one process is full.`,
+      `In a cluster with one core per process, the busiest process's CPU time per command limits throughput. The rewrite ` +
+        `divided it by ${relief.toFixed(1)}, so the cluster could serve about ${relief.toFixed(1)} times as many commands.`,
     ),
     wrap(
-      "Commands per second and latency are those of this one machine. All processes and the clients share its cores, so more " +
-        "processes are more work for the same cores: those rows say how the machine fared, not what the rewrite is worth. " +
-        "Messages that are written together cost less CPU each, so compare the CPU of runs with similar batches only. " +
-        "A real network is not part of any of these numbers.",
+      "Throughput and latency were measured on one machine, where all processes and clients compete for the same cores, so " +
+        "those rows do not show the benefit of the rewrite. Batching reduces the CPU time per message, so compare only runs " +
+        "with similar batch sizes. None of these numbers includes a real network.",
     ),
   ].join("\n\n");
 }

@@ -4,7 +4,7 @@ import { messageOf } from "../../plugin/editor/messageOf.ts";
 import riven from "../../tools/bundler/unplugin.ts";
 import type { Integration } from "./integration.ts";
 
-/** The plugin of bundlers, in esbuild. It says what a build has to say: errors and warnings, each at its beginning. */
+/** Opens the bundler plugin in esbuild. It reports errors and warnings with their start positions. */
 export function openBundler(project: string): Integration {
   const printed = (kind: string, { text, location }: Message): string => {
     const file = location === null ? "" : relative(project, resolve(location.file));

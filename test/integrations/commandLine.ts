@@ -1,4 +1,4 @@
-/** `riven check --json`, which all others are held against. */
+/** Runs `riven check --json`, the reference for all other integrations. */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { main } from "../../tools/cli/main.ts";
 
@@ -6,7 +6,7 @@ interface Printed {
   readonly diagnostics: readonly (Omit<Diagnostic, "help"> & { readonly help: string | null })[];
 }
 
-/** @param project The folder that files are named relative to. */
+/** @param project The folder that file names are relative to. */
 export async function checkOnCommandLine(project: string, folder: string): Promise<readonly Diagnostic[]> {
   let [out, err] = ["", ""];
   await main(["check", folder, "--json"], {

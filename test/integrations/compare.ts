@@ -1,10 +1,9 @@
 /**
- * Asks all doors of Riven about all protocols in test/fixtures, and says where one of them does not report what
- * `riven check` reports:
+ * Runs every integration on every protocol in test/fixtures, and reports any difference from `riven check`:
  *
- *     npm run test:long -- integrations                      every protocol: goes on for a while
- *     npm run test:long -- integrations --only NAME       those whose name contains NAME
- *     npm run test:long -- integrations --part 3/10       the third of ten parts
+ *     npm run test:long -- integrations                      all protocols (slow)
+ *     npm run test:long -- integrations --only NAME       protocols whose name contains NAME
+ *     npm run test:long -- integrations --part 3/10       the third of ten shards
  */
 import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -20,12 +19,12 @@ import { openLanguageServer } from "./languageServer.ts";
 import { openTypeScriptServer } from "./typescriptServer.ts";
 import { fixtureFolder, fixtureNames } from "../support/fixtureFolders.ts";
 
-/** So many are open in an editor at a time. */
+/** The number of protocols that are open in an editor at once. */
 const AT_ONCE = 20;
 
 const FIXTURES = join(process.cwd(), "test/fixtures");
 
-/** Copies the protocols: a folder each, and a file each for those of the language, which have no plan. */
+/** Copies the fixtures into the project. Language fixtures are single files without a plan, and each gets a folder. */
 function copyProtocols(
   project: Workspace,
   choose: (names: readonly string[]) => readonly string[],
@@ -41,7 +40,7 @@ function copyProtocols(
   return { planned, unplanned };
 }
 
-/** How many protocols a door speaks of otherwise than the command line. */
+/** Returns the number of protocols on which an integration disagrees with the command line. */
 async function compare(
   integration: Integration,
   folders: readonly string[],
@@ -58,7 +57,7 @@ async function compare(
       const added = (said[i] ?? []).filter((line) => !expected.includes(line));
       if (missing.length + added.length === 0 && said[i]?.length === expected.length) continue;
       different += 1;
-      const lines = [...missing.map((line) => `  does not say: ${line}`), ...added.map((line) => `  says: ${line}`)];
+      const lines = [...missing.map((line) => `  missing: ${line}`), ...added.map((line) => `  unexpected: ${line}`)];
       process.stdout.write(`${integration.name}, ${folder}:\n${lines.join("\n")}\n`);
     }
     process.stderr.write(`\r${integration.name}: ${String(first + batch.length)} of ${String(folders.length)}`);
@@ -91,7 +90,7 @@ async function main(): Promise<void> {
     }
     process.stderr.write("\n");
     let different = 0;
-    // The last two write what is built into the folders of the protocols, so they come after those that read them.
+    // The last two write output into the protocols' folders, so they run after the read-only integrations.
     const integrations: readonly (readonly [
       open: () => Integration | Promise<Integration>,
       folders: readonly string[],

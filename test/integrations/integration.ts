@@ -1,17 +1,17 @@
-/** What all doors have in common: they say something of a protocol, in a form of their own. */
+/** A common interface to the integrations, each of which reports diagnostics in its own format. */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { messageOf } from "../../plugin/editor/messageOf.ts";
 
 export interface Integration {
   readonly name: string;
-  /** What this door would say of diagnostics if it kept nothing back and added nothing. */
+  /** Formats the reference diagnostics as this integration should report them. */
   readonly expected: (diagnostics: readonly Diagnostic[]) => readonly string[];
-  /** What it says of protocols; their folders are relative to the project. */
+  /** Returns the integration's reports for each folder, given relative to the project. */
   readonly ask: (folders: readonly string[]) => Promise<readonly (readonly string[])[]>;
   readonly stop: () => Promise<void>;
 }
 
-/** What editors show of a diagnostic. Lines and columns begin at 1. */
+/** A diagnostic as an editor displays it. Lines and columns start at 1. */
 export interface Shown {
   readonly file: string;
   readonly severity: string;
@@ -21,7 +21,7 @@ export interface Shown {
   readonly text: string;
 }
 
-/** One line for each, in an order that does not depend on the door. */
+/** Formats diagnostics as sorted lines. */
 export function printShown(all: readonly Shown[]): readonly string[] {
   return all
     .map(

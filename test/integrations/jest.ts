@@ -5,7 +5,7 @@ import { renderDiagnostics } from "../../plugin/diagnostics/render.ts";
 import { sourceFiles } from "../../plugin/diagnostics/sourceFiles.ts";
 import type { Integration } from "./integration.ts";
 
-/** The transformer of Jest, which fails with all errors in one text, as a terminal shows them. */
+/** Opens the Jest transformer, which throws all errors as one text in the terminal format. */
 export function openJest(project: string): Integration {
   const ask = (folder: string): readonly string[] => {
     const file = join(project, folder, "run.ts");
@@ -31,7 +31,7 @@ export function openJest(project: string): Integration {
   };
 }
 
-/** Fixes are tried for `riven check`, each with a compilation of its own; a test run does not wait for that. */
+/** Removes the fixes, which the transformer omits because each needs a trial compilation. */
 function withoutFixes(text: string): string {
   return text.replace(/^fix: .*\n(?: {5}.*\n)*/gm, "");
 }

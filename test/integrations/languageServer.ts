@@ -9,7 +9,7 @@ const SEVERITIES: Readonly<Record<number, string>> = {
   [DiagnosticSeverity.Information]: "hint",
 };
 
-/** `riven lsp`, as editors talk to it. */
+/** Opens `riven lsp` through a simulated editor. */
 export async function openLanguageServer(project: Workspace): Promise<Integration> {
   const editor = await Editor.start(project);
   const shownIn = (file: string): readonly Shown[] =>

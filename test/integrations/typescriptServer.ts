@@ -5,7 +5,7 @@ import { sourcesIn } from "./languageServer.ts";
 
 const SEVERITIES: Readonly<Record<string, string>> = { error: "error", warning: "warning", message: "hint" };
 
-/** The plugin in a TypeScript server. Errors of TypeScript are the server's own there, and not said twice. */
+/** Opens the tsserver plugin, which leaves TypeScript's own errors to the server. */
 export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9", project: Workspace): Integration {
   const server = new TypeScriptServer(typescript, project.folder, project.at(`${typescript}.log`));
   const place = ({ line, offset }: Place): [number, number] => [line, offset];

@@ -1,6 +1,6 @@
 /**
- * What bundlers and test runners change in the modules of a protocol: `run.ts` exports its system together with its rewrite,
- * and generated files lead back to the lines that they were made from.
+ * The module transformations that bundlers and test runners share: `run.ts` exports its system with the rewrite
+ * attached, and generated files get source maps to the original protocol.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -9,7 +9,11 @@ import { findModule, isGenerated, isNamed, OUTPUT_FOLDER, outputIndex, PLAN_FILE
 
 /** Options of `riven/unplugin` and `riven/jest`. */
 export interface RivenOptions {
-  /** `false`: systems run as written, and nothing is built. Left out: they run rewritten. */
+  /**
+   * Set to `false` to run systems as written, without building `rewritten/`.
+   *
+   * @defaultValue true
+   */
   readonly rewrite?: boolean;
 }
 
@@ -19,12 +23,16 @@ export interface AdaptedModule {
   readonly map: string;
 }
 
-/** Whether a module is the `run.ts` of a protocol with a plan. */
+/** Tests whether a module is the `run.ts` of a protocol with a plan. */
 export function describesSystem(file: string): boolean {
   return isNamed(basename(file), "run.ts") && findModule(dirname(file), PLAN_FILE) !== undefined;
 }
 
-/** @throws Error when the default export of the module is not where it can be seen. */
+/**
+ * Attaches the rewrite to the default export of `run.ts`.
+ *
+ * @throws Error unless exactly one line begins with `export default`.
+ */
 export function adaptSystem(text: string, file: string, { rewrite = true }: RivenOptions): AdaptedModule {
   const code = withoutOwnLoad(new MagicString(text));
   if (rewrite) {
@@ -41,7 +49,10 @@ export function adaptSystem(text: string, file: string, { rewrite = true }: Rive
   return withMap(code, file);
 }
 
-/** All modules of a bundle have one address, that of the program: this one would take itself for it, and run its load. */
+/**
+ * Disables `runWhenExecuted`. All modules of a bundle share the program's URL, so this module would otherwise act as
+ * the entry point and start a load test.
+ */
 export function withoutOwnLoad(code: MagicString): MagicString {
   return code.replace(/(?<=\brunWhenExecuted\(\s*)import\.meta\.url/g, '""');
 }
@@ -51,7 +62,7 @@ export function withMap(code: MagicString, file: string): AdaptedModule {
   return { code: code.toString(), map: map.toString() };
 }
 
-/** A file that `riven build` wrote, with its source map; undefined for all others, and for those that have none. */
+/** Pairs a generated file with its source map. Returns undefined if the file is not generated or has no map. */
 export function adaptGenerated(text: string, file: string): AdaptedModule | undefined {
   if (!isGenerated(text) || !existsSync(`${file}.map`)) return undefined;
   return { code: text.replace(/^\/\/# sourceMappingURL=.*$/m, ""), map: readFileSync(`${file}.map`, "utf8") };

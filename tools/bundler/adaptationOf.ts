@@ -1,8 +1,9 @@
 /**
- * Modules that make systems: the `run.ts` of a protocol, and those that import its roles. In these, `system` adds the rewrite.
+ * Attaches the rewrite in the modules that define systems: a protocol's `run.ts`, and modules that import its roles.
  *
- * The module of the roles cannot bring the rewrite along. The components import it, and would be evaluated before it; and what is
- * proven is proven of all roles of a protocol together, which only a system can be held against.
+ * The module that declares the roles cannot import the rewrite, because the components import that module and would be
+ * evaluated before it. Also, a rewrite is valid only for the protocol's full set of roles, which only a system can be
+ * checked against.
  */
 import { dirname } from "node:path";
 import MagicString from "magic-string";
@@ -28,25 +29,25 @@ import {
 } from "./adaptModule.ts";
 import type { BuiltProtocol } from "./builtProtocols.ts";
 
-/** The modules that may have to be adapted. */
+/** Matches the modules that may need adapting. */
 export const TYPESCRIPT = /\.([cm]?ts|tsx)$/;
 
-/** What is to be done with a module that makes systems. */
+/** The transformation of a module that defines systems. */
 export interface Adaptation {
-  /** Absolute paths of the protocols that have to be built for it. */
+  /** Absolute paths of the protocols that must be built first. */
   readonly folders: readonly string[];
   /** Absolute paths of the protocols that run as written. The module gets only their schemas. */
   readonly asWritten: readonly string[];
   readonly adapt: (built: readonly BuiltProtocol[]) => AdaptedModule;
 }
 
-/** Undefined for a module that makes no system of a protocol. */
+/** Returns the transformation of a module, or undefined if it defines no system for a protocol. */
 export function adaptationOf(text: string, file: string, { rewrite = true }: RivenOptions): Adaptation | undefined {
   if (rewrite && describesSystem(file)) {
     return {
       folders: [dirname(file)],
       asWritten: [],
-      // An import of what could not be written would be one more error, beside those that say why.
+      // After a failed build, importing the missing output would add a misleading error.
       adapt: ([built]) => adaptSystem(text, file, { rewrite: built?.isWritten ?? false }),
     };
   }
@@ -58,7 +59,7 @@ export function adaptationOf(text: string, file: string, { rewrite = true }: Riv
     return describesSystem(file) ? { folders: [], asWritten: [], adapt } : undefined;
   }
   const folders = reached.filter((folder) => rewrite && hasPlan(folder));
-  // Beside another protocol, the roles that this module declares are usually test doubles, not a protocol of their own.
+  // If the module also imports another protocol, its own roles are usually test doubles rather than a protocol.
   const own = reached.length > 1 ? findProtocol(file, new Map()) : undefined;
   const asWritten = reached.filter((folder) => !folders.includes(folder) && (folder !== own || hasPlan(folder)));
   const adapt = (built: readonly BuiltProtocol[]): AdaptedModule =>
@@ -89,7 +90,7 @@ function addRewrites(
     imports.push(`import * as ${name} from ${JSON.stringify(`./${relativePath(dirname(file), module)}`)};`);
     return name;
   };
-  // The components of a role that is declared in this very module would need it before it is there.
+  // Skip protocols with a role declared in this module, because importing their components would form a cycle.
   const usable = built.filter(({ roles, isWritten }) => isWritten && roles.every((role) => role.file !== file));
   const protocols = usable.map(({ folder, roles }) => {
     const classes = roles.map(({ name, file: module }) => `${name}: ${importAll(module)}.${name}`);
@@ -103,7 +104,10 @@ function addRewrites(
   return withMap(code, file);
 }
 
-/** Compares classes, not names: one that extends a role has its name, and other code than what was rewritten. */
+/**
+ * Generates a `system` wrapper that attaches the matching rewrite. It compares classes rather than names, because a
+ * subclass of a role can have the same name but different code.
+ */
 function systemWithRewrite(name: string, protocols: readonly string[], schemas: readonly ProtocolSchema[]): string {
   return `
 function ${name}(definition: ReturnType<typeof rivenSystem>): ReturnType<typeof rivenSystem> {

@@ -12,27 +12,27 @@ import {
 } from "../../plugin/internal.ts";
 
 export interface BuiltProtocol {
-  /** Absolute. */
+  /** Absolute path of the protocol's folder. */
   readonly folder: string;
-  /** Absolute path of the folder that the files of diagnostics are relative to. */
+  /** The absolute folder that the diagnostics' file names are relative to. */
   readonly root: string;
   readonly diagnostics: readonly Diagnostic[];
-  /** It is, unless a diagnostic is an error. */
+  /** False if an error prevented writing the output. */
   readonly isWritten: boolean;
-  /** Those that are not external, each with the absolute path of its module. */
+  /** The roles that are not external, each with the absolute path of its module. */
   readonly roles: readonly { readonly name: string; readonly file: string }[];
-  /** Absolute paths of what it was built from. */
+  /** Absolute paths of the input files. */
   readonly inputs: readonly string[];
 }
 
-/** The protocols that a bundler or test runner has met. Their output is written where it is out of date. */
+/** Builds protocols incrementally for a bundler or test runner, and writes any output that is out of date. */
 export class BuiltProtocols {
   readonly #engine = new Engine();
   readonly #known = new Map<string, InputFiles>();
 
   /**
-   * @param folder Absolute.
-   * @throws Error when a file that Riven did not generate is in the way.
+   * @param folder Absolute path of the protocol's folder.
+   * @throws Error if the output would replace a file that Riven did not generate.
    */
   build(folder: string): BuiltProtocol {
     const inputs = readInputFiles(folder);

@@ -1,7 +1,4 @@
-/**
- * `riven/jest`: a transformer with which a test that imports the roles of a protocol, or its `run.ts`, gets the system rewritten.
- * What fails there is reported at the author's lines. Takes all TypeScript and JavaScript, to modules of either kind.
- */
+/** The entry point `riven/jest`. */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -13,7 +10,7 @@ import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
 
-/** What Jest says about a transformation, as far as it matters here. */
+/** The subset of Jest's transform options that the transformer reads. */
 export interface JestOptions {
   readonly configString: string;
   readonly instrument: boolean;
@@ -24,6 +21,20 @@ export interface JestOptions {
 const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 const protocols = new BuiltProtocols();
 
+/**
+ * A Jest transformer that attaches the verified rewrite to systems that tests import or define, and maps failures in
+ * generated code to the protocol's source. It compiles TypeScript and JavaScript to CommonJS or ES modules, and throws
+ * if a protocol or its plan has errors.
+ *
+ * @example
+ * ```js
+ * // jest.config.js
+ * export default {
+ *   transform: { "\\.[jt]s$": "riven/jest" },
+ *   transformIgnorePatterns: ["/node_modules/(?!riven/)"],
+ * };
+ * ```
+ */
 const transformer = {
   process(text: string, file: string, options: JestOptions): AdaptedModule {
     const adapted = adapt(text, file, options.transformerConfig ?? {});
@@ -40,7 +51,9 @@ const transformer = {
 
 export default transformer;
 
-/** What else the result depends on: of a system also what was built, so that it is built again when somebody removes it. */
+/**
+ * Returns the other inputs of the cache key. They include the generated output, so that deleting it triggers a rebuild.
+ */
 function dependencies(text: string, file: string, options: RivenOptions): readonly (string | undefined)[] {
   const config = nearestConfig(dirname(file));
   const always = [config && readFileSync(config, "utf8"), adaptGenerated(text, file)?.map];
@@ -75,7 +88,7 @@ function toJavaScript(
   file: string,
   isModule: boolean,
 ): AdaptedModule {
-  // esbuild follows a map that it finds in its input.
+  // esbuild composes an inline source map with its own.
   const inline = map && `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
   const tsconfig = nearestConfig(dirname(file));
   const { outputFiles } = buildSync({

@@ -1,7 +1,4 @@
-/**
- * `riven/unplugin`: an application that imports the roles of a protocol, or its `run.ts`, gets the system rewritten, built when it
- * is out of date. One plugin for Vite, Rollup, esbuild, webpack and what else unplugin knows.
- */
+/** The entry point `riven/unplugin`. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createUnplugin, type SourceMapCompact, type UnpluginInstance, type UnpluginMessage } from "unplugin";
@@ -14,12 +11,25 @@ import { lowerDecorators } from "./lowerDecorators.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
 
-/** One for all builds of this process: for the browser and for the server, for instance. */
+/** Shared by all builds in this process, such as a client build and a server build. */
 const protocols = new BuiltProtocols();
 
+/**
+ * A plugin for Vite, Rollup, esbuild, webpack and the other bundlers that unplugin supports. It attaches the verified
+ * rewrite to systems that the application imports or defines, and rebuilds `rewritten/` when it is out of date. Errors in
+ * a protocol or its plan fail the build.
+ *
+ * @example
+ * ```ts
+ * // vite.config.ts
+ * import riven from "riven/unplugin";
+ *
+ * export default { plugins: [riven.vite()] };
+ * ```
+ */
 const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}, { framework }) => {
   const dropsPlaces = framework === "webpack" || framework === "rspack";
-  /** The protocols whose diagnostics this build has reported: several modules may import one. */
+  /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
   const reported = new Set<string>();
   return {
     name: "riven",
@@ -30,12 +40,12 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
     ...((framework === "vite" || framework === "rolldown") && {
       transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
     }),
-    // Not `transform`: bundlers only take a map that leads to another file from what loads a module, and only there do they
-    // leave an error its place.
+    // Use `load` rather than `transform`: only there do bundlers accept a source map to a different file, and preserve
+    // an error's location.
     load: {
       filter: { id: TYPESCRIPT },
       handler(file) {
-        if (!existsSync(file)) return undefined; // another plugin's
+        if (!existsSync(file)) return undefined; // a virtual module of another plugin
         const text = readFileSync(file, "utf8");
         const adaptation = adaptationOf(text, file, options);
         if (adaptation === undefined) return loaded(adaptGenerated(text, file));
@@ -43,12 +53,13 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
         for (const { folder, root, diagnostics, inputs } of built) {
           for (const input of inputs) this.addWatchFile(input);
           if (reported.has(folder)) continue;
-          // Only esbuild loads all modules in every build. The others keep some, so each has to fail by itself.
+          // Only esbuild reloads every module in every build. Other bundlers cache modules, so each module must report
+          // its own errors.
           if (framework === "esbuild") reported.add(folder);
           for (const diagnostic of diagnostics)
             if (diagnostic.severity === "warning") this.warn(messageAt(diagnostic, root, dropsPlaces));
           const errors = diagnostics.filter(({ severity }) => severity === "error");
-          // Rollup ends with the first error. esbuild collects them, but only from what returns a module.
+          // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
           for (const error of errors) this.error(messageAt(error, root, dropsPlaces));
         }
         return loaded(adaptation.adapt(built));
@@ -63,7 +74,7 @@ function loaded(module: AdaptedModule | undefined): { code: string; map: SourceM
   return module && { code: module.code, map: JSON.parse(module.map) as SourceMapCompact };
 }
 
-/** @param dropsPlaces Whether the bundler shows the text alone, as if it were about the module that is being loaded. */
+/** @param omitsLocation True if the bundler ignores `loc`, so that the location must be part of the text. */
 function messageAt(diagnostic: Diagnostic, root: string, dropsPlaces: boolean): UnpluginMessage {
   const { file, line, column } = diagnostic.span;
   const path = join(root, file);

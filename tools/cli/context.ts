@@ -1,4 +1,4 @@
-/** What every command gets: the process, the options that all commands share, and how to report. */
+/** The options, context and output handling that all commands share. */
 import type { Command } from "commander";
 import {
   type Colours,
@@ -19,13 +19,13 @@ interface SharedOptions {
 export interface Context {
   readonly io: Io;
   readonly colours: Colours;
-  /** Long work says how far it is: on a watched terminal in one line, with --verbose as lines. */
+  /** Reports progress: on one self-overwriting line of an interactive terminal, or line by line with --verbose. */
   readonly progress: (text: string) => void;
-  /** Prints one of several outcomes of a command that goes on; the last one is returned. */
+  /** Prints an intermediate outcome of a long-running command. The command returns its final outcome instead. */
   readonly show: (outcome: Outcome) => void;
 }
 
-/** How a command starts its work, from its commander action. */
+/** Runs a command's work from its Commander action. */
 export type Run = (command: Command, work: (context: Context) => Outcome | Promise<Outcome>) => Promise<void>;
 
 /** Declares the options that all commands share. */

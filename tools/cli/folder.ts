@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
 import { UsageError } from "../usageError.ts";
 
-/** The absolute path of the folder that the user named. */
+/** Resolves a folder argument to an absolute path, and throws a usage error unless the folder exists. */
 export function existingFolder(folder: string, cwd: string): string {
   const path = resolve(cwd, folder);
   const stats = statSync(path, { throwIfNoEntry: false });
@@ -14,7 +14,7 @@ export function existingFolder(folder: string, cwd: string): string {
   return path;
 }
 
-/** A path as people read it: relative to where they are. */
+/** Formats a path for output: relative to `cwd`, with forward slashes. */
 export function shown(path: string, cwd: string): string {
   return relative(cwd, path).split(sep).join("/") || ".";
 }

@@ -1,18 +1,18 @@
-/** What the command line needs from the process that it runs in. Tests bring their own. */
+/** The command line's interface to its host process. Tests supply their own implementation. */
 export interface Io {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
   readonly cwd: string;
-  /** Whether to colour what goes to `out` when the arguments do not say. */
+  /** True if `out` supports colour. Command-line options can still disable it. */
   readonly colour: boolean;
-  /** Whether somebody watches `err`: a line of progress may be drawn there, and drawn over. */
+  /** True if `err` is a terminal, where a progress line can be redrawn. */
   readonly watched: boolean;
-  /** Characters in a line of what `out` goes to, when that is a terminal. */
+  /** The width of `out` in characters, if it is a terminal. */
   readonly columns?: number | undefined;
-  /** Resolves when somebody asks the command to end. From the first call on, that does not end the process by itself. */
+  /** Resolves on a termination signal. Once this has been called, the first signal no longer kills the process. */
   readonly interrupted: () => Promise<void>;
-  /** Of this package. */
+  /** Riven's version. */
   readonly version: string;
-  /** Imports a TypeScript (or JavaScript) module of the user's, by absolute path. */
+  /** Imports one of the user's TypeScript or JavaScript modules by absolute path. */
   readonly importModule: (file: string) => Promise<unknown>;
 }

@@ -25,17 +25,17 @@ import { shown } from "./folder.ts";
 import type { Io } from "./io.ts";
 import { UsageError, theUsersErrors } from "../usageError.ts";
 
-/** The absolute path of the module that describes a system. */
+/** Returns the absolute path of `run.ts`. */
 export function systemFile(folder: string): string {
   return findModule(folder, "run.ts") ?? join(folder, "run.ts");
 }
 
-/** The absolute path of the module that describes a system to be measured: one of its own, where there is one. */
+/** Returns the absolute path of `bench.ts` if it exists, and otherwise that of `run.ts`. */
 export function benchFile(folder: string): string {
   return findModule(folder, "bench.ts") ?? systemFile(folder);
 }
 
-/** The absolute path of the module that `riven build` writes for the runtime. */
+/** Returns the absolute path of `rewritten/index.ts`. */
 export function rewrittenFile(folder: string): string {
   return outputIndex(folder);
 }
@@ -64,7 +64,7 @@ export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSys
   return { system, rewritten: await loadCurrentRewrite(folder, project, io) };
 }
 
-/** What the source of a protocol says about running it. */
+/** The information needed to generate a system from a protocol's source. */
 export interface ProtocolSource {
   readonly spec: WorkloadSpec;
   /** The absolute paths of the modules that declare roles. */
@@ -79,7 +79,7 @@ export interface LoadedWorkloads {
   readonly source: ProtocolSource | undefined;
 }
 
-/** @param wanted Selects one workload. */
+/** @param selected Restricts the result to one workload. */
 export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadName): Promise<LoadedWorkloads> {
   const file = systemFile(folder);
   const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
@@ -94,7 +94,7 @@ export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadNam
         }));
   const [first, ...others] = all.filter(({ name }) => wanted === undefined || name === wanted);
   if (first !== undefined) {
-    // Simulating an edited or outdated output harms nothing, and is a way to test it.
+    // Only warn: simulating edited or outdated output is harmless, and is a way to test it.
     const staleness = findStaleness(folder, project, io);
     if (staleness !== undefined) io.err(`warning: ${staleness.message} ${staleness.help}\n`);
     return { workloads: [first, ...others], source, rewritten: await loadRewritten(folder, io) };
@@ -196,7 +196,7 @@ async function importAll(files: readonly string[], io: Io): Promise<readonly obj
   return modules;
 }
 
-/** The default export of `rewritten/index.ts`: the classes of the components, and the routing table. */
+/** Loads the default export of `rewritten/index.ts`: the component classes and the routing table. */
 async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
   const build = `Run riven build ${shown(folder, io.cwd)} first.`;
   const exported = await loadDefault(rewrittenFile(folder), io, build);
@@ -221,13 +221,13 @@ function importFile(file: string, io: Io): Promise<unknown> {
   });
 }
 
-/** Through the wrapper that a CommonJS module gets when it is imported, if there is one. */
+/** Returns the default export, unwrapping the extra `default` of an imported CommonJS module. */
 function defaultExport(module: unknown): unknown {
   const exported = property(module, "default");
   return property(exported, "default") ?? exported;
 }
 
-/** The message of an error of the user's own code, and where it comes from. */
+/** Formats an error from the user's code as its message and top stack frame. */
 function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const place = /^\s+at .*$/m.exec(error.stack ?? "")?.[0].trim();

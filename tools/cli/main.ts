@@ -1,4 +1,4 @@
-/** `riven`, as a function: arguments in, exit code out. */
+/** The `riven` command as a function from arguments to an exit code. */
 import { Command, CommanderError } from "commander";
 import { declareBench } from "./commands/bench.ts";
 import { declareBuild } from "./commands/build.ts";
@@ -19,7 +19,7 @@ import type { Io } from "./io.ts";
 import { UsageError } from "../usageError.ts";
 import { ExitCode } from "./outcome.ts";
 
-/** In the order of the help. */
+/** The help lists the commands in this order. */
 const COMMANDS = [
   declareInit,
   declareCheck,

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 
 export { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../verify/campaign/limits.ts";
 
-/** A parser for commander: whole numbers within bounds. What is refused is named in the message that commander prints. */
+/** Returns a Commander argument parser for whole numbers within inclusive bounds. */
 export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (text: string) => number {
   return (text) => {
     const value = Number(text);
@@ -15,7 +15,7 @@ export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (tex
   };
 }
 
-/** As {@link wholeNumber}, for durations in seconds: fractions are fine. */
+/** Parses a duration in seconds, which may be fractional. */
 export function seconds(text: string): number {
   const value = Number(text);
   if (!/^\d*\.?\d+$/.test(text) || value <= 0 || value > 86_400) {

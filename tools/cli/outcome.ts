@@ -1,19 +1,19 @@
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 
-/** What a command has to say. One place prints it, as text or as JSON. */
+/** The result of a command, which `perform` prints as text or as JSON. */
 export interface Outcome {
   readonly diagnostics: readonly Diagnostic[];
-  /** The folder that the files of the diagnostics are relative to. Absolute. */
+  /** The absolute folder that the diagnostics' file names are relative to. */
   readonly root: string;
-  /** For people: what follows the diagnostics. Empty when there is nothing to add. */
+  /** The text to print after the diagnostics. May be empty. */
   readonly text: string;
-  /** For programs: the `result` of the JSON form. Plain data. */
+  /** The `result` key of the JSON output. Must be plain data. */
   readonly result: object | null;
-  /** True when the command found something wrong that is not a diagnostic, such as output that is out of date. */
+  /** True if the command failed without an error diagnostic, for example because the output is out of date. */
   readonly failed?: boolean;
 }
 
-/** The exit codes; documented in docs/reference/cli.md. */
+/** The exit codes, as documented in docs/reference/cli.md. */
 export const ExitCode = { ok: 0, diagnostics: 1, usage: 2, bug: 70 } as const;
 
 /** Errors fail a command; warnings and hints do not. */

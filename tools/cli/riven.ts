@@ -11,7 +11,7 @@ const underTsx = import.meta.url.endsWith(".ts");
 const argv = process.argv.slice(2);
 
 if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
-  // The server has the compiler in a thread of its own. Loading it here too would cost a second and a hundred megabytes.
+  // The server loads the compiler in a worker thread. Loading it here too would cost about a second and 100 MB.
   const { serveStandardStreams } = await import("../../plugin/editor/lsp/serveStandardStreams.ts");
   await serveStandardStreams(version);
 } else {
@@ -33,7 +33,7 @@ async function runCommand(): Promise<number> {
   });
 }
 
-/** Whoever insists, with a second signal, ends the process at once. */
+/** Resolves on the first termination signal. Repeating the signal kills the process. */
 function interrupted(): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => resolve());

@@ -1,6 +1,6 @@
 /**
- * The assistant in a thread of its own: an analysis takes longer than an editor may wait, and may fail in ways that no `catch`
- * sees. What an edit makes obsolete ends early; a thread that died is started again with the texts that are open.
+ * Runs the {@link Assistant} in a worker thread, because an analysis would block the server and can fail in ways that
+ * cannot be caught. An edit cancels obsolete work. A crashed thread is restarted with the open documents.
  */
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -11,7 +11,7 @@ type Method = {
 }[keyof Assistant];
 
 export interface ThreadData {
-  /** One number: how many edits were sent. The thread compares it with those that it has taken. */
+  /** A shared counter of the edits sent. The thread cancels its work when it has received fewer. */
   readonly editsSent: Int32Array;
 }
 
@@ -30,7 +30,7 @@ interface Waiting {
   readonly take: (value: unknown) => void;
 }
 
-/** So many deaths in a row, without an answer between them, and nobody tries again until the next edit. */
+/** After this many consecutive crashes, the thread is not restarted until the next edit. */
 const MOST_DEATHS = 3;
 
 export class AnalysisThread {
@@ -46,12 +46,12 @@ export class AnalysisThread {
     this.#log = log;
   }
 
-  /** Loading the compiler takes longer than most analyses, so it begins before there is anything to analyse. */
+  /** Starts the thread ahead of the first request, because loading the compiler takes longer than most analyses. */
   load(): void {
     this.#worker ??= this.#start();
   }
 
-  /** See `Assistant.setText`. What is being worked out for the old text ends. */
+  /** Calls `Assistant.setText`, and cancels work on the old text. */
   async setText(file: string, text: string | undefined): Promise<readonly string[]> {
     if (text === undefined) this.#texts.delete(file);
     else this.#texts.set(file, text);
@@ -59,12 +59,12 @@ export class AnalysisThread {
     return (await this.#send(true, "setText", file, text)) ?? [];
   }
 
-  /** See `Assistant.changedOnDisk`. */
+  /** Calls `Assistant.changedOnDisk`, and cancels work on the old files. */
   async changedOnDisk(...args: Parameters<Assistant["changedOnDisk"]>): Promise<readonly string[]> {
     return (await this.#send(true, "changedOnDisk", ...args)) ?? [];
   }
 
-  /** @returns What the assistant answers; undefined when an edit has made the question obsolete, or the analysis failed. */
+  /** Calls a method of the assistant. Resolves to undefined if an edit cancelled the request or the analysis failed. */
   async ask<M extends Method>(
     method: M,
     ...args: Parameters<Assistant[M]>
@@ -90,7 +90,7 @@ export class AnalysisThread {
       }
       const worker = (this.#worker ??= this.#start());
       this.#asked += 1;
-      // The thread answers with what that very method returned.
+      // The cast is safe because the thread responds with this method's return value.
       const take = (value: unknown): void => {
         resolve(value as ReturnType<Assistant[M]> | undefined);
       };
@@ -117,7 +117,7 @@ export class AnalysisThread {
     });
     worker.on("exit", () => {
       if (this.#worker !== worker) return;
-      this.#log(`The analysis has ended, and starts again when there is something to do${reason}`);
+      this.#log(`The analysis thread exited, and will restart on the next request${reason}`);
       this.#worker = undefined;
       this.#deaths += 1;
       const lost = [...this.#waiting.values()];
@@ -134,12 +134,12 @@ export class AnalysisThread {
 }
 
 /**
- * Every edit makes a program and throws one away. In the space that young objects have by default, half of it is copied to that of
- * the old ones before it is thrown away, and clearing that takes longer than the edit.
+ * Every edit creates one program and discards another. With V8's default young generation, about half of a program is
+ * promoted before it dies, and collecting it takes longer than the analysis.
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 
-/** In the repository the thread is TypeScript, which Node 20 only loads in a thread when tsx is registered there. */
+/** In the repository the thread's entry point is TypeScript, so tsx must be registered inside the thread. */
 function startWorker(workerData: ThreadData): Worker {
   const here = import.meta.url;
   if (extname(here) !== ".ts") return new Worker(new URL("./builtThread.js", here), { workerData, resourceLimits });

@@ -1,6 +1,6 @@
 /**
- * What editors ask, answered in plain data without editor types. Everything is about a file by its absolute path, and
- * offsets in its text.
+ * Answers editor requests with plain data, independently of any editor protocol. Files are absolute paths, and
+ * positions are offsets.
  */
 import { isAbsolute, join } from "node:path";
 import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
@@ -17,7 +17,7 @@ import { LastReadable, type Shown } from "./lastReadable.ts";
 import { hintsOf, lensesOf, type Note } from "./notes.ts";
 import { planSteps } from "./planSteps.ts";
 
-/** What is found in a protocol; the files of all spans are absolute. */
+/** The diagnostics of a protocol, with absolute file names in all spans. */
 export interface Checked {
   readonly folder: string;
   readonly diagnostics: readonly Diagnostic[];
@@ -30,7 +30,7 @@ export class Assistant {
   readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
   readonly #stopWhenObsolete: () => void;
 
-  /** @param stopWhenObsolete Is called between the steps of long work, and may throw to end it. */
+  /** @param stopWhenObsolete Called between the steps of long work. It may throw to cancel the work. */
   constructor(stopWhenObsolete: () => void = () => undefined) {
     this.#stopWhenObsolete = stopWhenObsolete;
   }
@@ -54,22 +54,22 @@ export class Assistant {
     return this.#engine.protocolOf(file);
   }
 
-  /** What is found in the protocol of a folder before anything is emitted. */
+  /** Returns the diagnostics that are available before code generation. */
   analyse(folder: string): Checked {
     return checkedOf(this.#shown(this.#engine.analyse(folder, this.#options())));
   }
 
-  /** What `riven check` says of the protocol in a folder; fixes that have to be tried are left to `fixesAt`. */
+  /** Returns the diagnostics of `riven check`. Fixes that need a trial compilation are deferred to `fixesAt`. */
   check(folder: string): Checked {
     return checkedOf(this.#shown(this.#engine.check(folder, this.#options())));
   }
 
-  /** See `Engine.rehearse`. */
+  /** See `Engine.warmUp`. */
   rehearse(folder: string, turn: number): boolean {
     return this.#engine.rehearse(folder, turn, this.#options());
   }
 
-  /** The diagnostics that touch a piece of a file, with the fixes that were tried and found to mend them. */
+  /** Returns the diagnostics that overlap a range, with the fixes that a trial compilation has confirmed. */
   fixesAt(file: string, start: number, end: number): readonly Diagnostic[] {
     const folder = this.protocolOf(file);
     if (folder === undefined) return [];
@@ -84,7 +84,7 @@ export class Assistant {
     );
   }
 
-  /** What `riven check --fix` would do to the protocol of a file: one edit for each file that changes. */
+  /** Returns the edits of `riven check --fix` for the file's protocol, one for each changed file. */
   fixAll(file: string): readonly Edit[] {
     const folder = this.protocolOf(file);
     if (folder === undefined) return [];
@@ -95,26 +95,26 @@ export class Assistant {
     }));
   }
 
-  /** What is known of the role, handler or field whose name is at a place. */
+  /** Returns the hover for the role, handler or field whose name is at `offset`. */
   describe(file: string, offset: number): Described | undefined {
     const result = this.#resultFor(file);
     if (result === undefined || result.isUnreadable) return undefined;
     return describeAt(result, relativeTo(result, file), offset, (role) => this.#explore(result, role));
   }
 
-  /** What can be done with each role and handler of a file. */
+  /** Returns the code lenses of a file, which list the possible rewrites of its roles and handlers. */
   lenses(file: string): readonly Note[] {
     return this.#notes(file, (result) =>
       lensesOf(result, relativeTo(result, file), (role) => this.#explore(result, role)),
     );
   }
 
-  /** In which component each handler of a file lands. */
+  /** Returns the inlay hints of a file, which name the component of each handler. */
   hints(file: string): readonly Note[] {
     return this.#notes(file, (result) => hintsOf(result, relativeTo(result, file)));
   }
 
-  /** Steps for the plan that concern the role or handler at a place, each proven safe. A file of an edit may be new. */
+  /** Returns the safe plan steps for the role or handler at `offset`. An edit may create the plan file. */
   stepsAt(file: string, offset: number): readonly Fix[] {
     const result = this.#resultFor(file);
     if (result === undefined) return [];

@@ -1,4 +1,7 @@
-/** The analysis thread of the package: `thread.ts` as a part of the one file that editors load, on the TypeScript that ts-morph carries. */
+/**
+ * The analysis thread's entry point in the published package. It runs `thread.ts` from the editor bundle, with the
+ * TypeScript that ts-morph includes.
+ */
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
@@ -10,10 +13,10 @@ interface Bundle {
   readonly answerInThread: (given: { readonly typescript: unknown }) => void;
 }
 
-/** Whoever has just opened an editor is reading; nobody waits for an answer then. */
+/** Delays saving the cache until the editor's initial requests are likely to be over. */
 const SAVE_AFTER_MILLISECONDS = 2_000;
 
-// Every edit calls the same functions, but not within the time after which V8 forgets what it has compiled.
+// Every edit calls the same functions, but V8 would discard their bytecode during the pauses between edits.
 setFlagsFromString("--no-flush-bytecode");
 
 const cache = new CodeCache(fileURLToPath(new URL("./code.v8cache", import.meta.url)));
@@ -21,7 +24,7 @@ const typescript = cache.load(createRequire(import.meta.url).resolve("@ts-morph/
 const bundle = cache.load(fileURLToPath(new URL("../tsserver/bundle.cjs", import.meta.url))) as Bundle;
 bundle.answerInThread({ typescript });
 
-// Comes after the listener of the thread itself, so the first question has been answered by then.
+// This listener runs after the thread's own, so the first request has already been answered.
 const answered = ({ isEdit }: Asked): void => {
   if (isEdit) return;
   parentPort?.off("message", answered);

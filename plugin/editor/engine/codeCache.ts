@@ -1,6 +1,6 @@
 /**
- * Large CommonJS files as V8 compiled them the last time. Half a second of the start of a language server went into compiling
- * TypeScript and the analysis.
+ * A V8 code cache for large CommonJS files. Compiling TypeScript and the analysis otherwise adds about half a second to
+ * the language server's startup.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -13,20 +13,21 @@ type Factory = (exports: object, require: NodeJS.Require, module: NodeJS.Module,
 
 export class CodeCache {
   readonly #file: string;
-  /** By what the code was compiled from: V8 itself only looks at the length of a source. */
+  /** Keyed by a hash of the source, because V8 checks only the source's length. */
   readonly #known: ReadonlyMap<string, Buffer>;
   readonly #scripts = new Map<string, Script>();
   #isComplete = true;
 
   /**
-   * @param file Where compiled code is kept. It belongs beside the source: whoever can write there could change that just as well.
+   * @param file The cache file. It belongs beside the source, so that write access to it grants no additional
+   *   privilege.
    */
   constructor(file: string) {
     this.#file = file;
     this.#known = read(file);
   }
 
-  /** Evaluates a CommonJS file. What it requires is loaded as usual. @returns its exports. */
+  /** Evaluates a CommonJS file and returns its exports. Its dependencies are loaded without the cache. */
   load(path: string): unknown {
     const source = readFileSync(path, "utf8");
     const key = createHash("sha256").update(source).digest("base64");
@@ -36,7 +37,7 @@ export class CodeCache {
       importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
       ...(cachedData !== undefined && { cachedData }),
     });
-    // Another version of V8, or the same with other flags, takes nothing.
+    // V8 rejects data from a different version or with different flags.
     if (cachedData === undefined || script.cachedDataRejected === true) this.#isComplete = false;
     this.#scripts.set(key, script);
     const module = { exports: {} } as NodeJS.Module;
@@ -45,8 +46,8 @@ export class CodeCache {
   }
 
   /**
-   * Keeps what has been compiled by now, unless all of it came from here. A function is compiled when it is first called, so this is worth most after
-   * a typical piece of work. Where nothing may be written, nothing is kept.
+   * Saves the code compiled so far, unless every script was loaded from the cache. V8 compiles functions lazily, so
+   * call this after some typical work. Write errors are ignored.
    */
   save(): void {
     if (this.#isComplete) return;
@@ -55,9 +56,9 @@ export class CodeCache {
     const written = `${this.#file}.${String(process.pid)}`;
     try {
       writeFileSync(written, serialize(compiled));
-      renameSync(written, this.#file); // other processes read it whole or not at all
+      renameSync(written, this.#file); // atomic for concurrent readers
     } catch {
-      // An installation that belongs to somebody else works as well, and starts as slowly as the first time.
+      // A read-only installation still works, but starts without a cache.
     }
   }
 }
@@ -66,6 +67,6 @@ function read(file: string): ReadonlyMap<string, Buffer> {
   try {
     return deserialize(readFileSync(file)) as ReadonlyMap<string, Buffer>;
   } catch {
-    return new Map(); // not there yet, or not whole
+    return new Map(); // missing or corrupt
   }
 }

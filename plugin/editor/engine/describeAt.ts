@@ -1,4 +1,4 @@
-/** What is known of a role, a handler or a field, for who points at its name. Markdown. */
+/** Builds the Markdown hover for a role, handler or field. */
 import { describeField, describeHandler } from "../../describe/describeRoles.ts";
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -13,7 +13,7 @@ export interface Described {
   readonly markdown: string;
 }
 
-/** So many reasons are enough in a small window. */
+/** Keeps the hover small. */
 const REASONS_SHOWN = 3;
 
 export function describeAt(
@@ -44,14 +44,14 @@ export function describeAt(
 }
 
 function outside({ name }: Role): string {
-  return `**${name}** is outside the system: what it sends and gets is what an observer sees.`;
+  return `**${name}** is external. The messages that it sends and receives are the system's observable behaviour.`;
 }
 
 function aboutRole({ name }: Role, planned: readonly PlannedComponent[], rewrites: RoleRewrites): readonly string[] {
   const components = planned.map(
     (component) => `- ${printComponent(component)}: ${[...component.handlers, ...component.forwards].join("; ")}`,
   );
-  const plan = components.length === 0 ? `**${name}** runs as it is written.` : `**${name}** becomes`;
+  const plan = components.length === 0 ? `**${name}** runs as written.` : `Plan for **${name}**:`;
   return [plan, components.join("\n"), keys(rewrites.keys)];
 }
 
@@ -65,7 +65,7 @@ function aboutHandler(
   return [
     signature(handler),
     [...list("reads", reads), ...list("writes", writes), ...list("sends", sends)].join("\n"),
-    ...opaque.map((why) => `Not understood: ${why}`),
+    ...opaque.map((why) => `Opaque to the analysis: ${why}`),
     ...(home === undefined ? [] : [`Runs in ${printComponent(home)}.`, proofs(home)]),
     own(rewrites, handler.name),
     keys(keysOf(rewrites, handler.name)),
@@ -91,14 +91,14 @@ function aboutField(
     names.length === 0 ? "No handler uses it." : `Used by ${names.join(", ")}.`,
     ...homes.map(
       (home) =>
-        `Kept in ${printComponent(home)}${home.replicatedFields.includes(field.name) ? ", with a copy in every partition" : ""}.`,
+        `Stored in ${printComponent(home)}${home.replicatedFields.includes(field.name) ? ", replicated in every partition" : ""}.`,
     ),
     ...(alone?.proof === undefined
       ? []
-      : [`Can go to a component of its own: *${alone.proof.rule}*. ${alone.proof.statement}`]),
+      : [`Can move to a separate component: *${alone.proof.rule}*. ${alone.proof.statement}`]),
     ...(alone === undefined || alone.refusals.length === 0
       ? []
-      : [`Cannot go to a component of its own:`, reasons(alone.refusals)]),
+      : [`Cannot move to a separate component:`, reasons(alone.refusals)]),
   ];
 }
 
@@ -113,10 +113,10 @@ function own(rewrites: RoleRewrites, handler: string): string {
       return "";
     case "legal": {
       const along = found.with.length === 0 ? "" : ` together with ${found.with.join(", ")}`;
-      return `Can move to a component of its own${along}: *${found.rule}*. ${found.statement}`;
+      return `Can move to a separate component${along}: *${found.rule}*. ${found.statement}`;
     }
     case "refused":
-      return `Cannot move to a component of its own:\n${reasons(found.refusals)}`;
+      return `Cannot move to a separate component:\n${reasons(found.refusals)}`;
   }
 }
 
@@ -124,7 +124,7 @@ function keys({ legal, refused }: KeyOptions): string {
   const can = legal.map(
     ({ by, proof, chosen }) => `- by \`${by}\` (${proof.rule}${chosen && legal.length > 1 ? ", the default" : ""})`,
   );
-  if (can.length > 0) return `Can be partitioned\n${can.join("\n")}`;
+  if (can.length > 0) return `Can be partitioned:\n${can.join("\n")}`;
   const why = refused[0]?.refusals ?? [];
   return why.length === 0 ? "" : `Cannot be partitioned:\n${reasons(why)}`;
 }

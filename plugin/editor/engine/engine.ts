@@ -1,6 +1,6 @@
 /**
- * The engine behind every door that stays open: protocols are kept open while they are edited, and after an edit those are
- * analysed again that it can affect. It says of every state of the sources what `riven check` would say.
+ * The incremental engine for long-running integrations. It caches the analysis of each protocol, and invalidates only
+ * the protocols that an edit can affect. Its results always equal those of `riven check` on the same sources.
  */
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
@@ -12,9 +12,9 @@ import { SharedPrograms } from "./sharedPrograms.ts";
 
 interface Analysed {
   readonly result: CompileResult;
-  /** The files that it depends on; undefined: on everything. */
+  /** The files that the result depends on, or undefined if it depends on all files. */
   readonly reached: ReadonlySet<string> | undefined;
-  /** Whether what would be built has been checked too. */
+  /** True if the generated output has been checked too. */
   readonly isComplete: boolean;
 }
 
@@ -24,9 +24,9 @@ export class Engine {
   readonly #analysed = new Map<string, Analysed>();
 
   /**
-   * The folder of the protocol that a file belongs to; undefined when it belongs to none.
+   * Returns the folder of the protocol that contains a file, if any.
    *
-   * @param file Absolute, as all paths here.
+   * @param file An absolute path, like all paths in this class.
    */
   protocolOf(file: string): string | undefined {
     return findProtocol(file, this.#unsaved);
@@ -38,9 +38,9 @@ export class Engine {
   }
 
   /**
-   * Says what the text of a file is in the editor, saved or not; undefined: what is on disk counts again.
+   * Sets the editor's text for a file. Undefined reverts to the text on disk.
    *
-   * @returns The protocols that were analysed and have to be analysed again.
+   * @returns The folders of the protocols whose analysis was invalidated.
    */
   setText(file: string, text: string | undefined): readonly string[] {
     const before = this.textOf(file);
@@ -51,7 +51,7 @@ export class Engine {
     return before === undefined || after === undefined ? this.#forgetAll() : this.#changed(file);
   }
 
-  /** Says that files were written, created or deleted on disk. Returns as `setText`. */
+  /** Records changes on disk, and returns the folders of the protocols whose analysis was invalidated. */
   changedOnDisk(
     files: readonly { readonly file: string; readonly kind: "written" | "created" | "deleted" }[],
   ): readonly string[] {
@@ -64,8 +64,8 @@ export class Engine {
   }
 
   /**
-   * What the compiler knows of a protocol before it emits anything; kept until an edit can affect it. What `check` says beyond
-   * that takes as long again, and is nearly always nothing.
+   * Returns the cached analysis of a protocol, without code generation. Checking the output doubles the time and rarely
+   * adds a diagnostic, so it is left to `check`.
    */
   analyse(folder: string, options: CompileOptions = {}): CompileResult {
     const known = this.#analysed.get(folder);
@@ -81,7 +81,7 @@ export class Engine {
     return result;
   }
 
-  /** Everything that `riven check` says of a protocol. */
+  /** Returns the full result of `riven check`, including the check of the generated output. */
   check(folder: string, options: CompileOptions = {}): CompileResult {
     const analysed = this.analyse(folder, options);
     const known = this.#analysed.get(folder);
@@ -94,11 +94,11 @@ export class Engine {
   }
 
   /**
-   * Analyses a protocol as if a handler had been edited, and takes that back. V8 compiles what is called often, and whoever has just
-   * opened an editor would wait twice as long after the first edits otherwise.
+   * Analyses a protocol with a dummy edit in one handler, then reverts the edit. This warms up the JIT compiler;
+   * without it, the first real edits take twice as long.
    *
-   * @param turn Counts, so that it is another handler each time.
-   * @returns whether there was anything to analyse.
+   * @param iteration Selects the handler, so that successive calls edit different ones.
+   * @returns False if there was no handler to edit.
    */
   rehearse(folder: string, turn: number, options: CompileOptions = {}): boolean {
     const known = this.#analysed.get(folder)?.result;
@@ -120,9 +120,9 @@ export class Engine {
   }
 
   /**
-   * The protocol as it is now, to try changes on: none of them changes it.
+   * Opens the current state of a protocol for trial edits, which leave the engine's state unchanged.
    *
-   * @throws Error when it cannot be opened, which `check` would have said.
+   * @throws Error if the protocol cannot be opened. `check` reports the reason.
    */
   open(folder: string): OpenProject {
     const opened = this.#programs.open(folder);
@@ -130,7 +130,7 @@ export class Engine {
     return opened.project;
   }
 
-  /** Begins anew with the texts that there are: an analysis that failed may have left anything behind. */
+  /** Discards all caches but keeps the editor's texts. A failed analysis may have left the caches inconsistent. */
   reset(): void {
     this.#forgetAll();
   }

@@ -2,13 +2,13 @@ import { ts, type SourceFile } from "ts-morph";
 import type { OpenProject } from "../../frontend/project/project.ts";
 
 /**
- * The files whose text can change what is said of a protocol: its own and all that they import, directly or not. Undefined
- * when one of them changes types for everybody (a script, `declare global`), so that no file can be left out.
+ * Returns the files that can affect a protocol's analysis: its own files and their transitive imports. Returns
+ * undefined, meaning all files, if one of them declares global types (a script, or `declare global`).
  */
 export function filesReached({ folder, sources, plan, kept }: OpenProject): ReadonlySet<string> | undefined {
   const find = (): ReadonlySet<string> | undefined => reach(sources, new Set());
   const reached = kept === undefined ? find() : kept.filesReached.get(folder, find);
-  // What a plan imports is nearly always reached already.
+  // A plan's imports have usually been reached already.
   return reached === undefined || plan === undefined ? reached : reach([plan], reached);
 }
 
@@ -19,7 +19,7 @@ function reach(files: readonly SourceFile[], known: ReadonlySet<string>): Readon
     const path = file.getFilePath();
     if (reached.has(path)) continue;
     reached.add(path);
-    // Packages change with an installation, and that is a change of files that come and go.
+    // Packages change only on installation, which creates or deletes files and so resets the engine.
     if (path.includes("/node_modules/")) continue;
     if (isForEverybody(file)) return undefined;
     pending.push(...file.getReferencedSourceFiles());

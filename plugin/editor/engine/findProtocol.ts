@@ -1,4 +1,4 @@
-/** Which protocol a file belongs to, as `riven check` would be told its folder. */
+/** Maps a file to the protocol folder that one would pass to `riven check`. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import {
@@ -9,14 +9,14 @@ import {
   PLAN_FILE,
 } from "../../frontend/config/protocolFolder.ts";
 
-/** The texts that are not saved, by absolute path. */
+/** The editor's unsaved texts, by absolute path. */
 export type UnsavedTexts = ReadonlyMap<string, string>;
 
 /**
- * The folder of the protocol that a file is a part of: the nearest folder upwards with a plan; without one, the topmost
- * folder that has a role in a file of its own. Nothing above the nearest tsconfig.json is looked at.
+ * Finds the folder of the protocol that contains a file: the nearest ancestor with a plan, or else the topmost ancestor
+ * that directly contains a role. The search stops at the nearest tsconfig.json.
  *
- * @param file Absolute. Generated files, tests, declarations and `run.ts` belong to no protocol.
+ * @param file An absolute path. Generated files, tests, declarations and `run.ts` belong to no protocol.
  */
 export function findProtocol(file: string, unsaved: UnsavedTexts): string | undefined {
   const isPlan = isNamed(basename(file), PLAN_FILE);
@@ -30,7 +30,10 @@ export function findProtocol(file: string, unsaved: UnsavedTexts): string | unde
   }
 }
 
-/** Whether a file that lies directly in the folder seems to declare a role. Reading its syntax decides later. */
+/**
+ * Tests whether a file directly in the folder appears to declare a role. This is a textual heuristic; the frontend
+ * decides later.
+ */
 function hasRole(folder: string, unsaved: UnsavedTexts): boolean {
   const onDisk = readdirSyncOrNone(folder).map((name) => join(folder, name));
   const open = [...unsaved.keys()].filter((file) => dirname(file) === folder);

@@ -1,6 +1,6 @@
 /**
- * While a line is half typed the compiler reports TypeScript's errors only. Editors then keep showing the last analysis of
- * code that could be read, moved to where its text now stands, so that problems and notes do not flicker.
+ * While the user is in the middle of typing a line, the compiler reports only TypeScript's errors. To avoid flicker,
+ * editors keep showing the last analysis of readable code, with its spans moved to match the current text.
  */
 import { resolve } from "node:path";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
@@ -12,10 +12,10 @@ import type { CompileResult } from "../../pipeline.ts";
 /** Reads the current text of a file, given its absolute path. */
 type TextOf = (file: string) => string | undefined;
 
-/** An analysis to show, and how its places relate to the current texts. */
+/** An analysis to display, with a mapping from its spans to the current texts. */
 export interface Shown {
   readonly result: CompileResult;
-  /** The diagnostics to show, at their current places. */
+  /** The diagnostics to display, at their current positions. */
   readonly diagnostics: readonly Diagnostic[];
   /** Moves a span of `result` to the current text; undefined when an edit has touched one of its ends. */
   readonly move: (span: Span) => Span | undefined;
@@ -48,7 +48,7 @@ export class LastReadable {
         const moved = move(old);
         return moved === undefined ? [] : [{ message, span: moved }];
       });
-      // The fixes were tried on another text.
+      // Drop the fixes, because they were confirmed against the old text.
       return [{ ...diagnostic, span, related, fixes: [] }];
     });
     return { result: last.result, diagnostics: [...current.diagnostics, ...kept], move };

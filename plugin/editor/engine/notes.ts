@@ -1,4 +1,4 @@
-/** Short notes that editors show between the lines (lenses) and in them (hints). */
+/** Code lenses and inlay hints. */
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -7,14 +7,14 @@ import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
 import { ownComponentOf } from "./ownComponent.ts";
 
 export interface Note {
-  /** Of the name that the note is about. */
+  /** The span of the name that the note annotates. */
   readonly span: Span;
   readonly text: string;
-  /** More, for who points at it. Markdown; may be empty. */
+  /** A Markdown tooltip. May be empty. */
   readonly detail: string;
 }
 
-/** What could be done with the roles of a file and their handlers, plan or no plan. */
+/** Returns lenses that list the possible rewrites of a file's roles and handlers, independently of any plan. */
 export function lensesOf(
   { protocol }: CompileResult,
   file: string,
@@ -29,20 +29,20 @@ export function lensesOf(
         const own = ownComponentOf(rewrites, name);
         if (own.kind !== "legal" || span.file !== file) return [];
         const along = own.with.length === 0 ? "" : `, with ${own.with.join(", ")}`;
-        return [{ span, text: `can move to a component of its own${along}: ${own.rule}`, detail: own.statement }];
+        return [{ span, text: `can move to a separate component${along}: ${own.rule}`, detail: own.statement }];
       });
       return [...(keys === undefined ? [] : [{ span: role.nameSpan, text: keys, detail: "" }]), ...notes];
     });
 }
 
-/** `partitions by id | by client, id` */
+/** Formats the legal keys, for example `can be partitioned by id | by client, id`. */
 function printKeys({ legal }: KeyOptions): string | undefined {
   if (legal.length === 0) return undefined;
   const chosenFirst = legal.toSorted((a, b) => Number(b.chosen) - Number(a.chosen));
-  return `partitions ${chosenFirst.map(({ by }) => `by ${by}`).join(" | ")}`;
+  return `can be partitioned ${chosenFirst.map(({ by }) => `by ${by}`).join(" | ")}`;
 }
 
-/** The component that each handler of a file lands in by the plan, where that is not the only one. */
+/** Returns hints that name the planned component of each handler, for the roles that the plan changes. */
 export function hintsOf({ protocol, rewrite }: CompileResult, file: string): readonly Note[] {
   return protocol.roles.flatMap((role) => {
     const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
@@ -62,7 +62,7 @@ export function hintsOf({ protocol, rewrite }: CompileResult, file: string): rea
   });
 }
 
-/** `collector × 3` */
+/** Formats a component, for example `collector × 3`. */
 function printComponent({ name, partitioning }: Component): string {
   return partitioning === undefined || partitioning.partitions < 2
     ? name

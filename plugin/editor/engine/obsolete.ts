@@ -1,2 +1,2 @@
-/** Thrown to end an analysis whose sources have changed meanwhile: nobody waits for its result any more. */
+/** Thrown to cancel an analysis whose sources have changed since it started. */
 export class Obsolete extends Error {}

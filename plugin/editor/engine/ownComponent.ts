@@ -1,11 +1,11 @@
-/** Whether a handler can be a component of its own, as far as the rules were asked. */
+/** The rules' verdict on moving a handler to a separate component. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
 
 export type OwnComponent =
   | { readonly kind: "legal"; readonly rule: string; readonly statement: string; readonly with: readonly string[] }
   | { readonly kind: "refused"; readonly refusals: readonly Diagnostic[] }
-  /** It is all that the role does. */
+  /** The handler is the role's only one. */
   | { readonly kind: "alone" };
 
 export function ownComponentOf(rewrites: RoleRewrites, handler: string): OwnComponent {
@@ -23,7 +23,7 @@ export function ownComponentOf(rewrites: RoleRewrites, handler: string): OwnComp
   return refusals.length === 0 ? { kind: "alone" } : { kind: "refused", refusals };
 }
 
-/** The keys that a handler can be spread by together with those that share its state. */
+/** Returns the partition keys for the group of handlers that share state with `handler`. */
 export function keysOf(rewrites: RoleRewrites, handler: string): KeyOptions {
   return rewrites.groups.find(({ handlers }) => handlers.includes(handler))?.keys ?? rewrites.keys;
 }

@@ -1,4 +1,4 @@
-/** Steps that could be added to a plan, at the role or handler that somebody points at. Only what is proven safe is offered. */
+/** Refactorings that add a step to the plan for the role or handler under the cursor. Only safe steps are offered. */
 import { Node, type SourceFile } from "ts-morph";
 import { withLineEndings } from "../../diagnostics/applyEdits.ts";
 import { catalog } from "../../diagnostics/catalog.ts";
@@ -19,11 +19,11 @@ import { compileProject, withOutput, type CompileOptions, type CompileResult } f
 interface Step {
   readonly title: string;
   readonly component: string;
-  /** What stands behind the name of the component. */
+  /** The source text of the component's entry in the plan. */
   readonly request: string;
 }
 
-/** Lists the steps at a place that the rules accept, whatever they refuse in the plans of other roles. */
+/** Lists the steps at `offset` that the rules accept, even if the plans of other roles are refused. */
 export function planSteps(
   open: OpenProject,
   result: CompileResult,
@@ -31,7 +31,7 @@ export function planSteps(
   offset: number,
   options: CompileOptions,
 ): readonly Fix[] {
-  // An error in the language voids the analysis of every role, and with it every proof.
+  // A language error invalidates the analysis of every role, and therefore every proof.
   if (result.diagnostics.some((diagnostic) => isError(diagnostic) && catalog[diagnostic.code].group === "language"))
     return [];
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
@@ -46,14 +46,16 @@ export function planSteps(
     const isProven = (edited: OpenProject): boolean => {
       const after = compileProject(edited, { ...options, emit: false });
       if (!isApplied(after, role, step) || !addsNoError(result.diagnostics, after.diagnostics, fix.edits)) return false;
-      // Errors in other plans must not spare this step the check of its output.
+      // Clear the errors of other plans, which would otherwise skip the check of this step's output.
       return !withOutput(edited, { ...after, diagnostics: [] }, options).diagnostics.some(isError);
     };
     return fix.edits.length > 0 && compiledWith(open, fix.edits, isProven) ? [fix] : [];
   });
 }
 
-/** A role whose plan is refused in any part comes back as one component `main`, which is not partitioned. */
+/**
+ * Tests whether the step took effect. A role with any refused step compiles to a single unpartitioned `main` component.
+ */
 function isApplied({ rewrite }: CompileResult, role: Role, step: Step): boolean {
   const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
   return components.some(
@@ -69,17 +71,17 @@ function steps(role: Role, handler: string | undefined, plan: RequestedPlan | un
   const components = plan?.components ?? [];
   if (handler === undefined) {
     if (components.some(({ name }) => name === "main")) return [];
-    return [{ title: `Plan: spread ${role.name} over 3 partitions`, component: "main", request: "{ into: 3 }" }];
+    return [{ title: `Plan: split ${role.name} into 3 partitions`, component: "main", request: "{ into: 3 }" }];
   }
   const isMoved = components.some(({ moves }) => moves?.some(({ text }) => text.trim() === handler) === true);
   if (isMoved || role.handlers.length < 2) return [];
   const taken = new Set(["main", ...components.map(({ name }) => name)]);
   const component = taken.has(handler) ? `${handler}Component` : handler;
   const request = `{ moves: [${JSON.stringify(handler)}] }`;
-  return [{ title: `Plan: move ${handler} to a component of its own`, component, request }];
+  return [{ title: `Plan: move ${handler} to a separate component`, component, request }];
 }
 
-/** As the plan would be compiled, one that is not there yet too. */
+/** Compiles the project with the edits applied, creating the plan file in memory if it does not exist. */
 function compiledWith<T>(open: OpenProject, edits: readonly Edit[], compile: (open: OpenProject) => T): T {
   if (open.plan !== undefined) return withEdits(open, edits, compile);
   const text = edits.map(({ newText }) => newText).join("");
@@ -109,7 +111,7 @@ function planCall({ name }: Role, entry: string): string {
   return `plan(${name}, {\n  ${entry}\n})`;
 }
 
-/** Behind the last component of a role that is planned already. */
+/** Appends a component to a role's existing plan. */
 function addComponent(open: OpenProject, file: SourceFile, plan: RequestedPlan, entry: string): readonly Edit[] {
   const call = file
     .getDescendants()
@@ -123,7 +125,7 @@ function addComponent(open: OpenProject, file: SourceFile, plan: RequestedPlan, 
   return [{ span: behind(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
 }
 
-/** A plan for a role that has none, behind the others. */
+/** Appends a plan for a role that has none. */
 function addPlan(open: OpenProject, file: SourceFile, role: Role, entry: string): readonly Edit[] {
   const exported = file.getExportAssignment((assignment) => !assignment.isExportEquals())?.getExpression();
   if (exported === undefined) return [];
@@ -145,7 +147,7 @@ function indented(text: string): string {
   return text.replace(/^(?=.)/gm, "  ");
 }
 
-/** Its class is named in the plan, so it has to be imported there; not twice. */
+/** Imports the role's class into the plan file, unless it is already imported. */
 function importRole(open: OpenProject, file: SourceFile, role: Role): readonly Edit[] {
   const specifier = specifierOfRole(open, role);
   const imports = file.getImportDeclarations();
@@ -159,7 +161,7 @@ function importRole(open: OpenProject, file: SourceFile, role: Role): readonly E
   return [{ span: behind(before, open.root), newText: `\n${line}` }];
 }
 
-/** With the extension that the project's compiler accepts. */
+/** Returns the import specifier of a role's module, with an extension that the project's compiler accepts. */
 function specifierOfRole(open: OpenProject, role: Role): string {
   const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
   return specifierOf(`${open.root}/${role.file}`, open.folder, ending);

@@ -1,6 +1,6 @@
 /**
- * One program for all protocols below a tsconfig.json: TypeScript's library and the types of packages are read once, and an
- * edit makes a new program that shares everything with the last one but the syntax tree of the edited file.
+ * Shares one program among all protocols under a tsconfig.json. TypeScript's library and package types are read once,
+ * and after an edit the new program reuses every syntax tree except that of the edited file.
  */
 import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -24,18 +24,18 @@ type Texts = ReadonlyMap<string, string>;
 
 export class SharedPrograms {
   readonly #unsaved: UnsavedTexts;
-  /** By the path of the tsconfig.json. */
+  /** Keyed by the path of the tsconfig.json. */
   readonly #workspaces = new Map<string, Workspace>();
-  /** Where protocols are, and with which options: asking that of the disk takes longer than reading an edit. */
+  /** Caches each protocol's files and options, because locating them on disk takes longer than processing an edit. */
   readonly #located = new Map<string, LocatedProtocol>();
-  /** By the folder of the protocol. */
+  /** Keyed by the protocol's folder. */
   readonly #kept = new Map<string, CachedReadings>();
 
   constructor(unsaved: UnsavedTexts) {
     this.#unsaved = unsaved;
   }
 
-  /** Opens a protocol as `openProject` does, with the texts that are not saved in place of those on disk. */
+  /** Opens a protocol like `openProject`, but prefers unsaved texts to those on disk. */
   open(folder: string): OpenResult<OpenProject> {
     const located = this.#located.get(folder) ?? locateProtocol(folder);
     if ("diagnostics" in located) return located;
@@ -57,12 +57,15 @@ export class SharedPrograms {
     return refuseWithoutRole({ ...opened, kept }, folder);
   }
 
-  /** Takes over what a file says now, wherever it is open. */
+  /** Reloads a file in every workspace that contains it. */
   update(file: string): void {
     for (const workspace of this.#workspaces.values()) workspace.update(file);
   }
 
-  /** Forgets everything: files have come or gone, or a configuration has changed, and imports may lead elsewhere. */
+  /**
+   * Discards all caches. Imports may resolve differently after files are created or deleted, or a configuration
+   * changes.
+   */
   reset(): void {
     this.#workspaces.clear();
     this.#kept.clear();
@@ -70,12 +73,12 @@ export class SharedPrograms {
   }
 }
 
-/** The sources that belong to one tsconfig.json, and the program of them as they are now. */
+/** The sources of one tsconfig.json, and their current program. */
 class Workspace {
   readonly #options: ts.CompilerOptions;
   readonly #unsaved: UnsavedTexts;
   readonly #host: ts.CompilerHost;
-  /** Where imports lead, and what package.json says of each folder: the same until everything is forgotten. */
+  /** Caches module resolutions and package.json lookups until the next reset. */
   readonly #resolved: ts.ModuleResolutionCache;
   readonly #roots = new Set<string>();
   readonly #files = new Map<string, ts.SourceFile | undefined>();
@@ -88,7 +91,7 @@ class Workspace {
     this.#unsaved = unsaved;
     this.#host = {
       ...ts.createCompilerHost(options),
-      // As the compiler on the command line does: comments are half of all declarations.
+      // Skip most JSDoc, as `tsc` does: comments make up about half of the declaration files.
       jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors,
       getDefaultLibLocation: () => libFolderInMemoryPath,
       getDefaultLibFileName: (given) => posix.join(libFolderInMemoryPath, ts.getDefaultLibFileName(given)),
@@ -100,7 +103,7 @@ class Workspace {
     this.#resolved = ts.createModuleResolutionCache(this.#host.getCurrentDirectory(), canonical, options);
   }
 
-  /** The program as the texts are now, with these files in it as far as they are there. */
+  /** Returns the current program, extended with those of `files` that exist. */
   programOf(files: readonly string[]): ts.Program {
     const added = files.filter((file) => !this.#roots.has(file) && this.#exists(file));
     for (const file of added) this.#roots.add(file);
@@ -117,7 +120,7 @@ class Workspace {
     return this.#program;
   }
 
-  /** A program with other texts, or more files. */
+  /** Derives a program from `before`, with files replaced or added. */
   changed(before: ts.Program, texts: Texts): ts.Program {
     const added = [...texts.keys()].filter((path) => before.getSourceFile(path) === undefined);
     const host: ts.CompilerHost = {
@@ -156,7 +159,7 @@ class Workspace {
   #sourceFile(path: string, how: ts.ScriptTarget | ts.CreateSourceFileOptions): ts.SourceFile | undefined {
     if (this.#files.has(path)) return this.#files.get(path);
     const text = this.#read(path);
-    // The binder says of each node what is around it; before that only our own files are looked at.
+    // The binder sets parent pointers later. Only the project's own sources are inspected before binding.
     const file = text === undefined ? undefined : parse(path, text, how, !path.endsWith(".d.ts"));
     if (file !== undefined) this.#files.set(path, file);
     return file;
@@ -166,7 +169,10 @@ class Workspace {
     return this.#unsaved.get(path) ?? libraryTexts().get(path) ?? ts.sys.readFile(path);
   }
 
-  /** What is there stays there until everything is forgotten, and no package.json comes. Each file asks for those of its folders. */
+  /**
+   * Tests whether a file exists. Hits are cached until the next reset, and so are misses for package.json, which every
+   * file looks up in each of its ancestor folders.
+   */
   #exists(path: string): boolean {
     const known = this.#there.get(path);
     if (known !== undefined) return known;
@@ -177,8 +183,8 @@ class Workspace {
 }
 
 /**
- * Without the format that the nearest package.json asks for: the command line does not know it either, and a project without one
- * would be told that its files are CommonJS by some doors only.
+ * Parses a file without the module format implied by package.json. The command line ignores that format too, and all
+ * integrations must report the same diagnostics.
  */
 function parse(
   path: string,
@@ -193,7 +199,7 @@ function parse(
 
 let library: Texts | undefined;
 
-/** The library of the TypeScript that ts-morph carries, which is not on disk. */
+/** Returns the library files of ts-morph's TypeScript, which exist only in memory. */
 function libraryTexts(): Texts {
   return (library ??= new Map(
     getLibFiles().map(({ fileName, text }) => [posix.join(libFolderInMemoryPath, fileName), text]),

@@ -1,4 +1,4 @@
-/** The thread that the analysis runs in. It answers one question after the other; edits arrive between them. */
+/** The analysis thread. It handles requests and edits one at a time, in order. */
 import { parentPort, workerData } from "node:worker_threads";
 import { Assistant } from "./assistant.ts";
 import type { Answer, Asked, ThreadData } from "./analysisThread.ts";
@@ -27,6 +27,6 @@ function answer({ id, ask }: Asked): Answer {
 }
 
 function perform([method, ...args]: Asked["ask"]): unknown {
-  // The caller's types hold the arguments against the method; the queue between the threads cannot.
+  // The caller type-checks the arguments against the method, but the types are lost between threads.
   return (assistant[method] as (...all: readonly unknown[]) => unknown).apply(assistant, args);
 }

@@ -1,12 +1,11 @@
-/** What `import ... from "riven"` means in a project that has not installed it: a fresh clone, or a file somebody looks at. */
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ts, type CompilerOptions } from "ts-morph";
 import { RIVEN } from "../../frontend/syntax/riven/rivenName.ts";
 
 /**
- * Compiler options that lead imports of `riven` to the declarations of this very package where they would lead nowhere.
- * TypeScript's own server says that the package is missing; Riven can say the rest all the same.
+ * Maps imports of `riven` to this package's own declarations if the project has not installed it, as in a fresh clone.
+ * tsserver still reports the missing package, but Riven can analyse the protocol.
  */
 export function withTypesOfRiven(options: CompilerOptions, root: string): CompilerOptions {
   const { resolvedModule } = ts.resolveModuleName(RIVEN, join(root, "any.ts"), options, ts.sys);

@@ -1,4 +1,4 @@
-/** From diagnostics, whose files are absolute, to what the Language Server Protocol sends. */
+/** Converts diagnostics and fixes, with absolute file names, to Language Server Protocol types. */
 import { pathToFileURL } from "node:url";
 import {
   CodeActionKind,
@@ -52,7 +52,7 @@ function severityOf(severity: Severity): DiagnosticSeverity {
   }
 }
 
-/** How the editor takes changes, and the version of a document that is open there. */
+/** The editor's support for workspace edits, and the state of its documents. */
 export interface EditTarget {
   readonly takesDocumentChanges: boolean;
   readonly versionOf: (uri: string) => number | null;

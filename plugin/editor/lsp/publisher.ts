@@ -1,6 +1,6 @@
 /**
- * Keeps the editor's list of problems as `riven check` would print it, for every protocol with an open document. What is found
- * in the source comes at once; what would be built is checked when typing pauses.
+ * Publishes the diagnostics of `riven check` for every protocol with an open document. Source diagnostics are published
+ * immediately; the generated output is checked when typing pauses.
  */
 import { statSync } from "node:fs";
 import type { Connection, Diagnostic as LspDiagnostic } from "vscode-languageserver";
@@ -8,9 +8,9 @@ import type { AnalysisThread } from "../engine/analysisThread.ts";
 import type { Checked } from "../engine/assistant.ts";
 import { convertDiagnostic, uriOf } from "./convert.ts";
 
-/** Nobody types slower than that, and goes on typing. */
+/** A gap of this length between edits counts as a pause in typing. */
 const PAUSE_MILLISECONDS = 400;
-/** After so many edits the next one is hardly faster. */
+/** Further warm-up iterations bring little speedup. */
 const REHEARSALS = 20;
 
 export class Publisher {
@@ -18,12 +18,12 @@ export class Publisher {
   readonly #thread: AnalysisThread;
   readonly #onSettled: () => void;
   readonly #showsTypeErrors: () => boolean;
-  /** The protocols of open documents, by file. */
+  /** Maps each open document to its protocol's folder. */
   readonly #open = new Map<string, string>();
   readonly #stale = new Set<string>();
-  /** The files that have diagnostics of a protocol. */
+  /** Maps each protocol's folder to the files that have published diagnostics. */
   readonly #published = new Map<string, ReadonlySet<string>>();
-  /** Analysed, and not built yet. */
+  /** The analysed protocols whose output has not been checked yet. */
   readonly #unbuilt = new Set<string>();
   #pause: NodeJS.Timeout | undefined;
   #isRunning = false;
@@ -41,7 +41,7 @@ export class Publisher {
     this.#showsTypeErrors = showsTypeErrors;
   }
 
-  /** A document says something new; or is closed, when there is no text. */
+  /** Records a document's new text. Undefined means that the document was closed. */
   async setText(file: string, text: string | undefined): Promise<void> {
     const affected = this.#thread.setText(file, text);
     const protocolOf = text === undefined ? undefined : this.#thread.ask("protocolOf", file);
@@ -61,8 +61,8 @@ export class Publisher {
   }
 
   /**
-   * Analyses what is stale, one protocol after the other. What an edit has made obsolete, or what failed, leaves its protocol
-   * stale: the next edit comes back to it.
+   * Analyses the stale protocols one at a time. A protocol whose analysis fails or is cancelled remains stale, so the
+   * next edit retries it.
    */
   async refresh(): Promise<void> {
     if (this.#isRunning) return;
@@ -86,7 +86,7 @@ export class Publisher {
     for (const folder of this.#unbuilt) {
       if (this.#stale.has(folder)) continue;
       const checked = await this.#thread.ask("check", folder);
-      // An edit came in between, and with it another pause.
+      // An edit intervened, and will schedule another check.
       if (checked === undefined || this.#stale.size > 0) return;
       this.#unbuilt.delete(folder);
       this.#publish(checked);
@@ -95,7 +95,7 @@ export class Publisher {
     await this.#rehearse();
   }
 
-  /** Uses the time in which somebody reads what has been opened. An edit ends it, until the next pause. */
+  /** Warms up the JIT compiler while the editor is idle. An edit suspends this until the next pause. */
   async #rehearse(): Promise<void> {
     const [folder] = this.#open.values();
     if (folder === undefined) return;
@@ -105,7 +105,6 @@ export class Publisher {
     }
   }
 
-  /** No document is looked at any more. */
   stop(): void {
     clearTimeout(this.#pause);
     this.#open.clear();
@@ -120,10 +119,10 @@ export class Publisher {
 
   #publish({ folder, diagnostics }: Checked): void {
     const byFile = new Map<string, LspDiagnostic[]>();
-    // What is said of a folder, or of a file that is not built yet, has no document of its own.
+    // Diagnostics about a folder or an unwritten generated file are attached to this document.
     const document = [...this.#open].find(([, protocol]) => protocol === folder)?.[0];
     for (const diagnostic of diagnostics) {
-      // All its documents have been closed while it was looked at.
+      // All of the protocol's documents were closed during the analysis.
       if (document === undefined) break;
       if (diagnostic.code === "RVN100" && !this.#showsTypeErrors()) continue;
       const { file } = diagnostic.span;

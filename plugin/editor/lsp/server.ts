@@ -1,6 +1,6 @@
 /**
- * `riven lsp`: the Language Server Protocol on one side, the analysis thread on the other. It only carries: what there is to
- * say is decided by the engine, and is what `riven check` and `riven explain` say.
+ * `riven lsp`: translates between the Language Server Protocol and the analysis thread. All results come from the
+ * engine, so they match `riven check` and `riven explain`.
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -39,7 +39,7 @@ export function serve(connection: Connection, version: string): void {
   let settings = DEFAULT_SETTINGS;
   const refreshNotes = (): void => {
     const { codeLens, inlayHint } = capabilities.workspace ?? {};
-    // An editor that does not answer has nothing to show either.
+    // A failed refresh is harmless.
     if (codeLens?.refreshSupport === true) connection.sendRequest(CodeLensRefreshRequest.type).catch(ignore);
     if (inlayHint?.refreshSupport === true) connection.languages.inlayHint.refresh().catch(ignore);
   };
@@ -121,11 +121,11 @@ export function serve(connection: Connection, version: string): void {
         actions.push({ title, kind: CodeActionKind.RefactorRewrite, edit: workspaceEditOf(edits, target) });
       }
     }
-    // Tries every fix of the protocol, one after the other: only for who asks for it by name.
+    // Fix-all compiles every fix in sequence, so compute it only on explicit request.
     if (context.only?.some((only) => FIX_ALL === only || FIX_ALL.startsWith(`${only}.`)) === true) {
       const edits = (await thread.ask("fixAll", file)) ?? [];
       if (edits.length > 0) {
-        actions.push({ title: "Fix all that Riven can", kind: FIX_ALL, edit: workspaceEditOf(edits, target) });
+        actions.push({ title: "Fix all Riven diagnostics", kind: FIX_ALL, edit: workspaceEditOf(edits, target) });
       }
     }
     return actions;
@@ -165,16 +165,22 @@ export function serve(connection: Connection, version: string): void {
   connection.listen();
 }
 
-/** Editors also show texts that are no files: of a commit, or without a name. Those belong to no protocol. */
+/**
+ * Returns the path of a `file:` URI. Other documents, such as untitled buffers and Git revisions, belong to no
+ * protocol.
+ */
 function fileOf(uri: string): string | undefined {
   return uri.startsWith("file:") ? fileURLToPath(uri) : undefined;
 }
 
 function ignore(): void {
-  // Asked for as a courtesy.
+  // Refresh requests are best-effort.
 }
 
-/** Editors without `workspace/configuration` send all settings, or those of the section. */
+/**
+ * Extracts the `riven` section. Editors without `workspace/configuration` send either all settings or only that
+ * section.
+ */
 function sectionOf(sent: unknown): unknown {
   return typeof sent === "object" && sent !== null && "riven" in sent ? sent.riven : sent;
 }

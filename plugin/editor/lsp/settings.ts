@@ -1,16 +1,16 @@
-/** What a user can set, under `riven` in the settings of the editor. */
+/** The editor settings in the `riven` section. */
 export interface Settings {
-  /** Notes above roles and handlers: what could be done with them. */
+  /** Shows the possible rewrites above roles and handlers. */
   readonly codeLenses: boolean;
-  /** In which component a handler lands, behind its name. */
+  /** Shows each handler's component after its name. */
   readonly inlayHints: boolean;
-  /** TypeScript's own errors (RVN100), for editors that run no TypeScript server beside this one. */
+  /** Reports TypeScript's own errors (RVN100), for editors that do not also run a TypeScript server. */
   readonly typeErrors: boolean;
 }
 
 export const DEFAULT_SETTINGS: Settings = { codeLenses: true, inlayHints: true, typeErrors: false };
 
-/** Reads what an editor sends, of which nothing is certain: `{ codeLenses: { enabled: false } }`, `{ codeLenses: false }`. */
+/** Reads unvalidated settings, in either form: `{ codeLenses: { enabled: false } }` or `{ codeLenses: false }`. */
 export function readSettings(sent: unknown): Settings {
   return {
     codeLenses: switchOf(sent, "codeLenses") ?? DEFAULT_SETTINGS.codeLenses,

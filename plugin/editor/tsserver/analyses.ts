@@ -1,6 +1,6 @@
 /**
- * What is known of the protocols in the program of a TypeScript server. The server makes a new program after every edit, and
- * keeps in it the syntax trees of all files that did not change: by them one sees which protocols have to be analysed again.
+ * Caches the analyses of the protocols in a tsserver program. The server creates a new program after every edit but
+ * reuses the syntax trees of unchanged files, so tree identity shows which analyses are still valid.
  */
 import { existsSync } from "node:fs";
 import { sep } from "node:path";
@@ -14,7 +14,7 @@ import { compileProject, emptyResult, withOutput, type CompileResult } from "../
 import { filesReached } from "../engine/filesReached.ts";
 import { findProtocol, type UnsavedTexts } from "../engine/findProtocol.ts";
 
-/** The program of the server, the file that it is asked about, and the texts that are open in the editor. */
+/** The server's program, the file that a request concerns, and the texts that are open in the editor. */
 export interface Asked {
   readonly program: ts.Program;
   readonly fileName: string;
@@ -23,10 +23,10 @@ export interface Asked {
 
 interface Analysed {
   readonly place: ProtocolPlace | undefined;
-  /** Without what the check of the output found, until somebody has asked for that. */
+  /** Excludes the diagnostics of the output check until `hasOutput` is set. */
   result: CompileResult;
   hasOutput: boolean;
-  /** Plain trees without a program behind them: what the server forgets is not kept alive. */
+  /** Syntax trees only, so that the cache does not retain the server's old programs. */
   readonly dependsOn: readonly ts.SourceFile[];
 }
 
@@ -34,12 +34,15 @@ export class Analyses {
   readonly #analysed = new Map<string, Analysed>();
   #names: readonly string[] = [];
 
-  /** What Riven says of the protocol that a file belongs to, but for its output; undefined when it belongs to none. */
+  /**
+   * Analyses the protocol that contains the file, without checking its output. Returns undefined if there is no such
+   * protocol.
+   */
   check(asked: Asked): CompileResult | undefined {
     return this.#analyse(asked)?.result;
   }
 
-  /** As `check`, with what is found when the output is made and type-checked. That takes about as long again. */
+  /** Extends `check` by generating and type-checking the output, which roughly doubles the time. */
   checkOutput(asked: Asked): CompileResult | undefined {
     const analysed = this.#analyse(asked);
     if (analysed?.place !== undefined && !analysed.hasOutput) {
@@ -49,7 +52,7 @@ export class Analyses {
     return analysed?.result;
   }
 
-  /** The protocol of a file, to try changes on; undefined when there is none. */
+  /** Opens the file's protocol for trial edits. Returns undefined if there is none. */
   open(asked: Asked): OpenProject | undefined {
     const place = this.#analyse(asked)?.place;
     return place === undefined ? undefined : openForeign(asked.program, place);
@@ -60,7 +63,7 @@ export class Analyses {
     if (folder === undefined) return undefined;
     const names = program.getSourceFiles().map((file) => file.fileName);
     if (names.length !== this.#names.length || names.some((name, i) => name !== this.#names[i])) {
-      this.#analysed.clear(); // files have come or gone, and imports may lead elsewhere
+      this.#analysed.clear(); // the set of files changed, so imports may resolve differently
       this.#names = names;
     }
     const known = this.#analysed.get(folder);

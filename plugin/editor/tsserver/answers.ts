@@ -1,4 +1,4 @@
-/** What Riven adds to the answers of a TypeScript server, given the program that the server has at that moment. */
+/** Computes Riven's additions to tsserver's responses, from the server's current program. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
@@ -10,14 +10,11 @@ import { LastReadable } from "../engine/lastReadable.ts";
 import { Analyses, type Asked } from "./analyses.ts";
 import { changesOf, convertDiagnostic, numberOf } from "./convert.ts";
 
-/** Names our fixes towards the server, which asks for all of them at once by it. */
+/** The fix id by which the server requests "fix all". */
 export const FIX = "riven";
-const FIX_ALL = "Apply the first fix of everything that Riven found in this protocol";
+const FIX_ALL = "Fix all Riven diagnostics in this protocol";
 
-/**
- * Fixes are compiled before they are offered, and a TypeScript server does one thing at a time. After so many milliseconds
- * nothing else is tried.
- */
+/** The time limit for trial compilations of fixes, in milliseconds. tsserver is blocked while they run. */
 const TIME_FOR_FIXES = 2000;
 
 export class Answers {
@@ -40,14 +37,14 @@ export class Answers {
     );
   }
 
-  /** What is only found when the output is made and type-checked. */
+  /** Returns the diagnostics that appear only when the output is generated and type-checked. */
   outputDiagnostics(asked: Asked): readonly ts.Diagnostic[] {
     const before = this.#analyses.check(asked)?.diagnostics ?? [];
     const after = this.#analyses.checkOutput(asked);
     return after === undefined ? [] : convertDiagnosticsIn(asked, after, after.diagnostics.slice(before.length));
   }
 
-  /** The fixes of the diagnostics with one of these codes that touch a piece of the file. */
+  /** Returns the fixes for the diagnostics that overlap a range and have one of `codes`. */
   fixesAt(asked: Asked, start: number, end: number, codes: readonly number[]): readonly ts.CodeFixAction[] {
     const result = this.#analyses.check(asked);
     if (result === undefined) return [];
@@ -67,7 +64,7 @@ export class Answers {
       }));
   }
 
-  /** What `riven check --fix` would do to the protocol of the file. */
+  /** Returns the edits of `riven check --fix` for the file's protocol. */
   fixAll(asked: Asked): readonly ts.FileTextChanges[] {
     const open = this.#analyses.open(asked);
     if (open === undefined) return [];
@@ -89,7 +86,7 @@ export class Answers {
       open,
       result.diagnostics,
       result,
-      // Out of time, nothing is said to have changed, and so the fix not to help.
+      // After the deadline, return the unchanged diagnostics, which rejects the fix.
       (changed) => (performance.now() < deadline ? compileProject(changed).diagnostics : result.diagnostics),
       (diagnostic) => untried.includes(diagnostic),
     );

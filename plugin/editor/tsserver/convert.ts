@@ -1,11 +1,11 @@
-/** From diagnostics to what a TypeScript server sends to editors. */
+/** Converts diagnostics and fixes to tsserver's types. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { Code } from "../../diagnostics/catalog.ts";
 import type { Edit, Diagnostic, Severity } from "../../diagnostics/diagnostic.ts";
 import { messageOf } from "../messageOf.ts";
 
-/** Numbers only: `RVN301` is 301, which editors show as `riven(301)`. TypeScript's own begin at 1000. */
+/** Converts `RVN301` to 301, which editors show as `riven(301)`. TypeScript's own codes start at 1000. */
 export function numberOf(code: Code): number {
   return Number(code.slice("RVN".length));
 }
@@ -14,7 +14,7 @@ export function isOurs(code: number): boolean {
   return code < 1000;
 }
 
-/** @param root What the files of the diagnostic are relative to. */
+/** @param root The folder that the diagnostic's file names are relative to. */
 export function convertDiagnostic(
   diagnostic: Diagnostic,
   file: ts.SourceFile,

@@ -1,6 +1,6 @@
 /**
- * The door for editors that run a TypeScript server (5.9 and 6): its program is read, so nothing is parsed or checked twice.
- * Whatever goes wrong here is logged, and the server answers as it would without Riven.
+ * The tsserver plugin for TypeScript 5.9 and 6. It reads the server's program, so no file is parsed or checked twice.
+ * If the plugin fails, it logs the error and the server responds as it would without Riven.
  */
 import { ts } from "ts-morph";
 import { catalog, type Code } from "../../diagnostics/catalog.ts";
@@ -8,15 +8,15 @@ import type { Asked } from "./analyses.ts";
 import { Answers, FIX } from "./answers.ts";
 import { isOurs, numberOf } from "./convert.ts";
 
-/** The versions whose trees and types the frontend can read; their numbers are taken from the server's own TypeScript. */
+/** The TypeScript versions whose syntax trees and types the frontend can read. */
 const SUPPORTED = /^(?:5\.9|6\.\d+)\./;
 
-/** Services that have the plugin already: an extension may bring it to a project whose tsconfig.json names it too. */
+/** The services that already have the plugin. An extension and tsconfig.json may both load it for one project. */
 const served = new WeakSet<ts.LanguageService>();
 
 let isAnnounced = false;
 
-/** What one project has of the plugin: servers ask for another one for each. */
+/** Creates the plugin instance for one project. */
 export function createPlugin(): ts.server.PluginModule {
   let isEnabled = true;
   let project: ts.server.Project | undefined;
@@ -24,7 +24,7 @@ export function createPlugin(): ts.server.PluginModule {
   isAnnounced = true;
   return {
     create: (info) => {
-      // An editor may have switched it off before the project was opened.
+      // The editor may have disabled the plugin before the project was opened.
       isEnabled = isEnabledBy(info.config);
       const log = (text: string): void => {
         info.project.projectService.logger.info(`[riven] ${text}`);
@@ -32,7 +32,7 @@ export function createPlugin(): ts.server.PluginModule {
       if (served.has(info.languageService)) return info.languageService;
       if (!SUPPORTED.test(ts.version)) {
         log(
-          `TypeScript ${ts.version} is not one that the plugin can read: 5.9 and 6 are. \`riven lsp\` works with any.`,
+          `TypeScript ${ts.version} is not supported; the plugin requires 5.9 or 6. \`riven lsp\` works with any version.`,
         );
         return info.languageService;
       }
@@ -42,11 +42,11 @@ export function createPlugin(): ts.server.PluginModule {
       ({ project } = info);
       return service;
     },
-    // An editor with a language server of its own for Riven switches this off.
+    // An editor that runs `riven lsp` disables the plugin through this hook.
     onConfigurationChanged: (config: unknown) => {
       const before = isEnabled;
       isEnabled = isEnabledBy(config);
-      // Otherwise what is on the screen stays there until the next edit.
+      // Without a refresh, the old diagnostics remain until the next edit.
       if (isEnabled !== before) project?.refreshDiagnostics();
     },
   };
@@ -62,7 +62,7 @@ function decorate(
   isEnabled: () => boolean,
 ): ts.LanguageService {
   const answers = new Answers();
-  /** What Riven has to add to an answer; nothing when it fails. */
+  /** Computes Riven's additions to a response. Logs a failure and returns no additions. */
   const add = <T>(fileName: string, what: string, answer: (asked: Asked) => readonly T[]): readonly T[] => {
     const program = isEnabled() ? service.getProgram() : undefined;
     if (program === undefined) return [];
@@ -79,13 +79,13 @@ function decorate(
       const ours = add(fileName, "The analysis", (asked) => answers.diagnostics(asked));
       return [...theirs, ...ours];
     },
-    // The server asks for suggestions last, and only when nobody has typed meanwhile: the place for what takes long.
+    // The server requests suggestions last, and only if typing has paused, so the slow check belongs here.
     getSuggestionDiagnostics: (fileName) => {
       const ours = add(fileName, "The check of the output", (asked) => answers.outputDiagnostics(asked));
       return [...service.getSuggestionDiagnostics(fileName), ...ours.filter(hasLocation)];
     },
     getCodeFixesAtPosition: (fileName, start, end, wanted, ...rest) => {
-      // The server fails on codes that it does not know.
+      // The server throws on unknown codes.
       const theirs = wanted.filter((code) => !isOurs(code));
       const fixes = theirs.length === 0 ? [] : service.getCodeFixesAtPosition(fileName, start, end, theirs, ...rest);
       if (!wanted.some(isOurs)) return fixes;
@@ -96,7 +96,7 @@ function decorate(
     },
     getCombinedCodeFix: (scope, fixId, ...rest) =>
       fixId === FIX
-        ? { changes: add(scope.fileName, "Mending", (asked) => answers.fixAll(asked)) }
+        ? { changes: add(scope.fileName, "Applying all fixes", (asked) => answers.fixAll(asked)) }
         : service.getCombinedCodeFix(scope, fixId, ...rest),
   };
   return new Proxy(service, {
@@ -105,8 +105,8 @@ function decorate(
 }
 
 /**
- * Editors ask once, before a project is open, for which codes there are fixes at all; then only those count that are registered
- * with TypeScript itself. It has no public way to do that; without it editors may not ask for fixes.
+ * Registers Riven's codes as fixable. Editors query the fixable codes once, before any project is open, so only codes
+ * registered with TypeScript itself count. This uses an internal API, because there is no public one.
  */
 function announceFixes(): void {
   const registry: unknown = Reflect.get(ts, "codefix");

@@ -1,6 +1,6 @@
 /**
- * Makes the server that the extension brings: a package `riven` that has nothing but `riven lsp`, without dependencies. Its folders
- * are those of the real one, in which parts find each other.
+ * Builds the extension's bundled server: a dependency-free `riven` package that contains only `riven lsp`. It keeps the
+ * real package's folder layout, because its modules locate each other by relative path.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
@@ -17,7 +17,7 @@ export async function bundleServer(folder) {
   const common = {
     bundle: true,
     minify: true,
-    keepNames: true, // the log names functions
+    keepNames: true, // for readable stack traces in the log
     platform: "node",
     format: "cjs",
     target: "node20",
@@ -31,7 +31,7 @@ export async function bundleServer(folder) {
       stdin: { contents: start, resolveDir: root, sourcefile: "server.cjs" },
       outfile: join(folder, ENGINE, "server.cjs"),
     }),
-    // Under the name by which analysisThread.ts starts it.
+    // analysisThread.ts starts the thread by this file name.
     build({
       ...common,
       entryPoints: [join(root, ENGINE, "thread.ts")],

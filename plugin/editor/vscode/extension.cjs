@@ -1,13 +1,13 @@
-/** Starts `riven lsp` for each folder of the workspace that uses Riven. Everything else is the server's. */
+/** Starts `riven lsp` for each workspace folder that uses Riven. */
 const vscode = require("vscode");
 const { LanguageClient, TransportKind } = require("vscode-languageclient/node");
 const { commandOf, findServer } = require("./findServer.cjs");
 
-/** @type {Map<string, LanguageClient>} by the address of the workspace folder */
+/** @type {Map<string, LanguageClient>} Keyed by the URI of the workspace folder. */
 const clients = new Map();
 let output;
 
-/** The TypeScript documents that are open in a folder of the workspace. */
+/** Returns the open TypeScript documents of a workspace folder. */
 function documentsIn(folder) {
   return vscode.workspace.textDocuments.filter(
     ({ uri, languageId }) =>
@@ -28,7 +28,7 @@ async function start(folder) {
   const documents = documentsIn(folder);
   const files = documents.map(({ uri }) => uri.fsPath);
   const server = findServer(folder.uri.fsPath, files, choiceFor(folder));
-  // Most TypeScript has nothing to do with Riven, and a server takes memory.
+  // Avoid the server's memory cost in projects that do not use Riven.
   if (server.kind === "bundled" && !documents.some((document) => /["']riven["']/.test(document.getText()))) return;
   const run = {
     module: commandOf(server.folder),
@@ -58,7 +58,7 @@ async function start(folder) {
   await client.start();
 }
 
-/** A server that does not start is no reason for the others not to. */
+/** Starts a server for each folder. A failure in one folder does not affect the others. */
 async function startAll(folders) {
   for (const folder of folders) {
     if (clients.has(folder.uri.toString())) continue;
@@ -68,7 +68,7 @@ async function startAll(folders) {
       clients.delete(folder.uri.toString());
       output.error(`${folder.uri.fsPath}: ${error instanceof Error ? (error.stack ?? error.message) : error}`);
       void vscode.window.showErrorMessage(
-        `Riven could not be started for ${folder.name}. The output "Riven" says why.`,
+        `Riven could not be started for ${folder.name}. See the "Riven" output channel.`,
       );
     }
   }
@@ -86,7 +86,7 @@ async function restart() {
   await startAll(vscode.workspace.workspaceFolders ?? []);
 }
 
-/** A project may name Riven's plugin for TypeScript's server too: one of the two is enough, and this one shows more. */
+/** Toggles Riven's tsserver plugin, which would duplicate the language server's diagnostics. */
 async function switchPlugin(enabled) {
   const typescript = await vscode.extensions.getExtension("vscode.typescript-language-features")?.activate();
   typescript?.getAPI?.(0)?.configurePlugin("riven", { enabled });

@@ -1,14 +1,15 @@
-/** Which `riven` package serves a folder: one that is set, the one that the workspace has installed, or the one that the extension brings. */
+/** Selects the `riven` package that serves a folder: the configured one, the installed one, or the bundled one. */
 const { existsSync, readFileSync } = require("node:fs");
 const { dirname, join, resolve } = require("node:path");
 
-/** The package that is a part of the extension. */
+/** The package that ships with the extension. */
 const BUNDLED = join(__dirname, "server");
 
 /**
- * @param {string} folder The folder of the workspace.
- * @param {readonly string[]} documents What is open below it: in a monorepo, packages may have Riven where the workspace has not.
- * @param {{ path: string, source: "workspace" | "bundled", isTrusted: boolean }} choice Code of a workspace that is not trusted is not run.
+ * @param {string} folder The workspace folder.
+ * @param {readonly string[]} documents Its open files. In a monorepo, Riven may be installed only in a nested package.
+ * @param {{ path: string, source: "workspace" | "bundled", isTrusted: boolean }} choice An untrusted workspace always
+ *   gets the bundled server.
  * @returns {{ folder: string, kind: "set" | "installed" | "bundled" }}
  */
 function findServer(folder, documents, { path, source, isTrusted }) {
@@ -20,7 +21,7 @@ function findServer(folder, documents, { path, source, isTrusted }) {
   return installed === undefined ? { folder: BUNDLED, kind: "bundled" } : { folder: installed, kind: "installed" };
 }
 
-/** The nearest installation upwards, as Node would find it. */
+/** Finds the nearest installation, following Node's lookup order. */
 function findInstalled(folder) {
   for (let place = folder; ; place = dirname(place)) {
     const found = join(place, "node_modules", "riven");
@@ -29,7 +30,7 @@ function findInstalled(folder) {
   }
 }
 
-/** The program of the `riven` command of a package. */
+/** Returns the path of a package's `riven` executable. */
 function commandOf(packageFolder) {
   const { bin } = JSON.parse(readFileSync(join(packageFolder, "package.json"), "utf8"));
   return join(packageFolder, typeof bin === "string" ? bin : bin.riven);

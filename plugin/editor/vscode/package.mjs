@@ -1,4 +1,7 @@
-/** `npm run generate -- vscode`: makes the extension's .vsix in plugin/editor/vscode/dist, with the server that it brings. */
+/**
+ * `npm run generate -- vscode`: builds the extension's .vsix, including its bundled server, in
+ * plugin/editor/vscode/dist.
+ */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +14,7 @@ const root = join(here, "../../..");
 const staged = join(here, "dist/extension");
 const manifest = JSON.parse(readFileSync(join(here, "package.json"), "utf8"));
 
-// Through a shell, because npm is a script with another name on Windows; the command line is a constant.
+// On Windows, npm is a script that needs a shell. The command line is a constant, so the shell is safe.
 execFileSync("npm ci --ignore-scripts --no-audit --no-fund --loglevel=error", {
   cwd: here,
   shell: true,

@@ -1,14 +1,14 @@
 /**
- * Tries the extension in a real Visual Studio Code, the one for browsers. `code-server` on npm is one (Node 20, version 4.100.3; its install
- * script compiles native modules):
+ * Smoke-tests the extension in browser-based VS Code. Use `code-server` 4.100.3 from npm, which runs on Node 20 and
+ * compiles native modules on installation:
  *
  *     npm run generate -- vscode
  *     code-server --install-extension plugin/editor/vscode/dist/riven-vscode-0.1.0.vsix
  *     code-server --auth none --bind-addr 127.0.0.1:8123 --disable-workspace-trust
- *     node plugin/editor/vscode/tryOut.mjs http://127.0.0.1:8123 PICTURES
+ *     node plugin/editor/vscode/tryOut.mjs http://127.0.0.1:8123 SCREENSHOT_FOLDER
  *
- * It opens a copy of the demo, does what an author would do, fails when something does not appear,
- * and leaves pictures. CHROMIUM names the browser where it is not /usr/bin/chromium.
+ * The script opens a copy of the demo, exercises each feature, and saves screenshots. Set CHROMIUM if the browser is not
+ * /usr/bin/chromium.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ import { chromium } from "playwright-core";
 
 const [, , address, pictures] = process.argv;
 if (address === undefined || pictures === undefined)
-  throw new Error("Name the address of the editor, and a folder for pictures.");
+  throw new Error("Usage: node tryOut.mjs EDITOR_URL SCREENSHOT_FOLDER");
 mkdirSync(pictures, { recursive: true });
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
@@ -26,7 +26,7 @@ const browser = await chromium.launch({
 const scratch = mkdtempSync(join(tmpdir(), "riven-vscode-"));
 const folder = join(scratch, "demo");
 cpSync(join(import.meta.dirname, "demo"), folder, { recursive: true });
-// Nothing is installed here: the server is that of the extension.
+// Riven is not installed in the copy, so the extension uses its bundled server.
 rmSync(join(folder, "package.json"));
 const protocol = join(folder, "protocol.ts");
 writeFileSync(protocol, readFileSync(protocol, "utf8").replace("private decisions", "decisions"));
@@ -48,18 +48,18 @@ try {
   await page.keyboard.press("Control+Shift+M");
   await step("problems", () => problem("cannot partition").waitFor());
   await step("notes", () =>
-    page.locator(".codelens-decoration", { hasText: "can move to a component" }).first().waitFor(),
+    page.locator(".codelens-decoration", { hasText: "can move to a separate component" }).first().waitFor(),
   );
   await step("explanation", async () => {
     await word("voted").hover();
-    await page.locator(".monaco-hover", { hasText: "Can move to a component of its own" }).waitFor();
+    await page.locator(".monaco-hover", { hasText: "Can move to a separate component" }).waitFor();
   });
   await step("quick-fix", async () => {
     await word("decisions").click();
     await page.keyboard.press("Control+.");
-    await page.locator(".action-widget", { hasText: "Make decisions private" }).waitFor();
+    await page.locator(".action-widget", { hasText: "Make `decisions` private" }).waitFor();
   });
-  await step("mended", async () => {
+  await step("fixed", async () => {
     await page.keyboard.press("Enter");
     await problem("others could change").waitFor({ state: "detached" });
     await page.locator(".view-line", { hasText: "private decisions = 0;" }).waitFor();

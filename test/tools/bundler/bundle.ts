@@ -1,6 +1,6 @@
 /**
- * Bundles `main.ts` of a folder with esbuild and with Rollup, in a process of its own, as a build script would: rewritten, as
- * written, and with a plan that is wrong. Prints what went wrong with each, as JSON.
+ * A build script that bundles a folder's `main.ts` with esbuild and Rollup: rewritten, as written, and with an invalid
+ * plan. Prints the errors of each build as JSON.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const [folder = ""] = process.argv.slice(2);
 const input = join(folder, "main.ts");
 const repository = join(import.meta.dirname, "..", "..", "..");
 
-/** What other plugins do in a project with Rollup: find packages, and take the types out. */
+/** Stands in for the usual Rollup plugins that resolve packages and strip types. */
 const typescript: Plugin = {
   name: "typescript",
   resolveId: (id) => {

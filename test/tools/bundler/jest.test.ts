@@ -1,4 +1,4 @@
-/** A project whose tests run in Jest with `riven/jest`, as CommonJS and as ES modules; and when a result may be reused. */
+/** Runs a project's tests with `riven/jest`, as CommonJS and as ES modules, and checks the cache key. */
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,12 +21,12 @@ const program = `
   });
 `;
 
-test("a test gets the rewritten protocol, in modules of both kinds, and failures lead to the source", () => {
+test("runs the rewritten protocol in CommonJS and ES modules, and maps failures to the source", () => {
   writeFileSync(join(folder, "echo.test.ts"), program);
   const project = {
     rootDir: folder,
     transform: {
-      // The first that fits; another one goes on for everything else.
+      // Jest uses the first matching transform.
       [`^${folder}/.*\\.ts$`]: join(repository, "tools", "bundler", "jest.ts"),
       "\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript", decorators: true } } }],
     },
@@ -39,7 +39,7 @@ test("a test gets the rewritten protocol, in modules of both kinds, and failures
   const projects = [project, { ...project, id: "modules", extensionsToTreatAsEsm: [".ts"] }];
   writeFileSync(join(folder, "jest.config.json"), JSON.stringify({ projects }));
   const jest = join(repository, "node_modules", "jest", "bin", "jest.js");
-  // The transformer is TypeScript here, which only tsx can load.
+  // In the repository the transformer is TypeScript, so it needs tsx.
   const argv = ["--experimental-vm-modules", "--import", "tsx", jest, "--runInBand", "--config", "jest.config.json"];
   execFileSync(process.execPath, argv, { cwd: folder, stdio: "pipe" });
 
@@ -52,7 +52,7 @@ test("a test gets the rewritten protocol, in modules of both kinds, and failures
   }
 });
 
-test("a result is reused until something changes that it depends on", () => {
+test("changes the cache key only when a dependency changes", () => {
   const options = { configString: "", instrument: false, supportsStaticESM: false };
   const [system, protocol] = [join(folder, "echo", "run.ts"), join(folder, "echo", "protocol.ts")];
   const keyOf = (file: string): string => transformer.getCacheKey(readFileSync(file, "utf8"), file, options);

@@ -6,7 +6,7 @@ const ROLE = 'import { Role } from "riven";\n@Role()\nexport class Store {}\n';
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-test("compiles standard decorators away, whatever the target", async () => {
+test("lowers standard decorators regardless of the target", async () => {
   workspace.write("next/tsconfig.json", JSON.stringify({ compilerOptions: { target: "esnext" } }));
   const lowered = await lowerDecorators(ROLE, workspace.at("next/protocol.ts"));
   expect(lowered?.code).toContain("Role()");

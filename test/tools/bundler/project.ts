@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 export const repository = join(__dirname, "..", "..", "..");
 
-/** A project with an application and the protocol that it runs, which was never built. Whoever asks removes it. */
+/** Creates a temporary project with an application and an unbuilt protocol. The caller must remove it. */
 export function makeProject(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "riven-application-")));
   for (const name of ["echo", "application.ts", "ownSystems.ts"]) {
@@ -17,14 +17,14 @@ export function makeProject(): string {
   return folder;
 }
 
-/** What comes of the systems in `ownSystems.ts`: the rewrite goes only with the classes that it was proven for. */
+/** The expected results for `ownSystems.ts`: a rewrite applies only to the exact classes that it was checked for. */
 export const OWN_SYSTEMS = {
   same: "rewritten",
   changed: "as written",
   mixed: expect.stringContaining("the rewrite is proven for Server and no other classes") as string,
 };
 
-/** The line of the protocol's source that a place such as `protocol.ts:13` means. */
+/** Returns the source line at a location such as `protocol.ts:13`. */
 export function lineAt(folder: string, place: string | undefined): string | undefined {
   const [file = "", line = ""] = place?.split(":") ?? [];
   return readFileSync(join(folder, "echo", file), "utf8").split("\n")[Number(line) - 1];

@@ -1,4 +1,4 @@
-/** Applications that are really bundled, and then run. */
+/** Bundles an application with real bundlers, and runs it. */
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const node = (...argv: readonly string[]): unknown =>
   JSON.parse(execFileSync(process.execPath, argv, { cwd: repository, encoding: "utf8" }));
 
-test("an application gets the protocol rewritten, or as written; what is wrong with a plan is an error at its place", () => {
+test("bundles the rewritten or the original protocol, and reports plan errors at their location", () => {
   const error = { line: 4, text: expect.stringContaining("has a column `nothing`") as string };
   expect(node("--import", "tsx", join(__dirname, "bundle.ts"), folder)).toEqual({
     rewritten: { esbuild: null, rollup: null },
@@ -28,7 +28,7 @@ test("an application gets the protocol rewritten, or as written; what is wrong w
     wrong: { esbuild: [error], rollup: [error] },
   });
   for (const bundle of ["esbuild-rewritten", "rollup-rewritten", "esbuild-as-written"]) {
-    // It prints one line: the load that `run.ts` starts when it is the program itself is not started here.
+    // The output is one line of JSON, because the bundle must not start the load test of `run.ts`.
     const ran = node("--enable-source-maps", join(folder, `${bundle}.mjs`)) as { readonly failsAt: string };
     const rewritten = bundle.endsWith("rewritten");
     const own = rewritten ? OWN_SYSTEMS : { same: "as written", changed: "as written", mixed: "as written" };

@@ -1,4 +1,4 @@
-/** What goes wrong at the command line gets one clear message, the right exit code, and no stack. */
+/** Invalid input produces one clear message and the right exit code, without a stack trace. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -53,7 +53,7 @@ test.each([
   expect(ended.err).not.toMatch(/^ +at /m);
 });
 
-test("with --json, what went wrong is JSON too", async () => {
+test("prints a usage error as JSON with --json", async () => {
   const { exitCode, out, err } = await inFolder("check", "votng", "--json");
   expect({ exitCode, err }).toEqual({ exitCode: 2, err: "" });
   expect(JSON.parse(out)).toEqual({
@@ -71,20 +71,20 @@ test("with --json, what went wrong is JSON too", async () => {
   });
 });
 
-test("no arguments: the help, as an error", async () => {
+test("prints the help and fails without arguments", async () => {
   const { exitCode, err } = await inFolder();
   expect(exitCode).toBe(2);
   expect(err).toContain("Usage: riven [options] [command]");
 });
 
-test("a folder outside any TypeScript project", async () => {
+test("reports a folder outside any TypeScript project", async () => {
   write({ "protocol.ts": "export class Leader {}" });
   const { exitCode, out } = await inFolder("check");
   expect(exitCode).toBe(1);
   expect(out).toContain("error RVN401 no-tsconfig: ");
 });
 
-test("a folder without a role, and nothing is written", async () => {
+test("reports a folder without a role, and writes nothing", async () => {
   write({ "protocol.ts": "export class Leader {}", "tsconfig.json": "{}" });
   const { exitCode, out } = await inFolder("build");
   expect(exitCode).toBe(1);
@@ -95,14 +95,14 @@ test("a folder without a role, and nothing is written", async () => {
 test.each([
   ["export const x = 1;", "error: The default export of run.ts is not a system.\n"],
   ["throw new Error('no luck');", "error: run.ts could not be loaded: no luck\n"],
-])("run.ts that says %s", async (text, message) => {
+])("rejects a run.ts that contains %s", async (text, message) => {
   write({ "run.ts": text });
   const ended = await inFolder("run", "--base");
   expect(ended.exitCode).toBe(2);
   expect(ended.err).toContain(message);
 });
 
-test("nothing was built yet", async () => {
+test("asks for a build if rewritten/ is missing", async () => {
   write({ "run.ts": "export default { name: 'x', roles: [], clients: { driver: class {} } };" });
   const ended = await inFolder("run", ".");
   expect(ended).toMatchObject({
@@ -111,7 +111,7 @@ test("nothing was built yet", async () => {
   });
 });
 
-test("an error that nobody expected is called a bug, with its place", async () => {
+test("reports an unexpected error as a bug, with its stack trace", async () => {
   const out = (): never => {
     throw new TypeError("a surprise");
   };

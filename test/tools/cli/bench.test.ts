@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { declareBench } from "../../../tools/cli/commands/bench.ts";
 
-/** What is made of `riven bench --cpu …`. */
+/** Returns the parsed value of `riven bench --cpu`. */
 function cpuOf(...args: readonly string[]): unknown {
   const program = new Command();
   let cpu: unknown;
@@ -13,7 +13,7 @@ function cpuOf(...args: readonly string[]): unknown {
   return cpu;
 }
 
-test("each process gets a part of a core, or no limit", () => {
+test("parses --cpu as a fraction of a core, or no limit", () => {
   expect(cpuOf()).toBe(0.1);
   expect(cpuOf("--cpu", "5%")).toBe(0.05);
   expect(cpuOf("--cpu", "none")).toBe("none");

@@ -1,4 +1,4 @@
-/** The commands on protocols that are in order, and on one whose plan is not. In this process, with everything real. */
+/** Runs the commands in this process, without mocks, on a small protocol. */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { repository, riven, type Ended } from "./riven.ts";
 const echo = join(repository, "test", "package", "echo");
 let folder: string;
 
-/** A copy of a small protocol, in a project where "riven" is what it is in this one. */
+/** Copies the protocol into a project that resolves "riven" to this repository. */
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "riven-echo-"));
   cpSync(echo, folder, { recursive: true });
@@ -19,7 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const inFolder = (...argv: readonly string[]): Promise<Ended> => riven(argv, { cwd: folder });
 const json = ({ out }: Ended): unknown => JSON.parse(out);
 
-test("check: no problems found", async () => {
+test("check reports no problems in a valid protocol", async () => {
   expect(await inFolder("check")).toEqual({
     exitCode: 0,
     out: "2 roles and 1 plan in .: no problems found.\n",
@@ -35,7 +35,7 @@ test("check: no problems found", async () => {
   });
 });
 
-test("explain: roles, possibilities, plan", async () => {
+test("explain prints the roles, the possible rewrites and the plan", async () => {
   const { exitCode, out } = await inFolder("explain");
   expect(exitCode).toBe(0);
   expect(out).toContain(`Server  protocol.ts:9:14
@@ -56,7 +56,7 @@ test("explain: roles, possibilities, plan", async () => {
     safe by co-hashing: `);
 });
 
-test("explain: effects, and what a pass made", async () => {
+test("explain prints effects and the output of a pass", async () => {
   const { out } = await inFolder("explain", "--effects");
   expect(out).toContain("    effects     set heard[m.id] ");
   expect(json(await inFolder("explain", "--after", "readPlans", "--json"))).toMatchObject({
@@ -70,7 +70,7 @@ test("explain: effects, and what a pass made", async () => {
   expect(wrong.err).toContain("Allowed choices are readProtocol, ");
 });
 
-test("build, verify, run: one after another", async () => {
+test("builds, verifies and runs a protocol", async () => {
   const before = await inFolder("build", "--check");
   expect(before.exitCode).toBe(1);
   expect(before.out).toContain("  missing rewritten/index.ts\n");
@@ -110,7 +110,7 @@ test("build, verify, run: one after another", async () => {
   rmSync(data, { recursive: true });
 });
 
-test("a plan that is refused: diagnostics, exit code 1, and nothing is written", async () => {
+test("build reports a refused plan with exit code 1, and writes nothing", async () => {
   const plan = join(folder, "riven.plan.ts");
   const [right, before] = [readFileSync(plan, "utf8"), readdirSync(folder)];
   writeFileSync(plan, right.replace('by: "id"', 'by: "from.id"').replace("into: 2", "into: 5"));
@@ -126,8 +126,8 @@ test("a plan that is refused: diagnostics, exit code 1, and nothing is written",
   }
 });
 
-test("a violation is told, with the seed that shows it again", async () => {
-  // What the compiler wrote, tampered with.
+test("verify reports a violation with the seed that reproduces it", async () => {
+  // Tamper with the generated code.
   const component = join(folder, "rewritten", "server.main.ts");
   const right = readFileSync(component, "utf8");
   writeFileSync(component, right.replace("+ 1;", "+ 2;"));

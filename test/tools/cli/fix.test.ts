@@ -1,4 +1,4 @@
-/** `riven check` names what mends a diagnostic, and with --fix does it: on copies of protocols that are refused. */
+/** Tests `riven check` and `riven check --fix` on copies of refused protocols. */
 import {
   chmodSync,
   cpSync,
@@ -21,7 +21,7 @@ import { fixtureFolder } from "../../support/fixtureFolders.ts";
 
 const folders: string[] = [];
 
-/** A copy of a protocol, in a project where "riven" is what it is in this one. */
+/** Copies a fixture into a project that resolves "riven" to this repository. */
 function copyOf(name: string): string {
   const folder = mkdtempSync(join(tmpdir(), "riven-fix-"));
   folders.push(folder);
@@ -55,7 +55,7 @@ test("check names the fix, and writes nothing", async () => {
   expect(read(cwd, "riven.plan.ts")).toBe(before);
 });
 
-test("check --fix does it, and says so", async () => {
+test("check --fix applies the fix and reports it", async () => {
   const cwd = copyOf("locks-release-decoupled");
   const protocol = read(cwd, "protocol.ts");
   const ended = await riven(["check", "--fix"], { cwd });
@@ -72,7 +72,7 @@ test("check --fix does it, and says so", async () => {
   expect((await riven(["check", "--fix"], { cwd })).out).toBe("2 roles and 1 plan in .: no problems found.\n");
 });
 
-test("check --fix compiles again after each change: one may mend two diagnostics", async () => {
+test("check --fix recompiles after each fix, because one fix may remove two diagnostics", async () => {
   const cwd = copyOf("mutual-dependence");
   const ended = json(await riven(["check", "--fix", "--json"], { cwd })) as {
     readonly diagnostics: readonly unknown[];
@@ -83,7 +83,7 @@ test("check --fix compiles again after each change: one may mend two diagnostics
   expect(ended.result.written).toEqual(["riven.plan.ts"]);
 });
 
-test("check --fix keeps a byte order mark, and leaves promises to people", async () => {
+test("check --fix keeps a byte order mark, and does not add assumptions", async () => {
   const cwd = copyOf("the-last-voter-is-told");
   writeFileSync(join(cwd, "riven.plan.ts"), `\uFEFF${read(cwd, "riven.plan.ts")}`);
   const { exitCode, out } = await riven(["check", "--fix"], { cwd });
@@ -92,7 +92,7 @@ test("check --fix keeps a byte order mark, and leaves promises to people", async
   expect(read(cwd, "protocol.ts")).not.toContain("Determines");
 });
 
-test("check --fix without a fix leaves everything as it is", async () => {
+test("check --fix changes nothing if there is no fix", async () => {
   const cwd = copyOf("key-by-comma");
   const before = ["protocol.ts", "riven.plan.ts"].map((file) => read(cwd, file));
   const { exitCode, out } = await riven(["check", "--fix"], { cwd });
@@ -101,7 +101,7 @@ test("check --fix without a fix leaves everything as it is", async () => {
   expect(["protocol.ts", "riven.plan.ts"].map((file) => read(cwd, file))).toEqual(before);
 });
 
-test("the texts that come of it are those of the opened files, and generated ones are not among them", () => {
+test("applyFixes changes source files only, never generated ones", () => {
   const folder = copyOf("quorum-answers-every-time");
   cpSync(join(folder, "protocol.ts"), join(folder, "rewritten/station.main.ts"));
   chmodSync(join(folder, "rewritten/station.main.ts"), 0o444);
@@ -117,7 +117,7 @@ test("the texts that come of it are those of the opened files, and generated one
 });
 
 test.each(["acks-without-key", "ballot-not-forwarded", "likes-as-a-sum", "quorum-answers-every-time"])(
-  "check --fix and build do the same to %s with CRLF and a byte order mark as without",
+  "check --fix and build treat %s the same with CRLF and a byte order mark",
   async (name) => {
     const windows = (text: string): string => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
     const sources = ["protocol.ts", "riven.plan.ts"];
@@ -144,7 +144,7 @@ test("check --fix writes through a symbolic link, and keeps permissions", async 
   expect(statSync(join(cwd, "plan.txt")).mode & 0o777).toBe(0o600);
 });
 
-test("check --fix refuses a file that is not UTF-8, whose other bytes it would change", async () => {
+test("check --fix refuses a file that is not UTF-8", async () => {
   const cwd = copyOf("locks-release-decoupled");
   const bytes = Buffer.from(`// caf\u00e9\n${read(cwd, "riven.plan.ts")}`, "latin1");
   writeFileSync(join(cwd, "riven.plan.ts"), bytes);

@@ -24,11 +24,11 @@ test.each([
   expect(out).toContain("--json");
 });
 
-test("riven --version", async () => {
+test("riven --version prints the version", async () => {
   expect(await riven(["--version"])).toEqual({ exitCode: 0, out: "1.2.3\n", err: "" });
 });
 
-test("riven explain <code>, as text and as JSON", async () => {
+test("riven explain <code> prints the page as text and as JSON", async () => {
   const text = await riven(["explain", "rvn401"]);
   expect(text.exitCode).toBe(0);
   expect(text.out).toContain("RVN401 no-tsconfig  error, plan\n");
@@ -40,7 +40,7 @@ test("riven explain <code>, as text and as JSON", async () => {
   });
 });
 
-test("the program itself, in a process of its own", () => {
+test("the executable runs in a child process, without colours", () => {
   const argv = ["--import", "tsx", join(repository, "tools", "cli", "riven.ts"), "explain", "RVN401"];
   const out = execFileSync(process.execPath, argv, { cwd: repository, encoding: "utf8" });
   expect(out).toContain("RVN401 no-tsconfig");

@@ -1,4 +1,4 @@
-/** `riven init` in projects as people have them. */
+/** Tests `riven init` in typical project layouts. */
 import {
   existsSync,
   mkdirSync,
@@ -37,9 +37,9 @@ const VS_CODE_SETTINGS = {
   "typescript.enablePromptUseWorkspaceTsdk": true,
 };
 
-/** With "riven" where it is in this repository. */
+/** Resolves "riven" to this repository. */
 const tsconfig = `{
-  // What all our projects have in common.
+  // Shared settings.
   "extends": ${JSON.stringify(join(repository, "tsconfig.json"))},
   "compilerOptions": {
     "types": [], // nothing global
@@ -49,7 +49,7 @@ const tsconfig = `{
 }
 `;
 
-test("adds what is missing, keeps comments, and the example is in order; a second run changes nothing", async () => {
+test("adds the missing settings and a valid example, keeps comments, and is idempotent", async () => {
   write("package.json", manifest("~6.0.3"));
   write("tsconfig.json", tsconfig);
   mkdirSync(join(folder, "src"));
@@ -80,7 +80,7 @@ test("adds what is missing, keeps comments, and the example is in order; a secon
   expect(verified.out).toContain("the rewritten system refined the original in 20 runs");
 });
 
-test("where TypeScript wants .js in imports, the example and what is built from it have that; TypeScript 7 takes no plugin", async () => {
+test("uses .js imports if the project requires them, and omits the plugin for TypeScript 7", async () => {
   write("package.json", manifest("7.0.2"));
   const own = tsconfig.replace('"types": []', '"allowImportingTsExtensions": false, "types": []');
   write("tsconfig.json", own);
@@ -93,7 +93,7 @@ test("where TypeScript wants .js in imports, the example and what is built from 
   expect(read("protocols/first/rewritten/index.ts")).toContain('from "./leader.main.js"');
 });
 
-test("where something is not understood, nothing is written", async () => {
+test("writes nothing if a configuration file is missing or malformed", async () => {
   expect(await inFolder("init")).toMatchObject({
     exitCode: 2,
     err: "error: There is no package.json here.\nRun npm init first.\n",

@@ -20,7 +20,7 @@ function file(name: string, events: readonly object[]): string {
   return name;
 }
 
-test("a history that is linearizable, and its picture", async () => {
+test("accepts and draws a linearizable history", async () => {
   const argv = ["linearizable", file("right.jsonl", right), "--model", "register", "--svg", "right.svg"];
   expect(await riven(argv, { cwd: folder })).toEqual({
     exitCode: 0,
@@ -30,7 +30,7 @@ test("a history that is linearizable, and its picture", async () => {
   expect(readFileSync(join(folder, "right.svg"), "utf8")).toContain("A linearizable register");
 });
 
-test("a history that is not", async () => {
+test("rejects a history that is not linearizable, and draws the contradiction", async () => {
   const argv = ["linearizable", file("wrong.jsonl", wrong), "--model", "register", "--svg", "wrong.svg"];
   const { exitCode, out } = await riven(argv, { cwd: folder });
   expect(exitCode).toBe(1);
@@ -45,14 +45,14 @@ test("a history that is not", async () => {
   });
 });
 
-test("a history that cannot be decided within the budget", async () => {
+test("fails if the budget runs out before a verdict", async () => {
   const argv = ["linearizable", file("wrong.jsonl", wrong), "--model", "register", "--steps", "1"];
   const { exitCode, out } = await riven(argv, { cwd: folder });
   expect(exitCode).toBe(1);
-  expect(out).toContain("not decided: 4 operations on a register. The budget ended");
+  expect(out).toContain("not decided: 4 operations on a register. The budget was exhausted");
 });
 
-test("EDN of independent keys", async () => {
+test("reads EDN with independent keys", async () => {
   writeFileSync(
     join(folder, "keys.edn"),
     "{:process 0 :type :invoke :f :write :value [7 1]}\n{:process 0 :type :ok :f :write :value [7 1]}\n",
@@ -64,8 +64,8 @@ test("EDN of independent keys", async () => {
 });
 
 test.each<readonly [what: string, argv: readonly string[], message: string]>([
-  ["a file that is not there", ["nothing.jsonl", "--model", "register"], "nothing.jsonl cannot be read"],
-  ["a model that is not there", ["wrong.jsonl", "--model", "tree"], "Allowed choices are register, kv, set"],
+  ["a missing file", ["nothing.jsonl", "--model", "register"], "nothing.jsonl cannot be read"],
+  ["an unknown model", ["wrong.jsonl", "--model", "tree"], "Allowed choices are register, kv, set"],
   ["no model", ["wrong.jsonl"], "--model"],
   [
     "operations of another model",
@@ -73,9 +73,13 @@ test.each<readonly [what: string, argv: readonly string[], message: string]>([
     "wrong.jsonl: Line 1: This model has no operation",
   ],
   ["a file without events", ["table.csv", "--model", "register"], "There is no operation in table.csv."],
-  ["--independent of what is not EDN", ["wrong.jsonl", "--model", "register", "--independent"], "is read as json"],
-  ["a picture in no folder", ["wrong.jsonl", "--model", "register", "--svg", "no/x.svg"], "There is no folder no"],
-])("%s is a wrong usage", async (_what, argv, message) => {
+  ["--independent without EDN", ["wrong.jsonl", "--model", "register", "--independent"], "is read as json"],
+  [
+    "an SVG path in a missing folder",
+    ["wrong.jsonl", "--model", "register", "--svg", "no/x.svg"],
+    "There is no folder no",
+  ],
+])("reports a usage error for %s", async (_what, argv, message) => {
   file("wrong.jsonl", wrong);
   writeFileSync(join(folder, "table.csv"), "process,f\n0,read\n");
   const { exitCode, err } = await riven(["linearizable", ...argv], { cwd: folder });

@@ -1,4 +1,4 @@
-/** What commands print about runs, without running anything. */
+/** Tests the rendering of run and verification results, using constructed data. */
 import { renderRun } from "../../../tools/cli/run/renderRun.ts";
 import { renderVerification } from "../../../tools/cli/verify/renderVerification.ts";
 import { coloursFor } from "../../../plugin/diagnostics/renderText.ts";
@@ -45,7 +45,7 @@ const run = (rewritten: boolean, processes: readonly ProcessResult[]): RunResult
   };
 };
 
-test("a run, with what a healthy one has none of", () => {
+test("renders a run with failures and undelivered messages", () => {
   const troubled = process("Server/b#main.0", 5, { failures: 1, deadLetters: 2, dropped: 3 });
   expect(renderRun(run(false, [process("Server/a#main.0", 10), troubled]), plain))
     .toBe(`echo, as written, tcp: Server.main x 2
@@ -63,7 +63,7 @@ Server/b#main.0: 2 messages had no recipient
 Server/b#main.0: 3 messages dropped`);
 });
 
-test("two runs compared", () => {
+test("renders a comparison of two runs", () => {
   const [base, rewritten] = [run(false, [process("base", 12)]), run(true, [process("part", 4), process("other", 3)])];
   expect(reliefOfBusiest(base, rewritten)).toBe(3);
   expect(renderComparison(base, rewritten)).toBe(`                            as written   rewritten
@@ -108,13 +108,13 @@ const coverage: Coverage = {
 const reach = { unreachedHandlers: [], unreachedForwards: [], unreachedPartitions: [], handlers: [] };
 const complete = { reach, caveats: [], further: [] };
 
-test("a verification with a forward that never ran is only partial", () => {
+test("reports a partial verification if a forward never ran", () => {
   const gaps = { ...complete, reach: { ...reach, unreachedForwards: ["Echo.pingPong"] } };
   const text = renderVerification({ ...gaps, verdict: "refines", violations: [], coverage }, "echo", ".", plain);
   expect(text).toMatch(/^partly verified echo[^]*No run reached 1 forward: Echo.pingPong.$/);
 });
 
-test("a verification that holds, with what it rests on", () => {
+test("renders a successful verification with its coverage", () => {
   expect(renderVerification({ ...complete, verdict: "refines", violations: [], coverage }, "echo", ".", plain)).toBe(
     `verified echo: the rewritten system refined the original in 2 runs.
   7 of 8 operations completed
@@ -126,7 +126,7 @@ test("a verification that holds, with what it rests on", () => {
   );
 });
 
-test("a verification of partitions that do some things together", () => {
+test("renders the coverage of coordination between partitions", () => {
   const coordination = { begun: 5, decided: 4, overlapping: 2, repeated: 1, stopped: 3, merged: 6 };
   const verification = { verdict: "refines", violations: [], coverage: { ...coverage, coordination } } as const;
   expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
@@ -135,7 +135,7 @@ test("a verification of partitions that do some things together", () => {
 `);
 });
 
-test("a verification of channels that keep state together", () => {
+test("renders the coverage of channels", () => {
   const channels = { once: 1, repeatable: 2, ordered: 0, acknowledged: 3, stalled: 4, repeated: 1, held: 5, parked: 6 };
   const verification = {
     verdict: "refines",
@@ -150,7 +150,7 @@ test("a verification of channels that keep state together", () => {
 `);
 });
 
-test("a violation", () => {
+test("renders a violation with the command that reproduces it", () => {
   const violation = {
     kind: "cycle",
     seed: 17,
@@ -170,7 +170,7 @@ A comes before itself.
 To reproduce: riven verify samples/echo --seed 17`);
 });
 
-test("runs that did not come to rest are no verification", () => {
+test("does not count runs that miss quiescence as a verification", () => {
   const cutOff = { ...coverage, unfinishedRuns: 1 };
   const text = renderVerification(
     { ...complete, verdict: "bound reached", violations: [], coverage: cutOff },
@@ -181,7 +181,7 @@ test("runs that did not come to rest are no verification", () => {
   expect(text).toMatch(/^not verified echo: 1 run of 3 did not reach quiescence/);
 });
 
-test("runs that showed nothing are no verification", () => {
+test("does not count runs without a completed operation as a verification", () => {
   const text = renderVerification(
     { ...complete, verdict: "nothing exercised", violations: [], coverage },
     "echo",

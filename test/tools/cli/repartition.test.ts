@@ -1,4 +1,4 @@
-/** `riven repartition` on the data of a small system that exists only here. */
+/** Tests `riven repartition` on the data of a small hand-written system. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -21,7 +21,7 @@ const repartition = (...argv: readonly string[]): Promise<Ended> =>
     importModule: (file) => Promise.resolve({ default: basename(file) === "run.ts" ? library : rewrittenLibrary }),
   });
 
-test("a dry run says what would happen", async () => {
+test("prints the planned moves in a dry run", async () => {
   const { exitCode, out } = await repartition("--data", "data", "--dry-run");
   expect(exitCode).toBe(0);
   expect(out).toMatch(
@@ -30,7 +30,7 @@ test("a dry run says what would happen", async () => {
   expect(out).toContain("Nothing was changed: this was a dry run.\n");
 });
 
-test("what cannot be moved is refused with exit code 1, and what makes no sense with 2", async () => {
+test("exits with 1 for state that cannot be moved, and with 2 for invalid arguments", async () => {
   store(join(folder, "odd"), { ...EXAMPLE, lent: JSON.parse('{"1":2,"2":3,"3":4}') as (typeof EXAMPLE)["lent"] });
   const odd = await repartition("--data", "odd", "--json");
   expect(odd.exitCode).toBe(1);
@@ -47,7 +47,7 @@ test("what cannot be moved is refused with exit code 1, and what makes no sense 
   expect((await repartition("--data", "data", "--partitions", "0")).exitCode).toBe(2);
 });
 
-test("moving says where the old data is; and then there is nothing to do", async () => {
+test("moves the state, names the backup, and is idempotent", async () => {
   const { exitCode, out } = await repartition("--data", "data", "--partitions", "5", "--json");
   expect(exitCode).toBe(0);
   expect(JSON.parse(out)).toMatchObject({

@@ -1,4 +1,4 @@
-/** The command line, in this process. */
+/** Runs the command line in this process. */
 import { join } from "node:path";
 import type { Io } from "../../../tools/cli/io.ts";
 import { main } from "../../../tools/cli/main.ts";
@@ -11,7 +11,7 @@ export interface Ended {
 
 export const repository = join(__dirname, "..", "..", "..");
 
-/** Runs `riven ...argv` in a folder: the repository unless said. */
+/** Runs `riven ...argv`, by default in the repository's root. */
 export async function riven(argv: readonly string[], changes: Partial<Io> = {}): Promise<Ended> {
   let [out, err] = ["", ""];
   const exitCode = await main(argv, {

@@ -1,4 +1,4 @@
-/** `riven build --watch`, driven by changes on disk; each step waits for what the command prints. */
+/** Drives `riven build --watch` through changes on disk. Each step waits for the command's output. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,11 +16,11 @@ beforeEach(() => {
 });
 let stop = (): void => undefined;
 afterEach(() => {
-  stop(); // what a failed test left running
+  stop(); // in case a failed test left the command running
   rmSync(root, { recursive: true });
 });
 
-/** What a command prints, for a test that waits for it. */
+/** Buffers a command's output, so that a test can wait for it. */
 class Printed {
   #text = "";
   #look = (): void => undefined;
@@ -30,7 +30,7 @@ class Printed {
     this.#look();
   };
 
-  /** Resolves with everything up to and with `wanted`, and forgets it. */
+  /** Waits for `expected`, then consumes and returns the output up to and including it. */
   async until(wanted: string): Promise<string> {
     while (!this.#text.includes(wanted)) await new Promise<void>((resolve) => (this.#look = resolve));
     const end = this.#text.indexOf(wanted) + wanted.length;
@@ -44,7 +44,7 @@ class Printed {
   }
 }
 
-test("builds again after changes of the protocol, its plan and what it imports, also after errors, until interrupted", async () => {
+test("rebuilds after the protocol, its plan or an import changes, and continues after errors", async () => {
   const printed = new Printed();
   let interrupt = (): void => undefined;
   const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
@@ -63,7 +63,7 @@ test("builds again after changes of the protocol, its plan and what it imports, 
   });
   expect(await printed.until("press Ctrl-C to stop.\n")).toContain("wrote   echo/rewritten/index.ts\n");
 
-  // Its own output was no reason to build again: the next that it prints is about the plan.
+  // Writing the output must not trigger a build, so the next output concerns this edit.
   edit("echo/riven.plan.ts", "into: 2", "into: 3");
   expect(await printed.until("\n\n")).toMatch(/^verified: .*\n\n$/);
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/routing.ts\n");
@@ -71,7 +71,7 @@ test("builds again after changes of the protocol, its plan and what it imports, 
   edit("echo/riven.plan.ts", '"id"', '"nothing"');
   expect(await printed.until("Nothing was written.\n")).toContain("echo/riven.plan.ts:");
 
-  // A burst of changes is one build: what is imported is there, and the plan is in order again.
+  // These changes form one batch, so no build sees an inconsistent intermediate state.
   mkdirSync(join(root, "shared"));
   writeFileSync(join(root, "shared", "heard.ts"), "export type Heard = number;\n");
   edit("echo/protocol.ts", "Map<string, number>()", "Map<string, Heard>()");
@@ -88,7 +88,7 @@ test("builds again after changes of the protocol, its plan and what it imports, 
   expect(existsSync(join(folder, "rewritten", "index.ts"))).toBe(true);
 });
 
-test("--watch goes with no option that wants one result", async () => {
+test("rejects --watch with --check or --json", async () => {
   for (const option of ["--check", "--json"]) {
     const { exitCode } = await riven(["build", "echo", "--watch", option], { cwd: root });
     expect(exitCode).toBe(2);

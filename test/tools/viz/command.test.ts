@@ -17,7 +17,7 @@ test("writes a page that is named after the protocol", async () => {
   );
 });
 
-test("prints what documents take in, and writes nothing then", async () => {
+test("prints Mermaid output and writes no file", async () => {
   const { exitCode, out } = await riven(["viz", sample, "--format", "mermaid", "--view", "before"], { cwd });
   expect(exitCode).toBe(0);
   expect(out).toMatch(/^flowchart LR\n {2}c0\[/);
@@ -26,15 +26,15 @@ test("prints what documents take in, and writes nothing then", async () => {
 
 test.each([
   [["--seed", "7"], "--seed requires --run."],
-  [["--run", "--format", "svg"], "Only the page has runs."],
+  [["--run", "--format", "svg"], "Only the HTML page can show a run."],
   [["--replay", "nothing.json"], "There is no file nothing.json."],
-])("refuses what it would ignore or cannot read: %j", async (options, said) => {
+])("rejects ineffective options and unreadable files: %j", async (options, message) => {
   const { exitCode, err } = await riven(["viz", ...options], { cwd });
   expect(exitCode).toBe(2);
-  expect(err).toContain(said);
+  expect(err).toContain(message);
 });
 
-test("says at once where it cannot write", async () => {
+test("rejects an output path in a missing folder", async () => {
   const { exitCode, err } = await riven(["viz", sample, "--out", "nowhere/page.html"], { cwd });
   expect(exitCode).toBe(2);
   expect(err).toContain("There is no folder nowhere to write nowhere/page.html to.");

@@ -15,7 +15,7 @@ import type { Outcome } from "../outcome.ts";
 
 interface BenchOptions {
   readonly partitions?: readonly number[];
-  /** The part of a core that each process gets. */
+  /** The CPU limit of each process, as a fraction of one core. */
   readonly cpu: number | "none";
   readonly pairs: number;
   readonly together?: true;
@@ -139,7 +139,7 @@ function partitionCounts(text: string): readonly number[] {
   return text.split(",").map(wholeNumber(1, MAX_PARTITIONS));
 }
 
-/** Not undefined where there is no limit: the parser of arguments takes that for an empty text. */
+/** Returns "none" rather than undefined for no limit, because Commander turns undefined into an empty string. */
 function cpuShare(text: string): number | "none" {
   if (text === "none") return text;
   const percent = Number(text.replace(/%$/, ""));

@@ -65,7 +65,7 @@ function checkAndFix(folder: string, context: Context): Outcome {
   return outcomeOf(mended.result, shown(path, cwd), { fixed, written }, isQuiet ? [] : said);
 }
 
-/** All files or none; and none that somebody has edited since it was read. */
+/** Writes all fixed files or none. Refuses to overwrite a file that has changed since it was read. */
 function write({ result: { root }, changed }: FixResult, cwd: string): void {
   const files = changed.map(({ path, before, text }) => {
     const file = join(root, path);
@@ -86,7 +86,7 @@ function write({ result: { root }, changed }: FixResult, cwd: string): void {
   replaceFiles(root, files);
 }
 
-/** Some editors begin files with it; the text that is compiled does not have it. */
+/** The compiler strips this mark from its input, so it must be restored on writing. */
 const BYTE_ORDER_MARK = "\uFEFF";
 
 function outcomeOf(

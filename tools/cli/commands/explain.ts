@@ -97,21 +97,26 @@ function explainCode(code: string, { io, colours }: Context): Outcome {
 
 function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
-  let found: { readonly made: unknown; readonly milliseconds: number } | undefined;
+  let found: { readonly output: unknown; readonly milliseconds: number } | undefined;
   const { root, protocol, diagnostics } = compile(path, {
     explore: after === "inferRewrites",
-    trace: (pass, made, milliseconds) => {
-      if (pass === after) found = { made, milliseconds };
+    trace: (pass, output, milliseconds) => {
+      if (pass === after) found = { output, milliseconds };
     },
   });
   if (isAnalysis(after) && protocol.roles.length > 0) {
     const start = performance.now();
-    found = { made: ANALYSES[after](protocol), milliseconds: performance.now() - start };
+    found = { output: ANALYSES[after](protocol), milliseconds: performance.now() - start };
   }
   if (found === undefined) return { diagnostics, root, text: `Compilation stopped before ${after}.`, result: null };
-  const made = printable(found.made);
-  const text = inspect(made, { depth: null, colors: colours.isColorSupported, breakLength: 120, maxArrayLength: null });
-  return { diagnostics: [], root, text, result: { pass: after, milliseconds: found.milliseconds, made } };
+  const output = printable(found.output);
+  const text = inspect(output, {
+    depth: null,
+    colors: colours.isColorSupported,
+    breakLength: 120,
+    maxArrayLength: null,
+  });
+  return { diagnostics: [], root, text, result: { pass: after, milliseconds: found.milliseconds, output } };
 }
 
 function explainFolder(folder: string, effects: boolean, { io, colours }: Context): Outcome {
@@ -127,7 +132,7 @@ function explainFolder(folder: string, effects: boolean, { io, colours }: Contex
     renderRewrites(rewrites, colours),
     renderPlan(plan, colours),
   ];
-  // What is wrong belongs to `check`; here it would bury what was asked for.
+  // Only count the diagnostics: printing them is the job of `check`, and would bury the explanation.
   const more =
     diagnostics.length === 0
       ? []

@@ -77,7 +77,9 @@ function nextSteps(example: string): string {
   return `\n\nNext:\n${lines.join("\n")}`;
 }
 
-/** No setting can take this step for the user: VS Code runs a workspace's TypeScript only with consent. */
+/**
+ * Describes the editor setup that remains manual: VS Code runs a workspace's TypeScript only with the user's consent.
+ */
 function editorStep(hasPlugins: boolean): string {
   const lines = hasPlugins
     ? [

@@ -14,7 +14,7 @@ export function declareLsp(program: Command, run: Run): void {
     .addHelpText("after", "\nExample command for an editor's settings:\n  npx riven lsp --stdio")
     .action((_options: object, command: Command) =>
       run(command, async ({ io }) => {
-        // No other command has to load it.
+        // Imported lazily, so that other commands do not load the server.
         const { serveStandardStreams } = await import("../../../plugin/editor/lsp/serveStandardStreams.ts");
         await serveStandardStreams(io.version);
         return { diagnostics: [], root: io.cwd, text: "", result: null };

@@ -67,7 +67,7 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
     });
     try {
       const { relayPort } = running;
-      // Not the outcome of the command, but what its user waits for.
+      // Print the port now, because the outcome is printed only after the relay stops.
       io.err(`The relay is listening on 127.0.0.1:${String(relayPort)}.\n`);
       await (options.seconds === undefined ? running.unlessFailed(FOR_EVER) : running.elapse(options.seconds));
       return { port: relayPort, processes: running.processes };

@@ -68,7 +68,7 @@ export function declareViz(program: Command, run: Run): void {
     );
 }
 
-/** What would be ignored is a mistake. */
+/** Rejects options that would otherwise be silently ignored. */
 function checkRunOptions(command: Command, { run, replay, format, json }: VizOptions): void {
   for (const option of ["seed", "clients", "operations", "partitions", "faults"])
     if (run !== true && command.getOptionValueSource(option) === "cli")
@@ -89,11 +89,11 @@ Examples:
 async function show(folder: string | undefined, options: VizOptions, { io, progress }: Context): Promise<Outcome> {
   const path = folderOf(folder, options, io);
   const name = basename(path);
-  // Who asks for JSON has no use for a page beside it.
+  // With --json, a file is written only if --out names one.
   const file = options.out ?? (options.format === "html" && options.json !== true ? `${name}.html` : undefined);
   if (file !== undefined) checkTarget(file, io.cwd);
   progress("analyzing the protocol ...");
-  // Pictures have no room for what a page says.
+  // SVG and Mermaid output show neither the possible rewrites nor the generated code.
   const whole = options.format === "html" || options.json === true;
   const compiled = compile(path, { explore: whole, emit: whole });
   const { root, protocol, diagnostics } = compiled;
@@ -109,7 +109,7 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   const said = [
     `wrote ${shown(resolve(io.cwd, file), io.cwd)}`,
     ...(opened ? [] : ["Could not launch a browser. Open the file manually."]),
-    // What is wrong belongs to `check`; the page has the errors too.
+    // Only count the diagnostics: `check` prints them, and the page shows the errors.
     ...(diagnostics.length === 0
       ? []
       : [`${countDiagnostics(diagnostics)}; riven check ${shown(path, io.cwd)} shows them.`]),

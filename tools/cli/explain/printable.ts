@@ -1,4 +1,4 @@
-/** What a pass of the compiler made, as plain JSON that a person can still read: places for spans, objects for maps. */
+/** The output of a compiler pass as readable JSON: spans become `file:line:column`, and maps become objects. */
 import { isSpan, printPlace } from "../../../plugin/model/index.ts";
 
 export type Printable = null | boolean | number | string | readonly Printable[] | { readonly [key: string]: Printable };

@@ -1,4 +1,4 @@
-/** What the plan made of the roles, and why that is safe, for people. */
+/** Renders the components that the plan produces, with the justification for each rewrite. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { PlannedComponent, PlannedRole } from "../../../plugin/internal.ts";
 

@@ -1,4 +1,4 @@
-/** What could be rewritten, plan or no plan, and what could not and why, for people. */
+/** Renders the rewrites that the rules accept and refuse for each role, independently of any plan. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { RoutingOptions, RewriteOptions, Refusal } from "../../../plugin/internal.ts";
 
@@ -11,7 +11,7 @@ function renderRole(
   colours: Colours,
 ): string {
   const apart = groups.length > 1;
-  // What a group cannot be partitioned by, the whole cannot either, and for the same reason.
+  // A key that is refused for one group is refused for the whole role for the same reason, so list it once.
   const known = new Set(apart ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
   return [
@@ -63,7 +63,7 @@ function renderKeys(what: string, { legal, refused }: RoutingOptions, colours: C
   ];
 }
 
-/** State that has no key is in the way of every key: once said is enough. */
+/** Merges keys that are refused for the same reasons. For example, unkeyed state blocks every key. */
 function sameReasons(refused: RoutingOptions["refused"]): RoutingOptions["refused"] {
   const alike = new Map<string, (typeof refused)[number][]>();
   for (const option of refused) {
@@ -77,7 +77,7 @@ function sameReasons(refused: RoutingOptions["refused"]): RoutingOptions["refuse
   });
 }
 
-/** What is said of one key may be true of another, word for word apart from its name. */
+/** Removes the key's name from a message, so that the messages for different keys can be compared. */
 function lessKey(message: string, by: string): string {
   return message.replace(` by \`${by}\`: `, ": ");
 }
@@ -86,10 +86,10 @@ function possible(what: string, rule: string, { green, dim }: Colours): string {
   return `  ${green("yes")}  ${what}  ${dim(`(${rule})`)}`;
 }
 
-/** So many reasons are enough to go on with; handlers that are tied to one another have one for each pair. */
+/** Limits the output: mutually dependent handlers produce one reason for each pair. */
 const REASONS_SHOWN = 3;
 
-/** One refusal, and its reasons. The same reason is often found from both sides, or from several handlers. */
+/** Renders a refusal with its distinct reasons. Several handlers often produce the same reason. */
 function refusals(what: string, why: readonly Refusal[], { red, dim }: Colours): readonly string[] {
   if (why.length === 0) return [];
   const reasons = [...new Map(why.map((refused) => [`${refused.place} ${refused.code}`, refused])).values()];

@@ -1,9 +1,9 @@
-/** What Riven found in the roles of a protocol, for people. */
+/** Renders the state and handlers of each role. */
 import type { Colours } from "../../../plugin/diagnostics/index.ts";
 import type { FieldDescription, HandlerDescription, RoleDescription } from "../../../plugin/internal.ts";
 
 export interface Detail {
-  /** Every effect with its guard, instead of the footprint alone. */
+  /** Lists every effect with its guard, instead of the footprint. */
   readonly effects: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Changes in JSON files that people write: comments, order and layout stay as they are. */
+/** Edits hand-written JSON files, preserving their comments, key order and layout. */
 import {
   applyEdits,
   findNodeAtLocation,
@@ -15,10 +15,10 @@ import { UsageError } from "../../usageError.ts";
 const BYTE_ORDER_MARK = /^\uFEFF/;
 
 /**
- * The value of a JSON text, which may have comments and trailing commas.
+ * Parses a JSON object that may contain comments and trailing commas.
  *
- * @param name How the file is called in front of people.
- * @throws Mistake when it does not parse, or is no object.
+ * @param name The file name to use in error messages.
+ * @throws UsageError if the text does not parse or is not an object.
  */
 export function parseObject(text: string, name: string): { readonly [key: string]: unknown } {
   const errors: ParseError[] = [];
@@ -38,7 +38,7 @@ export function isObject(value: unknown): value is { readonly [key: string]: unk
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The text with a value at a path. A new key comes last, or where the alphabet wants it if it has ordered the others. */
+/** Sets the value at `path`. A new key is inserted alphabetically if its siblings are sorted, and otherwise last. */
 export function withValue(text: string, path: JSONPath, value: unknown): string {
   if (BYTE_ORDER_MARK.test(text)) return text.charAt(0) + withValue(text.slice(1), path, value);
   const indent = /^[ \t]+/m.exec(text)?.[0] ?? "  ";
@@ -53,7 +53,10 @@ export function withValue(text: string, path: JSONPath, value: unknown): string 
   return applyEdits(text, edits);
 }
 
-/** A key is put right behind the value before it: not where a comment follows that value, which would change its place. */
+/**
+ * Chooses the index of a new key. The key is inserted directly after the preceding value, so this skips values with a
+ * trailing comment, which the insertion would displace.
+ */
 function placeAmong(keys: readonly string[], text: string, path: JSONPath): number {
   const isSorted = keys.every((key, i) => i === 0 || (keys[i - 1] ?? "") <= key);
   const next = keys.findIndex((key) => key > String(path.at(-1)));

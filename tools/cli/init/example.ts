@@ -1,14 +1,14 @@
-/** The protocol that `riven init` leaves in a project: small, with a bottleneck, and a plan that takes it away. */
+/** The example that `riven init` writes: a small protocol with a bottleneck, and a plan that removes it. */
 import { specifierOf, type ImportEnding } from "../../../plugin/internal.ts";
 
 export interface ExampleFile {
   readonly name: string;
   readonly text: string;
-  /** What it is, for people. */
+  /** A short description for the command's output. */
   readonly what: string;
 }
 
-/** @param ending What relative imports of the project end with. */
+/** @param ending The extension that the project uses in relative imports. */
 export function exampleFiles(ending: ImportEnding, extension: ".ts" | ".mts" = ".ts"): readonly ExampleFile[] {
   const protocol = JSON.stringify(specifierOf(`protocol${extension}`, ".", ending));
   return [

@@ -1,4 +1,4 @@
-/** What `riven init` would change in a project. Nothing is written here, and what is there already is left alone. */
+/** Computes the changes that `riven init` makes to a project, without writing them. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -18,26 +18,26 @@ export interface Change {
   /** Relative to the project, with forward slashes. */
   readonly path: string;
   readonly text: string;
-  /** What it does, for people. */
+  /** A short description for the command's output. */
   readonly what: string;
 }
 
 export interface InitPlan {
   readonly changes: readonly Change[];
-  /** Whether the project's TypeScript can load the editor plugin. */
+  /** True if the project's TypeScript can load the editor plugin. */
   readonly hasPlugins: boolean;
 }
 
 export interface InitOptions {
-  /** Where the example goes, relative to the project; undefined: there shall be none. */
+  /** The example's folder, relative to the project, or undefined for no example. */
   readonly example: string | undefined;
-  /** Of this package. */
+  /** Riven's version. */
   readonly version: string;
 }
 
 /**
  * @param folder Absolute path of the project.
- * @throws Mistake when there is no package.json, or a file that has to be changed is not understood.
+ * @throws UsageError if package.json is missing, or a file that needs a change cannot be parsed.
  */
 export function planInit(folder: string, { example, version }: InitOptions): InitPlan {
   const manifest = readText(folder, "package.json");
@@ -66,7 +66,7 @@ function dependencyIn(manifest: { readonly [key: string]: unknown }, name: strin
   return DEPENDENCIES.map((kind) => manifest[kind]).find((listed) => isObject(listed) && name in listed);
 }
 
-/** Whether editors run a TypeScript server for the project that takes plugins: that of TypeScript 7 takes none. */
+/** Tests whether the project's TypeScript server supports plugins. TypeScript 7 does not. */
 function takesPlugins(folder: string, manifest: { readonly [key: string]: unknown }): boolean {
   const listed = dependencyIn(manifest, "typescript");
   const wanted = isObject(listed) ? listed["typescript"] : undefined;
@@ -93,7 +93,7 @@ function configureTypeScript(folder: string, sources: string, hasPlugins: boolea
   const present = readText(folder, path);
   const text = present ?? NEW_CONFIG;
   const own = parseObject(text, path)["compilerOptions"];
-  // A list of plugins replaces the one that is inherited, so that has to be repeated.
+  // A `plugins` list replaces the inherited one, so the inherited entries must be repeated.
   const listed = (isObject(own) ? own["plugins"] : undefined) ?? compilerOptionsIn(sources)["plugins"];
   const plugins: readonly unknown[] = Array.isArray(listed) ? listed : [];
   const isListed = plugins.some((plugin) => isObject(plugin) && plugin["name"] === "riven");
@@ -105,12 +105,12 @@ function configureTypeScript(folder: string, sources: string, hasPlugins: boolea
   return present === undefined ? [{ path, text, what: "sets the compiler options" }] : [];
 }
 
-/** The server only finds plugins beside the TypeScript of the project, and VS Code has one of its own. */
+/** Points VS Code at the project's TypeScript. Its bundled TypeScript would not find plugins in the project. */
 function chooseTypeScript(folder: string): readonly Change[] {
   const path = ".vscode/settings.json";
   const present = readText(folder, path) ?? "{}\n";
   const settings = parseObject(present, path);
-  // A project that has chosen its TypeScript keeps the choice, under the old name of the setting or the new one.
+  // Keep an existing choice, under either the old or the new name of the setting.
   if ("typescript.tsdk" in settings || "js/ts.tsdk.path" in settings) return [];
   // In a workspace, TypeScript is installed at the root.
   const owner = folderWith("node_modules/typescript", folder) ?? folder;

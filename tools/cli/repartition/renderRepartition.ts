@@ -1,4 +1,4 @@
-/** What a re-partitioning did, for people. */
+/** Renders the result of a repartitioning as text. */
 import { type Colours, count, renderTable } from "../../../plugin/diagnostics/index.ts";
 import type { RepartitionResult } from "../../repartition/repartition.ts";
 

@@ -1,4 +1,4 @@
-/** A measured run, for people. */
+/** Renders the measurements of a run as text. */
 import { type Colours, count, renderTable } from "../../../plugin/diagnostics/index.ts";
 import { printRunResult } from "../../cluster/printRunResult.ts";
 import type { ProcessResult, RunResult } from "../../cluster/runResult.ts";
@@ -22,7 +22,7 @@ function processRow(process: ProcessResult): readonly string[] {
   ];
 }
 
-/** What a healthy run has none of. */
+/** Lists the failures and undelivered messages of each process. The list is empty for a healthy run. */
 function complaints(processes: readonly ProcessResult[]): readonly string[] {
   return processes.flatMap(({ name, failures, deadLetters, dropped, rejected = 0 }) => [
     ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed and had no effect`] : []),

@@ -1,4 +1,4 @@
-/** The run that the command line asks for: one of a seed, or one that was kept in a file. */
+/** Records the run that `riven viz` shows: a seeded simulation, or a saved counterexample. */
 import { dirname, resolve } from "node:path";
 import { RunReplayer } from "../../verify/counterexample/recordedRun.ts";
 import { existingFolder } from "../folder.ts";
@@ -9,7 +9,7 @@ import { readCounterexample } from "../verify/replayFile.ts";
 import type { Recording } from "../../viz/run/recording.ts";
 import { recordRun } from "../../viz/run/recordRun.ts";
 
-/** As on the command line. */
+/** The command-line options that select the run. */
 export interface RunOptions {
   readonly run?: true;
   readonly replay?: string;
@@ -20,13 +20,13 @@ export interface RunOptions {
   readonly faults?: true;
 }
 
-/** The folder of the protocol: as said, or as the file says. */
+/** Returns the protocol's folder: the argument if given, and otherwise the folder named in the replay file. */
 export function folderOf(folder: string | undefined, { replay }: RunOptions, { cwd }: Io): string {
   if (folder !== undefined || replay === undefined) return existingFolder(folder ?? ".", cwd);
   return existingFolder(resolve(cwd, dirname(replay), readCounterexample(replay, cwd).protocol), cwd);
 }
 
-/** @param folder Absolute. */
+/** @param folder Absolute path of the protocol's folder. */
 export async function recordAsked(folder: string, options: RunOptions, io: Io): Promise<Recording | null> {
   const { run, replay, seed, clients, operations, partitions, faults = false } = options;
   if (run !== true && replay === undefined) return null;

@@ -7,11 +7,11 @@ import type { Outcome } from "../outcome.ts";
 import { ProtocolChanges } from "./changes.ts";
 
 /**
- * Builds a protocol, and again whenever something changes that it is made from, until somebody interrupts. Nothing that is
- * wrong with the protocol ends it.
+ * Builds a protocol, and rebuilds it whenever an input changes, until interrupted. Errors in the protocol do not end
+ * the loop.
  *
- * @param folder Absolute.
- * @param write Writes what was compiled, and says what it did.
+ * @param folder Absolute path of the protocol's folder.
+ * @param write Writes a compilation's output and returns the outcome to print.
  */
 export async function buildAgain(
   folder: string,
@@ -45,7 +45,7 @@ export async function buildAgain(
   return { diagnostics: [], root: folder, text: "", result: null };
 }
 
-/** A failure of the compiler has its stack, as always; what the user can put right has none. */
+/** Formats an error, with a stack trace unless it is a usage error. */
 function describe(error: unknown): string {
   if (error instanceof UsageError) return [error.message, error.help ?? ""].join("\n").trimEnd();
   return error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -1,4 +1,4 @@
-/** Changes of the files that a protocol is made from, in bursts: an editor that saves all, or a checkout, is one change. */
+/** Reports changes to a protocol's input files in batches, so that "save all" or a checkout causes one build. */
 import { relative, sep } from "node:path";
 import { watch, type FSWatcher } from "chokidar";
 import {
@@ -10,12 +10,12 @@ import {
 } from "../../../plugin/internal.ts";
 import { UsageError } from "../../usageError.ts";
 
-/** A burst is over when nothing has happened for so many milliseconds. */
+/** A batch ends after this many milliseconds without an event. */
 const QUIET = 60;
 
 /**
- * The watcher only says when to look; what has changed is found by comparing texts. So neither output, nor a file that was
- * merely touched, nor a change before its file was watched can mislead.
+ * Uses watcher events only as a trigger, and detects changes by comparing file contents. It therefore ignores generated
+ * output and touched files, and notices changes made before a file was watched.
  */
 export class ProtocolChanges {
   readonly #folder: string;
@@ -26,7 +26,7 @@ export class ProtocolChanges {
   #failure: string | undefined;
   #wake = (): void => undefined;
 
-  /** @param folder Absolute path of the protocol's folder. What changes from now on is told. */
+  /** @param folder Absolute path of the protocol's folder. Changes after construction are reported. */
   constructor(folder: string) {
     this.#folder = folder;
     this.#known = readInputFiles(folder);
@@ -48,16 +48,16 @@ export class ProtocolChanges {
   }
 
   /**
-   * Resolves with what is different from last time; there is at least one change.
+   * Waits for at least one change, and returns all changes since the previous call.
    *
-   * @throws Mistake when the system does not let us watch, for instance because too many files are watched already.
+   * @throws UsageError if the operating system refuses to watch the files, for example because of a watch limit.
    */
   async next(): Promise<readonly InputChange[]> {
     for (;;) {
       const before = this.#known;
       this.#known = readInputFiles(this.#folder);
       const changes = changesBetween(before, this.#known);
-      // A file is reported once more when its watch begins, so that no change before that is missed.
+      // The watcher emits an event for each newly added file, so a change before this point is not missed.
       this.#watcher.add([...this.#known.keys()].filter((file) => !before.has(file)));
       if (changes.length > 0) return changes;
       while (!this.#isQuietAgain) await new Promise<void>((resolve) => (this.#wake = resolve));

@@ -21,7 +21,7 @@ export class Leader {
     this.votes.set(m.id, voters.add(from.id));
     if (voters.size === this.participants.size) {
       this.votes.delete(m.id);
-      // The running number keeps the plan from spreading this by id. Take it out, and the problem is gone.
+      // This shared counter prevents partitioning by id. Remove it to clear the error.
       this.decisions += 1;
       this.clients.at(m.client).decided({ id: m.id, number: this.decisions });
     }

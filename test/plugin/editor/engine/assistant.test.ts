@@ -1,4 +1,4 @@
-/** What editors are told while code is wrong elsewhere, or half typed. */
+/** Editor results while the code has unrelated errors or an incomplete line. */
 import { exampleFiles } from "../../../../tools/cli/init/example.ts";
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
@@ -29,7 +29,7 @@ function type(protocol: string, plan: string): void {
   assistant.setText(planFile, plan);
 }
 
-describe("a step for the plan", () => {
+describe("a plan step", () => {
   function stepsAt(protocol: string, name: string, plan = LEADER_ONLY): readonly string[] {
     type(protocol, plan);
     return assistant.stepsAt(file, protocol.indexOf(name)).map(({ title }) => title);
@@ -40,14 +40,14 @@ describe("a step for the plan", () => {
   });
 
   it("is offered when it is safe, although another role's plan is refused", () => {
-    expect(stepsAt(countDecisions(VOTING), "Participant {")).toEqual(["Plan: spread Participant over 3 partitions"]);
+    expect(stepsAt(countDecisions(VOTING), "Participant {")).toEqual(["Plan: split Participant into 3 partitions"]);
   });
 
   it("is not offered when an error in the role's plan keeps the rules from deciding it", () => {
     expect(stepsAt(VOTING, "Leader {", LEADER_ONLY.replace('["voted"]', '["nothing"]'))).toEqual([]);
   });
 
-  it("is not offered while an error voids the analysis", () => {
+  it("is not offered while a language error invalidates the analysis", () => {
     expect(stepsAt(`${VOTING}export const wrong: number = "";`, "Participant {")).toEqual([]);
   });
 
@@ -68,17 +68,17 @@ describe.each([
   "misspelt(m.id);",
   "const o = { idd };",
   "let t: Sett = m;",
-])("the half-typed line `%s`", (line) => {
+])("the incomplete line `%s`", (line) => {
   const withLine = (text: string): string => text.replace("    const voters", `    ${line}\n$&`);
 
-  it("gives TypeScript's errors only in riven check", () => {
+  it("produces only TypeScript's errors in riven check", () => {
     workspace.write("checked/protocol.ts", withLine(countDecisions(VOTING)));
     workspace.write("checked/riven.plan.ts", PLAN);
     const { diagnostics } = compile(workspace.at("checked"));
     expect([...new Set(diagnostics.map(({ code }) => code))]).toEqual(["RVN100"]);
   });
 
-  it("leaves the last diagnostics and notes in the editor, at their new places", () => {
+  it("keeps the last diagnostics and notes in the editor, at their new positions", () => {
     const shown = (text: string): readonly (readonly [string, string])[] => {
       type(text, PLAN);
       const diagnostics = assistant.check(folder).diagnostics.filter(({ code }) => code !== "RVN100");
@@ -94,13 +94,13 @@ describe.each([
   });
 });
 
-test("a type error among names that resolve hides no refusal", () => {
+test("reports refusals alongside a type error if all names resolve", () => {
   workspace.write("typed/protocol.ts", `${countDecisions(VOTING)}export const wrong: number = "";`);
   workspace.write("typed/riven.plan.ts", PLAN);
   expect(compile(workspace.at("typed")).diagnostics.map(({ code }) => code)).toEqual(["RVN100", "RVN301"]);
 });
 
-test("a syntax error in an imported module is reported there", () => {
+test("reports a syntax error in an imported module at that module", () => {
   workspace.write("lib.ts", "export const n = (;");
   workspace.write("importing/protocol.ts", `${VOTING}export { n } from "../lib.ts";`);
   expect(compile(workspace.at("importing")).diagnostics).toMatchObject([{ code: "RVN100", span: { file: "lib.ts" } }]);

@@ -21,51 +21,51 @@ function write(name: string, answer: number): string {
   return at(name);
 }
 
-/** What a new process would get of a file. */
+/** Loads a file with a fresh cache instance, as a new process would. */
 function load(file: string): { readonly answer: number; readonly file: string; readonly cache: CodeCache } {
-  const cache = new CodeCache(at("kept"));
+  const cache = new CodeCache(at("cache"));
   const { answer, file: name } = cache.load(file) as { readonly answer: () => number; readonly file: string };
   return { answer: answer(), file: name, cache };
 }
 
 describe("CodeCache", () => {
-  it("gives what a module exports, kept or not", () => {
+  it("returns a module's exports with and without cached code", () => {
     const file = write("module.cjs", 42);
     const first = load(file);
     expect(first).toMatchObject({ answer: 42, file: "module.cjs" });
     first.cache.save();
-    expect(readdirSync(folder).sort()).toEqual(["kept", "module.cjs"]);
+    expect(readdirSync(folder).sort()).toEqual(["cache", "module.cjs"]);
     expect(load(file)).toMatchObject({ answer: 42, file: "module.cjs" });
   });
 
-  it("does not take code for a source of the same length", () => {
+  it("does not reuse code for a different source of the same length", () => {
     const file = write("module.cjs", 42);
     load(file).cache.save();
     expect(load(write("module.cjs", 43)).answer).toBe(43);
   });
 
-  it("writes nothing when there is nothing new", () => {
+  it("does not rewrite an up-to-date cache", () => {
     const file = write("module.cjs", 42);
     load(file).cache.save();
     const { cache } = load(file);
-    rmSync(at("kept"));
+    rmSync(at("cache"));
     cache.save();
     expect(readdirSync(folder)).toEqual(["module.cjs"]);
   });
 
-  it("begins anew with what is no cache", () => {
+  it("recovers from a corrupt cache file", () => {
     const file = write("module.cjs", 42);
-    writeFileSync(at("kept"), "nothing that V8 would have written");
+    writeFileSync(at("cache"), "nothing that V8 would have written");
     const { answer, cache } = load(file);
     expect(answer).toBe(42);
     cache.save();
     expect(load(file).answer).toBe(42);
   });
 
-  it("keeps nothing where it may not write", () => {
+  it("ignores write errors", () => {
     const { cache } = load(write("module.cjs", 42));
     rmSync(folder, { recursive: true });
-    writeFileSync(folder, ""); // permissions would not stop an administrator
+    writeFileSync(folder, ""); // file permissions would not stop root
     expect(() => {
       cache.save();
     }).not.toThrow();

@@ -58,7 +58,7 @@ const codes = (engine: Engine, folder: string): readonly string[] =>
   engine.check(at(folder)).diagnostics.map(({ code }) => code);
 
 describe("Engine", () => {
-  it("knows what riven means where it is not installed", () => {
+  it("resolves imports of riven in a project that has not installed it", () => {
     const { paths: _paths, ...compilerOptions } = (JSON.parse(CONFIG) as { compilerOptions: { paths: unknown } })
       .compilerOptions;
     write("tsconfig.json", JSON.stringify({ compilerOptions }));
@@ -77,7 +77,7 @@ describe("Engine", () => {
     expect(engine.protocolOf(at("shared/amount.ts"))).toBeUndefined();
   });
 
-  it("reports what is typed but not saved, and what is on disk when that is given up", () => {
+  it("analyses unsaved text, and the text on disk once it is discarded", () => {
     const engine = new Engine();
     expect(codes(engine, "echo")).toEqual([]);
     const typed = ECHO.replace("m.text;", "m.text + String(Math.random());");
@@ -87,7 +87,7 @@ describe("Engine", () => {
     expect(codes(engine, "echo")).toEqual([]);
   });
 
-  it("analyses again what an edit can affect, and nothing else", () => {
+  it("reanalyses only the protocols that an edit can affect", () => {
     const engine = new Engine();
     const [counter, echo] = [engine.check(at("counter")), engine.check(at("echo"))];
     expect(engine.setText(at("echo/protocol.ts"), ECHO)).toEqual([]);
@@ -98,7 +98,7 @@ describe("Engine", () => {
     expect(codes(engine, "counter")).not.toEqual([]);
   });
 
-  it("leaves nothing of an edit that it has rehearsed, finished or not", () => {
+  it("reverts a warm-up edit, even if the warm-up is cancelled", () => {
     const engine = new Engine();
     const typed = ECHO.replace("m.text;", "m.text + String(Math.random());");
     engine.setText(at("echo/protocol.ts"), typed);
@@ -114,14 +114,14 @@ describe("Engine", () => {
     expect(codes(engine, "echo")).toEqual([]);
   });
 
-  it("has nothing to rehearse before something has been analysed", () => {
+  it("skips the warm-up before the first analysis", () => {
     expect(new Engine().rehearse(at("echo"), 0)).toBe(false);
   });
 
-  it("says the same as riven check after files have come and gone", () => {
+  it("agrees with riven check after files are created and deleted", () => {
     const engine = new Engine();
     engine.check(at("echo"));
-    write("echo/riven.plan.ts", `import { plan } from "riven";\nexport default plan(Nobody, {});\n`);
+    write("echo/riven.plan.ts", `import { plan } from "riven";\nexport default plan(Missing, {});\n`);
     expect(engine.changedOnDisk([{ file: at("echo/riven.plan.ts"), kind: "created" }])).toEqual([at("echo")]);
     expect(engine.check(at("echo")).diagnostics).toEqual(compile(at("echo")).diagnostics);
     expect(codes(engine, "echo")).not.toEqual([]);
@@ -130,7 +130,7 @@ describe("Engine", () => {
     expect(codes(engine, "echo")).toEqual([]);
   });
 
-  it("reads each protocol by its own tsconfig.json, and again when that changes", () => {
+  it("uses each protocol's own tsconfig.json, and reloads it when it changes", () => {
     const untyped = `${ECHO}export const same = (value) => value;\n`;
     write("echo/protocol.ts", untyped);
     write("lenient/protocol.ts", untyped);

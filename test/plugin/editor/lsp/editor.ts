@@ -1,4 +1,4 @@
-/** An editor as far as a language server can tell: it talks JSON-RPC to `riven lsp`, in a process of its own. */
+/** A simulated editor that talks JSON-RPC to `riven lsp` in a child process. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ import {
   type WorkspaceEdit,
 } from "vscode-languageserver/node";
 
-/** A folder with sources, for as long as a test. */
+/** A temporary project folder. */
 export class Workspace {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), "riven-editor-")));
 
@@ -52,7 +52,7 @@ export class Workspace {
     return readFileSync(this.at(path), "utf8");
   }
 
-  /** A file, or everything. */
+  /** Removes a file, or by default the whole folder. */
   remove(path = "."): void {
     rmSync(this.at(path), { recursive: true, force: true });
   }
@@ -60,7 +60,7 @@ export class Workspace {
 
 export class Editor {
   readonly connection: ProtocolConnection;
-  /** What the server logged. */
+  /** The server's log messages. */
   readonly log: string[] = [];
   readonly #workspace: Workspace;
   readonly #server: ChildProcess;
@@ -93,7 +93,7 @@ export class Editor {
     this.connection.listen();
   }
 
-  /** @param command What Node is given to run `riven`: that of the repository unless said. */
+  /** @param command The Node arguments that run `riven`. The default runs the repository's sources. */
   static async start(workspace: Workspace, command: readonly string[] = fromSources()): Promise<Editor> {
     const editor = new Editor(workspace, command);
     await editor.connection.sendRequest("initialize", {
@@ -113,7 +113,7 @@ export class Editor {
     this.connection.dispose();
   }
 
-  /** Ends the thread that the server analyses in. */
+  /** Terminates the server's analysis thread. */
   endAnalysis(): void {
     this.#server.kill("SIGUSR2");
   }
@@ -139,7 +139,7 @@ export class Editor {
     await this.connection.sendNotification("textDocument/didClose", { textDocument: { uri } });
   }
 
-  /** Does something, and waits until the server has said all that it has to say about it. */
+  /** Applies a change, and waits until the server has published all resulting diagnostics. */
   async settled(change: () => Promise<void>): Promise<void> {
     const before = this.#timesSettled;
     await change();
@@ -154,7 +154,7 @@ export class Editor {
     return this.diagnostics(path).map(({ code }) => code);
   }
 
-  /** Waits until the server has said something that makes this true; Jest's time limit is the only one. */
+  /** Waits until a message from the server makes the condition true. Only Jest's timeout limits the wait. */
   async until(isSo: () => boolean): Promise<void> {
     while (!isSo()) {
       await new Promise<void>((resolve) => {
@@ -163,7 +163,7 @@ export class Editor {
     }
   }
 
-  /** What is offered at the first occurrence of a piece of the text that is on disk. */
+  /** Returns the code actions at the first occurrence of `at` in the file on disk. */
   async actions(path: string, at: string, only?: string): Promise<readonly CodeAction[]> {
     const position = this.position(path, at);
     return this.connection.sendRequest("textDocument/codeAction", {
@@ -180,7 +180,7 @@ export class Editor {
     return TextDocument.create("", "", 0, text).positionAt(offset);
   }
 
-  /** Does to the files on disk what the server asks an editor to do. */
+  /** Applies a workspace edit to the files on disk. */
   apply({ documentChanges = [] }: WorkspaceEdit): void {
     for (const change of documentChanges) {
       if ("kind" in change) {
@@ -204,7 +204,7 @@ export class Editor {
   }
 }
 
-/** In a process whose analysis can be ended, see {@link Editor.endAnalysis}. */
+/** Returns the Node arguments that run `riven` from source, with support for {@link Editor.endAnalysis}. */
 function fromSources(): readonly string[] {
   const endThreads = pathToFileURL(join(process.cwd(), "test/plugin/editor/lsp/endThreads.mjs")).href;
   return ["--import", endThreads, "--import", "tsx", "tools/cli/riven.ts"];

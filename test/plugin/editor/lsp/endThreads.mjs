@@ -1,4 +1,4 @@
-/** Loaded into a server before anything else: the signal SIGUSR2 ends its newest thread, as running out of memory would. */
+/** Preloaded into a server so that SIGUSR2 terminates its newest thread, simulating an out-of-memory crash. */
 import { syncBuiltinESMExports } from "node:module";
 import threads from "node:worker_threads";
 

@@ -1,4 +1,4 @@
-/** The language server as editors drive it, in projects with each TypeScript that people use. */
+/** End-to-end tests of the language server through a simulated editor. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { Editor, Workspace } from "./editor.ts";
@@ -24,11 +24,11 @@ export class Bank {
 }
 `;
 
-/** The same without what Riven has something against. */
+/** The same protocol without diagnostics. */
 const TIDY_BANK = BANK.replace("#audits", "private audits").replace("#audits", "audits");
 const PLAN_IMPORTS = `import { plan } from "riven";\nimport { Bank } from "./protocol.ts";\n`;
 
-/** One server for all tests: what they do is in folders of their own. */
+/** The tests share one server, and each uses its own folder. */
 const workspace = new Workspace();
 let editor: Editor;
 beforeAll(async () => {
@@ -40,21 +40,21 @@ afterAll(async () => {
 });
 
 describe("riven lsp", () => {
-  it("reports what is typed, mends it, and the file then compiles with TypeScript 5.9, 6 and 7", async () => {
-    workspace.write("mended/protocol.ts", BANK);
-    await editor.type("mended/protocol.ts");
-    await editor.until(() => editor.codes("mended/protocol.ts").length > 0);
-    const [diagnostic] = editor.diagnostics("mended/protocol.ts");
+  it("reports and fixes a diagnostic, and the result compiles with TypeScript 5.9, 6 and 7", async () => {
+    workspace.write("fixed/protocol.ts", BANK);
+    await editor.type("fixed/protocol.ts");
+    await editor.until(() => editor.codes("fixed/protocol.ts").length > 0);
+    const [diagnostic] = editor.diagnostics("fixed/protocol.ts");
     expect(diagnostic?.codeDescription?.href).toContain(`${String(diagnostic?.code)}.md`);
-    const [all] = await editor.actions("mended/protocol.ts", "#audits", "source.fixAll");
+    const [all] = await editor.actions("fixed/protocol.ts", "#audits", "source.fixAll");
     expect(JSON.stringify(all?.edit)).toContain("private audits = 0;");
-    const action = (await editor.actions("mended/protocol.ts", "#audits")).find(
+    const action = (await editor.actions("fixed/protocol.ts", "#audits")).find(
       ({ isPreferred }) => isPreferred === true,
     );
     editor.apply(action?.edit ?? {});
-    expect(workspace.read("mended/protocol.ts")).toContain("private audits = 0;");
-    await editor.type("mended/protocol.ts");
-    await editor.until(() => editor.codes("mended/protocol.ts").length === 0);
+    expect(workspace.read("fixed/protocol.ts")).toContain("private audits = 0;");
+    await editor.type("fixed/protocol.ts");
+    await editor.until(() => editor.codes("fixed/protocol.ts").length === 0);
     for (const typescript of ["typescript-5.9", "typescript", "typescript-7"]) {
       const tsc = join(process.cwd(), "node_modules", typescript, "bin/tsc");
       const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", workspace.folder], { encoding: "utf8" });
@@ -62,16 +62,16 @@ describe("riven lsp", () => {
     }
   });
 
-  it("explains, and adds a proven step to a plan that is not there yet", async () => {
+  it("shows hovers, lenses and hints, and creates a plan with a safe step", async () => {
     workspace.write("planned/protocol.ts", TIDY_BANK);
     await editor.type("planned/protocol.ts");
     const textDocument = { uri: editor.uri("planned/protocol.ts") };
     const position = editor.position("planned/protocol.ts", "deposit");
     const hover = await editor.connection.sendRequest("textDocument/hover", { textDocument, position });
     expect(hover).toMatchObject({ contents: { kind: "markdown" } });
-    expect(JSON.stringify(hover)).toContain("Can move to a component of its own");
+    expect(JSON.stringify(hover)).toContain("Can move to a separate component");
     const lenses = await editor.connection.sendRequest("textDocument/codeLens", { textDocument });
-    expect(JSON.stringify(lenses)).toContain("can move to a component of its own");
+    expect(JSON.stringify(lenses)).toContain("can move to a separate component");
     const step = (await editor.actions("planned/protocol.ts", "deposit", "refactor")).find(({ title }) =>
       title.includes("move"),
     );
@@ -85,7 +85,7 @@ describe("riven lsp", () => {
     expect(editor.codes("planned/protocol.ts")).toEqual([]);
   });
 
-  it("leaves TypeScript's errors to TypeScript, and keeps its own while a line is half typed", async () => {
+  it("omits TypeScript's errors, and keeps its own while a line is incomplete", async () => {
     workspace.write("half/protocol.ts", BANK);
     const shownFor = async (line: string): Promise<unknown> => {
       await editor.settled(() =>
@@ -100,7 +100,7 @@ describe("riven lsp", () => {
     await editor.close("half/protocol.ts");
   });
 
-  it("lives on through half-typed code, a broken plan and files that go", async () => {
+  it("survives incomplete code, a broken plan and deleted files", async () => {
     workspace.write("typed/protocol.ts", TIDY_BANK);
     workspace.write("typed/riven.plan.ts", `${PLAN_IMPORTS}export default plan(Bank, { a: { mo`);
     workspace.write("other/protocol.ts", BANK);
@@ -121,25 +121,25 @@ describe("riven lsp", () => {
     await editor.until(() => editor.codes("typed/riven.plan.ts").every((code) => code !== "RVN100"));
     expect(editor.log).toEqual([]);
 
-    // Deleted behind the editor's back: what is open counts.
+    // When a file is deleted on disk, the open document still applies.
     workspace.remove("typed/protocol.ts");
     const changes = [{ uri: editor.uri("typed/protocol.ts"), type: 3 }];
     await editor.connection.sendNotification("workspace/didChangeWatchedFiles", { changes });
 
-    // Deeper than TypeScript can follow: the analysis fails, the log says so, and the next edit finds everything as it was.
+    // This nesting overflows TypeScript's stack. The server logs the failure and recovers on the next edit.
     await editor.type("typed/protocol.ts", `${whole}const deep = ${"(".repeat(100_000)}`);
     await editor.until(() => editor.log.some((line) => line.includes("The analysis failed")));
     await editor.type("typed/protocol.ts", whole.replace("m.amount);", "m.amount + Date.now());"));
     await editor.until(() => editor.codes("typed/protocol.ts").includes("RVN102"));
   });
 
-  it("starts the analysis again when its thread has died, with what is not saved", async () => {
+  it("restarts a crashed analysis thread with the unsaved texts", async () => {
     workspace.write("died/protocol.ts", TIDY_BANK);
     await editor.type("died/protocol.ts", BANK);
     await editor.until(() => editor.codes("died/protocol.ts").length > 0);
     editor.endAnalysis();
-    await editor.until(() => editor.log.some((line) => line.includes("The analysis has ended")));
-    // On disk all is well: what there is to mend stands in the text that the server has kept.
+    await editor.until(() => editor.log.some((line) => line.includes("The analysis thread exited")));
+    // The file on disk has no diagnostic, so this fix must come from the unsaved text.
     const actions = await editor.actions("died/protocol.ts", "private audits");
     expect(actions.map(({ title }) => title)).toContain("Rename #audits to private audits");
     await editor.type("died/protocol.ts", TIDY_BANK);

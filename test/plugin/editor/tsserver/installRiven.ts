@@ -1,11 +1,11 @@
-/** A project as `riven init` leaves it, with this Riven installed and its plugin built. */
+/** Sets up a project as `riven init` would, with this checkout installed and its plugin built. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const repository = process.cwd();
 
-/** @param project An empty folder, or one with sources. */
+/** @param project The project's folder, which may already contain sources. */
 export function installRiven(project: string): void {
   const write = (file: string, content: object): void => {
     writeFileSync(join(project, file), JSON.stringify(content));

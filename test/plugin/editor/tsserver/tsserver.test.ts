@@ -1,4 +1,4 @@
-/** The plugin as editors meet it: real TypeScript servers, over their protocol, in a project that has Riven installed. */
+/** End-to-end tests of the plugin in real TypeScript servers. */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -66,7 +66,7 @@ function applied(text: string, { textChanges }: FileChanges): string {
   );
 }
 
-/** A diagnostic as the server sends it. */
+/** Converts a diagnostic to the form that the server sends. */
 function sent({ code, span, ...diagnostic }: Diagnostic): object {
   return {
     code: Number(code.slice(3)),
@@ -76,7 +76,7 @@ function sent({ code, span, ...diagnostic }: Diagnostic): object {
   };
 }
 
-describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (typescript) => {
+describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (typescript) => {
   let server: TypeScriptServer;
   let log: string;
 
@@ -93,7 +93,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     return (await Promise.all(parts)).flat().filter(({ source }) => source === "riven");
   };
 
-  test.each(FIXTURES)("says of %s what riven check says", async (name) => {
+  test.each(FIXTURES)("reports the same diagnostics as riven check for %s", async (name) => {
     const { diagnostics } = compile(join(project, name));
     for (const part of ["protocol.ts", "riven.plan.ts"]) {
       const file = join(project, name, part);
@@ -104,7 +104,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     expect(diagnostics.length).toBeGreaterThan(0);
   });
 
-  test("mends what it finds, and sees that it is gone", async () => {
+  test("offers a fix that removes the diagnostic", async () => {
     const file = join(project, "ledger/protocol.ts");
     server.tell("open", { file, fileContent: LEDGER });
     const event = server.event("semanticDiag");
@@ -120,7 +120,10 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     const fixes = await server.ask<
       readonly { readonly description: string; readonly changes: readonly FileChanges[] }[]
     >("getCodeFixes", { ...place, errorCodes: [111] });
-    expect(fixes.map(({ description }) => description)).toEqual(["Make total private", "Disable RVN111 for this line"]);
+    expect(fixes.map(({ description }) => description)).toEqual([
+      "Make `total` private",
+      "Disable RVN111 for this line",
+    ]);
     const scope = { type: "file", args: { file } };
     const all = await server.ask<{ readonly changes: readonly FileChanges[] }>("getCombinedCodeFix", {
       scope,
@@ -136,7 +139,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
   });
 
   test.each(["const z: number = 'a';", "if (", "const n = ;", "this.totl += 1;"])(
-    "adds nothing to TypeScript's errors for `%s`, and keeps what it had found",
+    "adds nothing to TypeScript's errors for `%s`, and keeps its earlier diagnostics",
     async (line) => {
       const file = join(project, "ledger/protocol.ts");
       server.tell("open", { file, fileContent: LEDGER });
@@ -146,7 +149,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     },
   );
 
-  test("is silent while an editor has switched it off, before and after a project is open", async () => {
+  test("reports nothing while disabled, whether a project was opened before or after", async () => {
     const file = join(project, "ledger/protocol.ts");
     const configure = (enabled: boolean): Promise<unknown> =>
       server.ask("configurePlugin", { pluginName: "riven", configuration: { enabled } });
@@ -156,7 +159,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     await configure(false);
     await refreshed;
     expect(await ours(file)).toEqual([]);
-    // Another project, which is opened when the switch is off.
+    // This project is opened while the plugin is disabled.
     const later = join(project, "later/protocol.ts");
     server.tell("open", { file: later });
     expect(await ours(later)).toEqual([]);
@@ -164,9 +167,9 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     expect(await ours(later)).toHaveLength(1);
   });
 
-  test("keeps the server working when its analysis fails, and says in the log what happened", async () => {
+  test("logs a failed analysis and keeps the server working", async () => {
     const file = join(project, "ledger/protocol.ts");
-    // TypeScript checks such a chain without recursion; whoever walks the tree does not.
+    // TypeScript checks this chain iteratively, but a recursive tree walk overflows the stack.
     const endless = LEDGER.replace("m.amount;", `m.amount${" + 1".repeat(3_000)};`);
     server.tell("open", { file, fileContent: endless });
     expect(await server.ask("semanticDiagnosticsSync", { file })).toEqual([]);
@@ -177,7 +180,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("a server of %s", (type
     expect(await ours(file)).toHaveLength(1);
   });
 
-  test("offers fixes for its codes, and says what it runs on", async () => {
+  test("registers its codes as fixable, and logs the TypeScript version", async () => {
     const codes = await server.ask<readonly string[]>("getSupportedCodeFixes", {
       file: join(project, "ledger/protocol.ts"),
     });

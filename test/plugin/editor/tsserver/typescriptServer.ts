@@ -1,4 +1,4 @@
-/** Drives a TypeScript server as editors do: a line of JSON in, frames with a length out. */
+/** A tsserver client. Requests are JSON lines, and responses are length-prefixed frames. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -40,7 +40,7 @@ export class TypeScriptServer {
   #received = Buffer.alloc(0);
   #sent = 0;
 
-  /** @param plugins The folder whose `node_modules` has the plugins that a tsconfig.json names. */
+  /** @param plugins The folder whose `node_modules` contains the plugins. */
   constructor(typescript: "typescript" | "typescript-5.9", plugins: string, log: string) {
     const server = join(modules, typescript, "lib/tsserver.js");
     const options = ["--pluginProbeLocations", plugins, "--logVerbosity", "terse", "--logFile", log];
@@ -51,7 +51,7 @@ export class TypeScriptServer {
     });
   }
 
-  /** A request without an answer. */
+  /** Sends a request without waiting for a response, and returns its sequence number. */
   tell(command: string, args: object): number {
     this.#sent += 1;
     const request = { seq: this.#sent, type: "request", command, arguments: args };
@@ -59,7 +59,7 @@ export class TypeScriptServer {
     return this.#sent;
   }
 
-  /** The body of the answer, which the caller knows the protocol's type of. */
+  /** Sends a request and returns the response body, cast to `T`. */
   async ask<T>(command: string, args: object): Promise<T> {
     const answer = await new Promise<Message>((resolve) => {
       this.#answers.set(this.tell(command, args), resolve);
@@ -68,7 +68,7 @@ export class TypeScriptServer {
     return answer.body as T;
   }
 
-  /** The next event of a kind. */
+  /** Resolves with the body of the next event called `name`. */
   event(name: string): Promise<unknown> {
     return new Promise((resolve) => {
       const listener = (message: Message): void => {

@@ -12,7 +12,7 @@ export class UsageError extends Error {
  * Runs `work` and converts a plain `Error`, such as a port in use or a dead child process, to a {@link UsageError}.
  * Subclasses of `Error` propagate unchanged, because they usually indicate a bug.
  */
-export async function theUsersErrors<T>(work: () => T | Promise<T>): Promise<T> {
+export async function withUsageErrors<T>(work: () => T | Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

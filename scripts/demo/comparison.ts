@@ -21,7 +21,7 @@ export function renderComparison(base: RunResult, rewritten: RunResult): string 
 }
 
 /** Returns the factor by which the rewrite reduces the busiest process's CPU time per command. */
-export function reliefOfBusiest(base: RunResult, rewritten: RunResult): number {
+export function bottleneckReduction(base: RunResult, rewritten: RunResult): number {
   return base.busiest.cpuMicrosecondsPerCommand / rewritten.busiest.cpuMicrosecondsPerCommand;
 }
 

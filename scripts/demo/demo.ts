@@ -10,7 +10,7 @@ import type { Io } from "../../tools/cli/io.ts";
 import { main } from "../../tools/cli/main.ts";
 import { coloursFor, wrap } from "../../plugin/diagnostics/renderText.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
-import { reliefOfBusiest, renderComparison } from "./comparison.ts";
+import { bottleneckReduction, renderComparison } from "./comparison.ts";
 
 const SAMPLE = "samples/voting";
 const PARTITIONS = "3";
@@ -23,7 +23,7 @@ const io: Io = {
   err: (text) => process.stderr.write(text),
   cwd: process.cwd(),
   colour: isatty(1) && process.env["NO_COLOR"] === undefined,
-  watched: isatty(2),
+  interactive: isatty(2),
   version,
   importModule: (file) => import(pathToFileURL(file).href),
   interrupted: () => new Promise(() => undefined),
@@ -104,7 +104,7 @@ async function demo(): Promise<void> {
     ...load,
   );
   const rewritten = await measure("The rewritten protocol:", "run", SAMPLE, "--partitions", PARTITIONS, ...load);
-  io.out(`\n${renderComparison(base, rewritten)}\n\n${meaning(reliefOfBusiest(base, rewritten))}\n`);
+  io.out(`\n${renderComparison(base, rewritten)}\n\n${meaning(bottleneckReduction(base, rewritten))}\n`);
   io.out(`\n${colours.dim(`The demo took ${((performance.now() - started) / 1000).toFixed(0)} s.`)}\n`);
 }
 

@@ -10,7 +10,7 @@ export function openBundler(project: string): Integration {
     const file = location === null ? "" : relative(project, resolve(location.file));
     return `${file}:${String(location?.line)}:${String((location?.column ?? 0) + 1)} ${kind} ${JSON.stringify(text)}`;
   };
-  const ask = async (folder: string): Promise<readonly string[]> => {
+  const report = async (folder: string): Promise<readonly string[]> => {
     const { errors, warnings } = await build({
       entryPoints: [resolve(project, folder, "run.ts")],
       bundle: true,
@@ -34,7 +34,7 @@ export function openBundler(project: string): Integration {
           return `${span.file}:${String(span.line)}:${String(span.column)} ${severity} ${JSON.stringify(text)}`;
         })
         .sort(),
-    ask: (folders) => Promise.all(folders.map(ask)),
+    report: (folders) => Promise.all(folders.map(report)),
     stop: () => Promise.resolve(),
   };
 }

@@ -14,7 +14,7 @@ export async function checkOnCommandLine(project: string, folder: string): Promi
     err: (text) => (err += text),
     cwd: project,
     colour: false,
-    watched: false,
+    interactive: false,
     version: "0.0.0",
     interrupted: () => new Promise(() => undefined),
     importModule: async (file) => (await import(file)) as unknown,

@@ -50,12 +50,12 @@ async function compare(
   let different = 0;
   for (let first = 0; first < folders.length; first += AT_ONCE) {
     const batch = folders.slice(first, first + AT_ONCE);
-    const said = await integration.ask(batch);
+    const reported = await integration.report(batch);
     for (const [i, folder] of batch.entries()) {
       const expected = integration.expected(checked.get(folder) ?? []);
-      const missing = expected.filter((line) => !(said[i] ?? []).includes(line));
-      const added = (said[i] ?? []).filter((line) => !expected.includes(line));
-      if (missing.length + added.length === 0 && said[i]?.length === expected.length) continue;
+      const missing = expected.filter((line) => !(reported[i] ?? []).includes(line));
+      const added = (reported[i] ?? []).filter((line) => !expected.includes(line));
+      if (missing.length + added.length === 0 && reported[i]?.length === expected.length) continue;
       different += 1;
       const lines = [...missing.map((line) => `  missing: ${line}`), ...added.map((line) => `  unexpected: ${line}`)];
       process.stdout.write(`${integration.name}, ${folder}:\n${lines.join("\n")}\n`);

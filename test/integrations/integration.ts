@@ -7,12 +7,12 @@ export interface Integration {
   /** Formats the reference diagnostics as this integration should report them. */
   readonly expected: (diagnostics: readonly Diagnostic[]) => readonly string[];
   /** Returns the integration's reports for each folder, given relative to the project. */
-  readonly ask: (folders: readonly string[]) => Promise<readonly (readonly string[])[]>;
+  readonly report: (folders: readonly string[]) => Promise<readonly (readonly string[])[]>;
   readonly stop: () => Promise<void>;
 }
 
 /** A diagnostic as an editor displays it. Lines and columns start at 1. */
-export interface Shown {
+export interface EditorDiagnostic {
   readonly file: string;
   readonly severity: string;
   readonly code: string;
@@ -22,7 +22,7 @@ export interface Shown {
 }
 
 /** Formats diagnostics as sorted lines. */
-export function printShown(all: readonly Shown[]): readonly string[] {
+export function printEditorDiagnostics(all: readonly EditorDiagnostic[]): readonly string[] {
   return all
     .map(
       ({ file, severity, code, from, to, text }) =>
@@ -31,7 +31,7 @@ export function printShown(all: readonly Shown[]): readonly string[] {
     .sort();
 }
 
-export function shownOf(diagnostic: Diagnostic): Shown {
+export function toEditorDiagnostic(diagnostic: Diagnostic): EditorDiagnostic {
   const { code, severity, span } = diagnostic;
   return {
     file: span.file,

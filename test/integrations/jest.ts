@@ -7,7 +7,7 @@ import type { Integration } from "./integration.ts";
 
 /** Opens the Jest transformer, which throws all errors as one text in the terminal format. */
 export function openJest(project: string): Integration {
-  const ask = (folder: string): readonly string[] => {
+  const report = (folder: string): readonly string[] => {
     const file = join(project, folder, "run.ts");
     try {
       transformer.process(readFileSync(file, "utf8"), file, {
@@ -26,7 +26,7 @@ export function openJest(project: string): Integration {
       const errors = diagnostics.filter(({ severity }) => severity === "error");
       return errors.length === 0 ? [] : [withoutFixes(renderDiagnostics(errors, sourceFiles(project, process.cwd())))];
     },
-    ask: (folders) => Promise.resolve(folders.map(ask)),
+    report: (folders) => Promise.resolve(folders.map(report)),
     stop: () => Promise.resolve(),
   };
 }

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { DiagnosticSeverity } from "vscode-languageserver";
 import { Editor, type Workspace } from "../plugin/editor/lsp/editor.ts";
-import { printShown, shownOf, type Integration, type Shown } from "./integration.ts";
+import { printEditorDiagnostics, toEditorDiagnostic, type Integration, type EditorDiagnostic } from "./integration.ts";
 
 const SEVERITIES: Readonly<Record<number, string>> = {
   [DiagnosticSeverity.Error]: "error",
@@ -12,7 +12,7 @@ const SEVERITIES: Readonly<Record<number, string>> = {
 /** Opens `riven lsp` through a simulated editor. */
 export async function openLanguageServer(project: Workspace): Promise<Integration> {
   const editor = await Editor.start(project);
-  const shownIn = (file: string): readonly Shown[] =>
+  const shownIn = (file: string): readonly EditorDiagnostic[] =>
     editor.diagnostics(file).map(({ range: { start, end }, severity, code, message }) => ({
       file,
       severity: SEVERITIES[severity ?? 0] ?? "?",
@@ -23,15 +23,15 @@ export async function openLanguageServer(project: Workspace): Promise<Integratio
     }));
   return {
     name: "language server",
-    expected: (diagnostics) => printShown(diagnostics.filter(({ code }) => code !== "RVN100").map(shownOf)),
-    ask: async (folders) => {
+    expected: (diagnostics) => printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
+    report: async (folders) => {
       const files = folders.map((folder) => sourcesIn(project, folder));
       await editor.settled(async () => {
         for (const file of files.flat()) await editor.type(file);
       });
-      const said = files.map((ofOne) => printShown(ofOne.flatMap(shownIn)));
+      const reported = files.map((ofOne) => printEditorDiagnostics(ofOne.flatMap(shownIn)));
       for (const file of files.flat()) await editor.close(file);
-      return said;
+      return reported;
     },
     stop: () => editor.stop(),
   };

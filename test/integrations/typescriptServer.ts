@@ -1,6 +1,6 @@
 import { TypeScriptServer, type ServerDiagnostic, type Place } from "../plugin/editor/tsserver/typescriptServer.ts";
 import type { Workspace } from "../plugin/editor/lsp/editor.ts";
-import { printShown, shownOf, type Integration, type Shown } from "./integration.ts";
+import { printEditorDiagnostics, toEditorDiagnostic, type Integration, type EditorDiagnostic } from "./integration.ts";
 import { sourcesIn } from "./languageServer.ts";
 
 const SEVERITIES: Readonly<Record<string, string>> = { error: "error", warning: "warning", message: "hint" };
@@ -9,12 +9,12 @@ const SEVERITIES: Readonly<Record<string, string>> = { error: "error", warning: 
 export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9", project: Workspace): Integration {
   const server = new TypeScriptServer(typescript, project.folder, project.at(`${typescript}.log`));
   const place = ({ line, offset }: Place): [number, number] => [line, offset];
-  const ask = async (file: string): Promise<readonly Shown[]> => {
+  const report = async (file: string): Promise<readonly EditorDiagnostic[]> => {
     const args = { file: project.at(file) };
-    server.tell("open", args);
-    const semantic = await server.ask<readonly ServerDiagnostic[]>("semanticDiagnosticsSync", args);
-    const suggested = await server.ask<readonly ServerDiagnostic[]>("suggestionDiagnosticsSync", args);
-    server.tell("close", args);
+    server.send("open", args);
+    const semantic = await server.request<readonly ServerDiagnostic[]>("semanticDiagnosticsSync", args);
+    const suggested = await server.request<readonly ServerDiagnostic[]>("suggestionDiagnosticsSync", args);
+    server.send("close", args);
     return [...semantic, ...suggested]
       .filter(({ source }) => source === "riven")
       .map(({ start, end, category, code, text }) => ({
@@ -28,15 +28,15 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
   };
   return {
     name: `plugin in ${typescript}`,
-    expected: (diagnostics) => printShown(diagnostics.filter(({ code }) => code !== "RVN100").map(shownOf)),
-    ask: async (folders) => {
-      const said: (readonly string[])[] = [];
+    expected: (diagnostics) => printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
+    report: async (folders) => {
+      const reported: (readonly string[])[] = [];
       for (const folder of folders) {
-        const shown: Shown[] = [];
-        for (const file of sourcesIn(project, folder)) shown.push(...(await ask(file)));
-        said.push(printShown(shown));
+        const shown: EditorDiagnostic[] = [];
+        for (const file of sourcesIn(project, folder)) shown.push(...(await report(file)));
+        reported.push(printEditorDiagnostics(shown));
       }
-      return said;
+      return reported;
     },
     stop: () => server.stop(),
   };

@@ -34,7 +34,7 @@ export function describesSystem(file: string): boolean {
  * @throws Error unless exactly one line begins with `export default`.
  */
 export function adaptSystem(text: string, file: string, { rewrite = true }: RivenOptions): AdaptedModule {
-  const code = withoutOwnLoad(new MagicString(text));
+  const code = disableRunWhenExecuted(new MagicString(text));
   if (rewrite) {
     const [found, another] = text.matchAll(/^export default /gm);
     if (found === undefined || another !== undefined) {
@@ -53,7 +53,7 @@ export function adaptSystem(text: string, file: string, { rewrite = true }: Rive
  * Disables `runWhenExecuted`. All modules of a bundle share the program's URL, so this module would otherwise act as
  * the entry point and start a load test.
  */
-export function withoutOwnLoad(code: MagicString): MagicString {
+export function disableRunWhenExecuted(code: MagicString): MagicString {
   return code.replace(/(?<=\brunWhenExecuted\(\s*)import\.meta\.url/g, '""');
 }
 

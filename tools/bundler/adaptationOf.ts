@@ -23,7 +23,7 @@ import {
   adaptSystem,
   describesSystem,
   withMap,
-  withoutOwnLoad,
+  disableRunWhenExecuted,
   type AdaptedModule,
   type RivenOptions,
 } from "./adaptModule.ts";
@@ -96,7 +96,7 @@ function addRewrites(
     const classes = roles.map(({ name, file: module }) => `${name}: ${importAll(module)}.${name}`);
     return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(outputIndex(folder))}.default }`;
   });
-  const code = withoutOwnLoad(new MagicString(text));
+  const code = disableRunWhenExecuted(new MagicString(text));
   if (protocols.length + schemas.length === 0) return withMap(code, file);
   code.update(imported.start, imported.end, "system as rivenSystem");
   code.appendLeft(imported.endOfStatement, `\n${imports.join("\n")}\n`);

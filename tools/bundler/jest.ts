@@ -96,7 +96,7 @@ function toJavaScript(
     ...(tsconfig === undefined ? {} : { tsconfig }),
     outfile: join(dirname(file), `${basename(file)}.js`),
     write: false,
-    ...(isModule ? { format: "esm" } : { format: "cjs", ...ADDRESS_IN_COMMONJS }),
+    ...(isModule ? { format: "esm" } : { format: "cjs", ...IMPORT_META_SHIM }),
     platform: "node",
     target: "node20",
     sourcemap: "external",
@@ -107,7 +107,7 @@ function toJavaScript(
 }
 
 /** CommonJS has no `import.meta`. */
-const ADDRESS_IN_COMMONJS = {
+const IMPORT_META_SHIM = {
   define: { "import.meta.url": "addressOfModule" },
   banner: { js: 'const addressOfModule = require("node:url").pathToFileURL(__filename).href;' },
 };

@@ -28,7 +28,7 @@ const protocols = new BuiltProtocols();
  * ```
  */
 const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}, { framework }) => {
-  const dropsPlaces = framework === "webpack" || framework === "rspack";
+  const omitsLocation = framework === "webpack" || framework === "rspack";
   /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
   const reported = new Set<string>();
   return {
@@ -57,10 +57,10 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
           // its own errors.
           if (framework === "esbuild") reported.add(folder);
           for (const diagnostic of diagnostics)
-            if (diagnostic.severity === "warning") this.warn(messageAt(diagnostic, root, dropsPlaces));
+            if (diagnostic.severity === "warning") this.warn(messageAt(diagnostic, root, omitsLocation));
           const errors = diagnostics.filter(({ severity }) => severity === "error");
           // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
-          for (const error of errors) this.error(messageAt(error, root, dropsPlaces));
+          for (const error of errors) this.error(messageAt(error, root, omitsLocation));
         }
         return loaded(adaptation.adapt(built));
       },
@@ -75,10 +75,10 @@ function loaded(module: AdaptedModule | undefined): { code: string; map: SourceM
 }
 
 /** @param omitsLocation True if the bundler ignores `loc`, so that the location must be part of the text. */
-function messageAt(diagnostic: Diagnostic, root: string, dropsPlaces: boolean): UnpluginMessage {
+function messageAt(diagnostic: Diagnostic, root: string, omitsLocation: boolean): UnpluginMessage {
   const { file, line, column } = diagnostic.span;
   const path = join(root, file);
-  const place = dropsPlaces ? `${path}:${String(line)}:${String(column)}: ` : "";
+  const place = omitsLocation ? `${path}:${String(line)}:${String(column)}: ` : "";
   const message = `${place}${diagnostic.code} ${messageOf(diagnostic)}`;
   return { message, id: path, loc: { file: path, line, column: column - 1 } };
 }

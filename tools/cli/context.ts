@@ -52,7 +52,7 @@ export async function perform(
     const parts = [diagnostics, outcome.text].filter((part) => part !== "");
     if (parts.length > 0) io.out(`${parts.join("\n\n")}\n`);
   };
-  const outcome = await finishing(line.end, () => work({ io, colours: coloursFor(colour), progress: line.show, show }));
+  const outcome = await withCleanup(line.end, () => work({ io, colours: coloursFor(colour), progress: line.show, show }));
   const code = exitCodeOf(outcome);
   if (options.json === true) {
     const sources = sourceFiles(outcome.root, io.cwd);
@@ -72,7 +72,7 @@ export async function perform(
   return code;
 }
 
-async function finishing<T>(end: () => void, work: () => T | Promise<T>): Promise<T> {
+async function withCleanup<T>(end: () => void, work: () => T | Promise<T>): Promise<T> {
   try {
     return await work();
   } finally {
@@ -89,7 +89,7 @@ const CLEAR_LINE = "\r\u001b[2K";
 
 function progressLine(io: Io, verbose: boolean): ProgressLine {
   if (verbose) return { show: (text) => io.err(`${text}\n`), end: () => undefined };
-  if (!io.watched) return { show: () => undefined, end: () => undefined };
+  if (!io.interactive) return { show: () => undefined, end: () => undefined };
   let drawn = false;
   return {
     show: (text) => {

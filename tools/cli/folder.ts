@@ -15,6 +15,6 @@ export function existingFolder(folder: string, cwd: string): string {
 }
 
 /** Formats a path for output: relative to `cwd`, with forward slashes. */
-export function shown(path: string, cwd: string): string {
+export function displayPath(path: string, cwd: string): string {
   return relative(cwd, path).split(sep).join("/") || ".";
 }

@@ -6,7 +6,7 @@ export interface Io {
   /** True if `out` supports colour. Command-line options can still disable it. */
   readonly colour: boolean;
   /** True if `err` is a terminal, where a progress line can be redrawn. */
-  readonly watched: boolean;
+  readonly interactive: boolean;
   /** The width of `out` in characters, if it is a terminal. */
   readonly columns?: number | undefined;
   /** Resolves on a termination signal. Once this has been called, the first signal no longer kills the process. */

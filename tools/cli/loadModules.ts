@@ -21,9 +21,9 @@ import {
   roleModules,
 } from "../../plugin/internal.ts";
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
-import { shown } from "./folder.ts";
+import { displayPath } from "./folder.ts";
 import type { Io } from "./io.ts";
-import { UsageError, theUsersErrors } from "../usageError.ts";
+import { UsageError, withUsageErrors } from "../usageError.ts";
 
 /** Returns the absolute path of `run.ts`. */
 export function systemFile(folder: string): string {
@@ -80,7 +80,7 @@ export interface LoadedWorkloads {
 }
 
 /** @param selected Restricts the result to one workload. */
-export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadName): Promise<LoadedWorkloads> {
+export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadName): Promise<LoadedWorkloads> {
   const file = systemFile(folder);
   const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
   const { source, project } = (declared === undefined ? requireSource(file, io) : readSource(folder)) ?? {};
@@ -88,11 +88,11 @@ export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadNam
   const all: readonly Workload[] =
     source === undefined
       ? [{ name: "declared", system: declared as SystemDefinition }]
-      : (await theUsersErrors(() => workloadsOf(source.spec, modules, declared))).map(({ name, system }) => ({
+      : (await withUsageErrors(() => workloadsOf(source.spec, modules, declared))).map(({ name, system }) => ({
           name,
           system: withModules(system, source),
         }));
-  const [first, ...others] = all.filter(({ name }) => wanted === undefined || name === wanted);
+  const [first, ...others] = all.filter(({ name }) => selected === undefined || name === selected);
   if (first !== undefined) {
     // Only warn: simulating edited or outdated output is harmless, and is a way to test it.
     const staleness = findStaleness(folder, project, io);
@@ -100,7 +100,7 @@ export async function loadWorkloads(folder: string, io: Io, wanted?: WorkloadNam
     return { workloads: [first, ...others], source, rewritten: await loadRewritten(folder, io) };
   }
   throw new UsageError(
-    `There is no ${String(wanted)} workload in ${shown(folder, io.cwd)}.`,
+    `There is no ${String(selected)} workload in ${displayPath(folder, io.cwd)}.`,
     `Available workloads: ${all.map(({ name }) => name).join(", ")}. The declared workload needs a run.ts.`,
   );
 }
@@ -116,7 +116,7 @@ async function loadSystemFrom(
   }
   const { source, project } = requireSource(file, io);
   const modules = await importAll(source.modules, io);
-  const generated = await theUsersErrors(() => generateSystem(source.spec, modules, "load"));
+  const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load"));
   return { system: withModules(generated, source), project };
 }
 
@@ -139,9 +139,9 @@ function findStaleness(
 ): { readonly message: string; readonly help: string } | undefined {
   if (project === undefined || !existsSync(rewrittenFile(folder)) || isHandWritten(folder)) return undefined;
   const output = join(folder, OUTPUT_FOLDER);
-  const outdated = `${shown(output, io.cwd)} is out of date`;
+  const outdated = `${displayPath(output, io.cwd)} is out of date`;
   const { root, files } = compileProject(project, { typeCheckOutput: false });
-  const help = `Run riven build ${shown(folder, io.cwd)}.`;
+  const help = `Run riven build ${displayPath(folder, io.cwd)}.`;
   if (files.length === 0) return { message: `${outdated}: the protocol or its plan now has errors.`, help };
   const changed = compareEmitted(root, relativePath(root, output), files).find(({ path }) => !path.endsWith(".map"));
   if (changed === undefined) return undefined;
@@ -162,7 +162,7 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
   const exported = await loadDefault(file, io, "It must describe the nodes and clients: export default system({ … }).");
   if (isSystemDefinition(exported)) return exported;
   throw new UsageError(
-    `The default export of ${shown(file, io.cwd)} is not a system.`,
+    `The default export of ${displayPath(file, io.cwd)} is not a system.`,
     'Expected export default system({ name, roles, clients }), with system from "riven/runtime".',
   );
 }
@@ -180,8 +180,8 @@ function requireSource(file: string, io: Io): OpenedSource {
   const source = readSource(dirname(file));
   if (source !== undefined) return source;
   throw new UsageError(
-    `There is no ${shown(file, io.cwd)}, and no protocol from which to generate a system.`,
-    `Run riven check ${shown(dirname(file), io.cwd)} to see why.`,
+    `There is no ${displayPath(file, io.cwd)}, and no protocol from which to generate a system.`,
+    `Run riven check ${displayPath(dirname(file), io.cwd)} to see why.`,
   );
 }
 
@@ -198,11 +198,11 @@ async function importAll(files: readonly string[], io: Io): Promise<readonly obj
 
 /** Loads the default export of `rewritten/index.ts`: the component classes and the routing table. */
 async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
-  const build = `Run riven build ${shown(folder, io.cwd)} first.`;
+  const build = `Run riven build ${displayPath(folder, io.cwd)} first.`;
   const exported = await loadDefault(rewrittenFile(folder), io, build);
   if (!isRewrittenSystem(exported)) {
     throw new UsageError(
-      `The default export of ${shown(rewrittenFile(folder), io.cwd)} is not a rewritten system.`,
+      `The default export of ${displayPath(rewrittenFile(folder), io.cwd)} is not a rewritten system.`,
       build,
     );
   }
@@ -210,14 +210,14 @@ async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
 }
 
 /** Loads the default export of one of the user's modules. */
-export async function loadDefault(file: string, io: Io, whatItIs: string): Promise<unknown> {
-  if (!existsSync(file)) throw new UsageError(`There is no ${shown(file, io.cwd)}.`, whatItIs);
+export async function loadDefault(file: string, io: Io, help: string): Promise<unknown> {
+  if (!existsSync(file)) throw new UsageError(`There is no ${displayPath(file, io.cwd)}.`, help);
   return defaultExport(await importFile(file, io));
 }
 
 function importFile(file: string, io: Io): Promise<unknown> {
   return io.importModule(file).catch((error: unknown) => {
-    throw new UsageError(`${shown(file, io.cwd)} could not be loaded: ${describe(error)}`);
+    throw new UsageError(`${displayPath(file, io.cwd)} could not be loaded: ${describe(error)}`);
   });
 }
 

@@ -25,7 +25,7 @@ async function runCommand(): Promise<number> {
     err: (text) => process.stderr.write(text),
     cwd: process.cwd(),
     colour: isatty(1) && process.env["NO_COLOR"] === undefined,
-    watched: isatty(2),
+    interactive: isatty(2),
     columns: isatty(1) ? process.stdout.columns : undefined,
     version,
     importModule: (file) => (underTsx ? import(pathToFileURL(file).href) : importUserModule(file)),

@@ -15,23 +15,23 @@ export interface ThreadData {
   readonly editsSent: Int32Array;
 }
 
-export interface Asked {
+export interface ThreadRequest {
   readonly id: number;
   readonly isEdit: boolean;
-  readonly ask: readonly [method: Method, ...args: unknown[]];
+  readonly call: readonly [method: Method, ...args: unknown[]];
 }
 
-export type Answer = { readonly id: number } & (
+export type ThreadResponse = { readonly id: number } & (
   { readonly value: unknown } | { readonly error: string } | { readonly isObsolete: true }
 );
 
 interface Waiting {
   readonly method: Method;
-  readonly take: (value: unknown) => void;
+  readonly settle: (value: unknown) => void;
 }
 
 /** After this many consecutive crashes, the thread is not restarted until the next edit. */
-const MOST_DEATHS = 3;
+const MAX_CRASHES = 3;
 
 export class AnalysisThread {
   readonly #log: (text: string) => void;
@@ -65,7 +65,7 @@ export class AnalysisThread {
   }
 
   /** Calls a method of the assistant. Resolves to undefined if an edit cancelled the request or the analysis failed. */
-  async ask<M extends Method>(
+  async call<M extends Method>(
     method: M,
     ...args: Parameters<Assistant[M]>
   ): Promise<ReturnType<Assistant[M]> | undefined> {
@@ -84,19 +84,19 @@ export class AnalysisThread {
     ...args: Parameters<Assistant[M]>
   ): Promise<ReturnType<Assistant[M]> | undefined> {
     return new Promise((resolve) => {
-      if (this.#deaths >= MOST_DEATHS) {
+      if (this.#deaths >= MAX_CRASHES) {
         resolve(undefined);
         return;
       }
       const worker = (this.#worker ??= this.#start());
       this.#asked += 1;
       // The cast is safe because the thread responds with this method's return value.
-      const take = (value: unknown): void => {
+      const settle = (value: unknown): void => {
         resolve(value as ReturnType<Assistant[M]> | undefined);
       };
-      this.#waiting.set(this.#asked, { method, take });
+      this.#waiting.set(this.#asked, { method, settle });
       if (isEdit) Atomics.add(this.#editsSent, 0, 1);
-      worker.postMessage({ id: this.#asked, isEdit, ask: [method, ...args] } satisfies Asked);
+      worker.postMessage({ id: this.#asked, isEdit, call: [method, ...args] } satisfies ThreadRequest);
     });
   }
 
@@ -104,12 +104,12 @@ export class AnalysisThread {
     Atomics.store(this.#editsSent, 0, 0);
     const workerData: ThreadData = { editsSent: this.#editsSent };
     const worker = startWorker(workerData);
-    worker.on("message", (answer: Answer) => {
+    worker.on("message", (answer: ThreadResponse) => {
       this.#deaths = 0;
       const waiting = this.#waiting.get(answer.id);
       this.#waiting.delete(answer.id);
       if ("error" in answer) this.#log(`The analysis failed (${waiting?.method ?? "?"}): ${answer.error}`);
-      waiting?.take("value" in answer ? answer.value : undefined);
+      waiting?.settle("value" in answer ? answer.value : undefined);
     });
     let reason = "";
     worker.on("error", (error) => {
@@ -122,12 +122,12 @@ export class AnalysisThread {
       this.#deaths += 1;
       const lost = [...this.#waiting.values()];
       this.#waiting.clear();
-      for (const { take } of lost) take(undefined);
+      for (const { settle } of lost) settle(undefined);
     });
     for (const [file, text] of this.#texts) {
-      const ask = ["setText", file, text] as const;
+      const call = ["setText", file, text] as const;
       Atomics.add(this.#editsSent, 0, 1);
-      worker.postMessage({ id: 0, isEdit: true, ask } satisfies Asked);
+      worker.postMessage({ id: 0, isEdit: true, call } satisfies ThreadRequest);
     }
     return worker;
   }

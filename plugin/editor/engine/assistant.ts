@@ -11,9 +11,9 @@ import type { Span } from "../../model/span.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { inferRewritesOf, type RoleRewrites } from "../../planner/inferRewrites.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
-import { describeAt, type Described } from "./describeAt.ts";
+import { describeAt, type Hover } from "./describeAt.ts";
 import { Engine } from "./engine.ts";
-import { LastReadable, type Shown } from "./lastReadable.ts";
+import { LastReadable, type DisplayedAnalysis } from "./lastReadable.ts";
 import { hintsOf, lensesOf, type Note } from "./notes.ts";
 import { planSteps } from "./planSteps.ts";
 
@@ -65,8 +65,8 @@ export class Assistant {
   }
 
   /** See `Engine.warmUp`. */
-  rehearse(folder: string, turn: number): boolean {
-    return this.#engine.rehearse(folder, turn, this.#options());
+  warmUp(folder: string, iteration: number): boolean {
+    return this.#engine.warmUp(folder, iteration, this.#options());
   }
 
   /** Returns the diagnostics that overlap a range, with the fixes that a trial compilation has confirmed. */
@@ -96,7 +96,7 @@ export class Assistant {
   }
 
   /** Returns the hover for the role, handler or field whose name is at `offset`. */
-  describe(file: string, offset: number): Described | undefined {
+  describe(file: string, offset: number): Hover | undefined {
     const result = this.#resultFor(file);
     if (result === undefined || result.isUnreadable) return undefined;
     return describeAt(result, relativeTo(result, file), offset, (role) => this.#explore(result, role));
@@ -128,8 +128,8 @@ export class Assistant {
     return steps.map((step) => fixWithAbsoluteFiles(step, result.root));
   }
 
-  #shown(result: CompileResult): Shown {
-    return this.#lastReadable.shown(result, (file) => this.#engine.textOf(file));
+  #shown(result: CompileResult): DisplayedAnalysis {
+    return this.#lastReadable.select(result, (file) => this.#engine.textOf(file));
   }
 
   #notes(file: string, notesOf: (result: CompileResult) => readonly Note[]): readonly Note[] {
@@ -159,21 +159,21 @@ export class Assistant {
     return found;
   }
 
-  #tryFixes(folder: string, result: CompileResult, wanted: readonly Diagnostic[]): void {
+  #tryFixes(folder: string, result: CompileResult, requested: readonly Diagnostic[]): void {
     const offered = offerFixes(
       this.#engine.open(folder),
       result.diagnostics,
       result,
       (edited) => compileProject(edited, this.#options()).diagnostics,
-      (diagnostic) => wanted.includes(diagnostic),
+      (diagnostic) => requested.includes(diagnostic),
     );
     result.diagnostics.forEach((diagnostic, i) => {
-      if (wanted.includes(diagnostic)) this.#fixes.set(diagnostic, offered[i]?.fixes ?? []);
+      if (requested.includes(diagnostic)) this.#fixes.set(diagnostic, offered[i]?.fixes ?? []);
     });
   }
 }
 
-function checkedOf({ result: { folder, root }, diagnostics }: Shown): Checked {
+function checkedOf({ result: { folder, root }, diagnostics }: DisplayedAnalysis): Checked {
   return { folder, diagnostics: diagnostics.map((diagnostic) => withAbsoluteFiles(diagnostic, root)) };
 }
 

@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
-import type { Asked } from "./analysisThread.ts";
+import type { ThreadRequest } from "./analysisThread.ts";
 import { CodeCache } from "./codeCache.ts";
 
 interface Bundle {
@@ -25,7 +25,7 @@ const bundle = cache.load(fileURLToPath(new URL("../tsserver/bundle.cjs", import
 bundle.answerInThread({ typescript });
 
 // This listener runs after the thread's own, so the first request has already been answered.
-const answered = ({ isEdit }: Asked): void => {
+const answered = ({ isEdit }: ThreadRequest): void => {
   if (isEdit) return;
   parentPort?.off("message", answered);
   setTimeout(() => {

@@ -8,7 +8,7 @@ import type { CompileResult } from "../../pipeline.ts";
 import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
 import { keysOf, ownComponentOf } from "./ownComponent.ts";
 
-export interface Described {
+export interface Hover {
   readonly span: Span;
   readonly markdown: string;
 }
@@ -21,29 +21,29 @@ export function describeAt(
   file: string,
   offset: number,
   explore: (role: Role) => RoleRewrites,
-): Described | undefined {
+): Hover | undefined {
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
   for (const role of result.protocol.roles) {
     const planned = describePlan(result.rewrite).find((one) => one.role === role.name)?.components ?? [];
-    const say = (span: Span, parts: readonly string[]): Described => ({
+    const toHover = (span: Span, parts: readonly string[]): Hover => ({
       span,
       markdown: parts.filter((part) => part !== "").join("\n\n"),
     });
     if (isHere(role.nameSpan)) {
-      return say(role.nameSpan, role.external ? [outside(role)] : aboutRole(role, planned, explore(role)));
+      return toHover(role.nameSpan, role.external ? [describeExternal(role)] : aboutRole(role, planned, explore(role)));
     }
     const handler = role.handlers.find(({ nameSpan }) => isHere(nameSpan));
     if (handler !== undefined) {
       const about = role.external ? [signature(handler)] : aboutHandler(handler, planned, explore(role));
-      return say(handler.nameSpan, about);
+      return toHover(handler.nameSpan, about);
     }
     const field = role.fields.find(({ nameSpan }) => isHere(nameSpan));
-    if (field !== undefined) return say(field.nameSpan, aboutField(field, role, planned, explore));
+    if (field !== undefined) return toHover(field.nameSpan, aboutField(field, role, planned, explore));
   }
   return undefined;
 }
 
-function outside({ name }: Role): string {
+function describeExternal({ name }: Role): string {
   return `**${name}** is external. The messages that it sends and receives are the system's observable behaviour.`;
 }
 

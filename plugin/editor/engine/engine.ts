@@ -100,10 +100,10 @@ export class Engine {
    * @param iteration Selects the handler, so that successive calls edit different ones.
    * @returns False if there was no handler to edit.
    */
-  rehearse(folder: string, turn: number, options: CompileOptions = {}): boolean {
+  warmUp(folder: string, iteration: number, options: CompileOptions = {}): boolean {
     const known = this.#analysed.get(folder)?.result;
     const handlers = (known?.protocol.roles ?? []).flatMap(({ external, handlers: all }) => (external ? [] : all));
-    const span = handlers[turn % handlers.length]?.span;
+    const span = handlers[iteration % handlers.length]?.span;
     if (known === undefined || span === undefined) return false;
     const file = join(known.root, span.file);
     const unsaved = this.#unsaved.get(file);

@@ -21,12 +21,12 @@ function reach(files: readonly SourceFile[], known: ReadonlySet<string>): Readon
     reached.add(path);
     // Packages change only on installation, which creates or deletes files and so resets the engine.
     if (path.includes("/node_modules/")) continue;
-    if (isForEverybody(file)) return undefined;
+    if (declaresGlobals(file)) return undefined;
     pending.push(...file.getReferencedSourceFiles());
   }
   return reached;
 }
 
-function isForEverybody({ compilerNode }: SourceFile): boolean {
+function declaresGlobals({ compilerNode }: SourceFile): boolean {
   return !ts.isExternalModule(compilerNode) || /\bdeclare\s+(global|module)\b/.test(compilerNode.text);
 }

@@ -13,7 +13,7 @@ import type { CompileResult } from "../../pipeline.ts";
 type TextOf = (file: string) => string | undefined;
 
 /** An analysis to display, with a mapping from its spans to the current texts. */
-export interface Shown {
+export interface DisplayedAnalysis {
   readonly result: CompileResult;
   /** The diagnostics to display, at their current positions. */
   readonly diagnostics: readonly Diagnostic[];
@@ -28,7 +28,7 @@ export class LastReadable {
   >();
 
   /** Records the current analysis if its code could be read, and returns the one to show. */
-  shown(current: CompileResult, textOf: TextOf): Shown {
+  select(current: CompileResult, textOf: TextOf): DisplayedAnalysis {
     const { folder, root } = current;
     const last = this.#byFolder.get(folder);
     if (!current.isUnreadable && last?.result !== current) {
@@ -41,7 +41,7 @@ export class LastReadable {
       [...last.texts].map(([file, text]) => [file, mover(text, textOf(resolve(root, file)) ?? "")]),
     );
     const move = (span: Span): Span | undefined => movers.get(span.file)?.(span);
-    const kept = last.result.diagnostics.flatMap((diagnostic): readonly Diagnostic[] => {
+    const retained = last.result.diagnostics.flatMap((diagnostic): readonly Diagnostic[] => {
       const span = move(diagnostic.span);
       if (span === undefined || diagnostic.code === "RVN100") return [];
       const related = diagnostic.related.flatMap(({ message, span: old }) => {
@@ -51,7 +51,7 @@ export class LastReadable {
       // Drop the fixes, because they were confirmed against the old text.
       return [{ ...diagnostic, span, related, fixes: [] }];
     });
-    return { result: last.result, diagnostics: [...current.diagnostics, ...kept], move };
+    return { result: last.result, diagnostics: [...current.diagnostics, ...retained], move };
   }
 }
 
@@ -60,7 +60,7 @@ function filesOf({ protocol, diagnostics }: CompileResult): ReadonlySet<string> 
   return new Set([...protocol.modules, ...spans].map(({ file }) => file));
 }
 
-function mover(before: string, now: string): Shown["move"] {
+function mover(before: string, now: string): DisplayedAnalysis["move"] {
   const change = changeBetween(before, now);
   const growth = now.length - before.length;
   const text = { text: now };

@@ -122,7 +122,7 @@ function addComponent(open: OpenProject, file: SourceFile, plan: RequestedPlan, 
   if (last === undefined) return [{ span: spanOf(components, open.root), newText: `{ ${entry.slice(0, -1)} }` }];
   const indent = " ".repeat(last.getStart() - last.getStartLinePos());
   const separator = last.getStartLineNumber() === components.getStartLineNumber() ? " " : `\n${indent}`;
-  return [{ span: behind(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
+  return [{ span: endOf(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
 }
 
 /** Appends a plan for a role that has none. */
@@ -140,7 +140,7 @@ function placed(exported: Node, text: string, root: string): readonly Edit[] {
   }
   const last = exported.getElements().at(-1);
   if (last === undefined) return [{ span: spanOf(exported, root), newText: `[\n${indented(text)},\n]` }];
-  return [{ span: behind(last, root), newText: `,\n${indented(text)}` }];
+  return [{ span: endOf(last, root), newText: `,\n${indented(text)}` }];
 }
 
 function indented(text: string): string {
@@ -154,11 +154,11 @@ function importRole(open: OpenProject, file: SourceFile, role: Role): readonly E
   if (imports.some((one) => one.getNamedImports().some((named) => named.getName() === role.name))) return [];
   const same = imports.find((one) => one.getModuleSpecifierValue() === specifier && !one.isTypeOnly());
   const last = same?.getNamedImports().at(-1);
-  if (last !== undefined) return [{ span: behind(last, open.root), newText: `, ${role.name}` }];
+  if (last !== undefined) return [{ span: endOf(last, open.root), newText: `, ${role.name}` }];
   const line = `import { ${role.name} } from ${JSON.stringify(specifier)};`;
   const before = imports.at(-1);
   if (before === undefined) return [{ span: { ...spanOf(file, open.root), ...BEGINNING }, newText: `${line}\n` }];
-  return [{ span: behind(before, open.root), newText: `\n${line}` }];
+  return [{ span: endOf(before, open.root), newText: `\n${line}` }];
 }
 
 /** Returns the import specifier of a role's module, with an extension that the project's compiler accepts. */
@@ -167,7 +167,7 @@ function specifierOfRole(open: OpenProject, role: Role): string {
   return specifierOf(`${open.root}/${role.file}`, open.folder, ending);
 }
 
-function behind(node: Node, root: string): Span {
+function endOf(node: Node, root: string): Span {
   const { end, endLine, endColumn, ...rest } = spanOf(node, root);
   return { ...rest, start: end, end, line: endLine, column: endColumn, endLine, endColumn };
 }

@@ -1,24 +1,24 @@
 /** The analysis thread. It handles requests and edits one at a time, in order. */
 import { parentPort, workerData } from "node:worker_threads";
 import { Assistant } from "./assistant.ts";
-import type { Answer, Asked, ThreadData } from "./analysisThread.ts";
+import type { ThreadResponse, ThreadRequest, ThreadData } from "./analysisThread.ts";
 import { Obsolete } from "./obsolete.ts";
 
 const { editsSent } = workerData as ThreadData;
-let editsTaken = 0;
+let editsReceived = 0;
 
 const assistant = new Assistant(() => {
-  if (Atomics.load(editsSent, 0) !== editsTaken) throw new Obsolete();
+  if (Atomics.load(editsSent, 0) !== editsReceived) throw new Obsolete();
 });
 
-parentPort?.on("message", (asked: Asked) => {
-  if (asked.isEdit) editsTaken += 1;
-  parentPort?.postMessage(answer(asked));
+parentPort?.on("message", (request: ThreadRequest) => {
+  if (request.isEdit) editsReceived += 1;
+  parentPort?.postMessage(answer(request));
 });
 
-function answer({ id, ask }: Asked): Answer {
+function answer({ id, call }: ThreadRequest): ThreadResponse {
   try {
-    return { id, value: perform(ask) };
+    return { id, value: perform(call) };
   } catch (error) {
     if (error instanceof Obsolete) return { id, isObsolete: true };
     assistant.reset();
@@ -26,7 +26,7 @@ function answer({ id, ask }: Asked): Answer {
   }
 }
 
-function perform([method, ...args]: Asked["ask"]): unknown {
+function perform([method, ...args]: ThreadRequest["call"]): unknown {
   // The caller type-checks the arguments against the method, but the types are lost between threads.
   return (assistant[method] as (...all: readonly unknown[]) => unknown).apply(assistant, args);
 }

@@ -11,7 +11,7 @@ import { convertDiagnostic, uriOf } from "./convert.ts";
 /** A gap of this length between edits counts as a pause in typing. */
 const PAUSE_MILLISECONDS = 400;
 /** Further warm-up iterations bring little speedup. */
-const REHEARSALS = 20;
+const WARM_UP_ITERATIONS = 20;
 
 export class Publisher {
   readonly #connection: Pick<Connection, "sendDiagnostics">;
@@ -44,7 +44,7 @@ export class Publisher {
   /** Records a document's new text. Undefined means that the document was closed. */
   async setText(file: string, text: string | undefined): Promise<void> {
     const affected = this.#thread.setText(file, text);
-    const protocolOf = text === undefined ? undefined : this.#thread.ask("protocolOf", file);
+    const protocolOf = text === undefined ? undefined : this.#thread.call("protocolOf", file);
     for (const folder of await affected) this.#stale.add(folder);
     const folder = await protocolOf;
     if (folder === undefined) this.#open.delete(file);
@@ -70,7 +70,7 @@ export class Publisher {
     clearTimeout(this.#pause);
     try {
       for (let folder = this.#next(); folder !== undefined; folder = this.#next()) {
-        const analysed = await this.#thread.ask("analyse", folder);
+        const analysed = await this.#thread.call("analyse", folder);
         if (analysed === undefined) break;
         this.#stale.delete(folder);
         this.#unbuilt.add(folder);
@@ -85,7 +85,7 @@ export class Publisher {
   async #checkBuilt(): Promise<void> {
     for (const folder of this.#unbuilt) {
       if (this.#stale.has(folder)) continue;
-      const checked = await this.#thread.ask("check", folder);
+      const checked = await this.#thread.call("check", folder);
       // An edit intervened, and will schedule another check.
       if (checked === undefined || this.#stale.size > 0) return;
       this.#unbuilt.delete(folder);
@@ -99,8 +99,8 @@ export class Publisher {
   async #rehearse(): Promise<void> {
     const [folder] = this.#open.values();
     if (folder === undefined) return;
-    while (this.#rehearsed < REHEARSALS && !this.#isRunning) {
-      if ((await this.#thread.ask("rehearse", folder, this.#rehearsed)) !== true) return;
+    while (this.#rehearsed < WARM_UP_ITERATIONS && !this.#isRunning) {
+      if ((await this.#thread.call("warmUp", folder, this.#rehearsed)) !== true) return;
       this.#rehearsed += 1;
     }
   }
@@ -111,9 +111,9 @@ export class Publisher {
   }
 
   #next(): string | undefined {
-    const wanted = new Set(this.#open.values());
-    for (const folder of this.#published.keys()) if (!wanted.has(folder)) this.#publish({ folder, diagnostics: [] });
-    for (const folder of this.#stale) if (!wanted.has(folder)) this.#stale.delete(folder);
+    const openFolders = new Set(this.#open.values());
+    for (const folder of this.#published.keys()) if (!openFolders.has(folder)) this.#publish({ folder, diagnostics: [] });
+    for (const folder of this.#stale) if (!openFolders.has(folder)) this.#stale.delete(folder);
     return [...this.#stale][0];
   }
 

@@ -109,7 +109,7 @@ export function serve(connection: Connection, version: string): void {
     const [start, end] = [document.offsetAt(range.start), document.offsetAt(range.end)];
     const actions: CodeAction[] = [];
     if (wants(CodeActionKind.QuickFix)) {
-      for (const diagnostic of (await thread.ask("fixesAt", file, start, end)) ?? []) {
+      for (const diagnostic of (await thread.call("fixesAt", file, start, end)) ?? []) {
         const known = context.diagnostics.find(
           ({ code, range: at }) => code === diagnostic.code && at.start.line === diagnostic.span.line - 1,
         );
@@ -117,13 +117,13 @@ export function serve(connection: Connection, version: string): void {
       }
     }
     if (wants(CodeActionKind.RefactorRewrite)) {
-      for (const { title, edits } of (await thread.ask("stepsAt", file, start)) ?? []) {
+      for (const { title, edits } of (await thread.call("stepsAt", file, start)) ?? []) {
         actions.push({ title, kind: CodeActionKind.RefactorRewrite, edit: workspaceEditOf(edits, target) });
       }
     }
     // Fix-all compiles every fix in sequence, so compute it only on explicit request.
     if (context.only?.some((only) => FIX_ALL === only || FIX_ALL.startsWith(`${only}.`)) === true) {
-      const edits = (await thread.ask("fixAll", file)) ?? [];
+      const edits = (await thread.call("fixAll", file)) ?? [];
       if (edits.length > 0) {
         actions.push({ title: "Fix all Riven diagnostics", kind: FIX_ALL, edit: workspaceEditOf(edits, target) });
       }
@@ -134,20 +134,20 @@ export function serve(connection: Connection, version: string): void {
   connection.onHover(async ({ textDocument: { uri }, position }) => {
     const [document, file] = [documents.get(uri), fileOf(uri)];
     if (document === undefined || file === undefined) return null;
-    const found = await thread.ask("describe", file, document.offsetAt(position));
+    const found = await thread.call("describe", file, document.offsetAt(position));
     if (found === undefined) return null;
     return { range: rangeOf(found.span), contents: { kind: MarkupKind.Markdown, value: found.markdown } };
   });
 
   connection.onCodeLens(async ({ textDocument: { uri } }) => {
     const file = settings.codeLenses ? fileOf(uri) : undefined;
-    const notes = file === undefined ? undefined : await thread.ask("lenses", file);
+    const notes = file === undefined ? undefined : await thread.call("lenses", file);
     return (notes ?? []).map(({ span, text }) => ({ range: rangeOf(span), command: { title: text, command: "" } }));
   });
 
   connection.languages.inlayHint.on(async ({ textDocument: { uri } }) => {
     const file = settings.inlayHints ? fileOf(uri) : undefined;
-    const notes = file === undefined ? undefined : await thread.ask("hints", file);
+    const notes = file === undefined ? undefined : await thread.call("hints", file);
     return (notes ?? []).map(({ span, text, detail }: Note) => ({
       position: rangeOf(span).end,
       label: `\u2192 ${text}`,

@@ -15,7 +15,7 @@ import { filesReached } from "../engine/filesReached.ts";
 import { findProtocol, type UnsavedTexts } from "../engine/findProtocol.ts";
 
 /** The server's program, the file that a request concerns, and the texts that are open in the editor. */
-export interface Asked {
+export interface Query {
   readonly program: ts.Program;
   readonly fileName: string;
   readonly unsaved: UnsavedTexts;
@@ -38,27 +38,27 @@ export class Analyses {
    * Analyses the protocol that contains the file, without checking its output. Returns undefined if there is no such
    * protocol.
    */
-  check(asked: Asked): CompileResult | undefined {
-    return this.#analyse(asked)?.result;
+  check(query: Query): CompileResult | undefined {
+    return this.#analyse(query)?.result;
   }
 
   /** Extends `check` by generating and type-checking the output, which roughly doubles the time. */
-  checkOutput(asked: Asked): CompileResult | undefined {
-    const analysed = this.#analyse(asked);
+  checkOutput(query: Query): CompileResult | undefined {
+    const analysed = this.#analyse(query);
     if (analysed?.place !== undefined && !analysed.hasOutput) {
-      analysed.result = withOutput(openForeign(asked.program, analysed.place), analysed.result);
+      analysed.result = withOutput(openForeign(query.program, analysed.place), analysed.result);
       analysed.hasOutput = true;
     }
     return analysed?.result;
   }
 
   /** Opens the file's protocol for trial edits. Returns undefined if there is none. */
-  open(asked: Asked): OpenProject | undefined {
-    const place = this.#analyse(asked)?.place;
-    return place === undefined ? undefined : openForeign(asked.program, place);
+  open(query: Query): OpenProject | undefined {
+    const place = this.#analyse(query)?.place;
+    return place === undefined ? undefined : openForeign(query.program, place);
   }
 
-  #analyse({ program, fileName, unsaved }: Asked): Analysed | undefined {
+  #analyse({ program, fileName, unsaved }: Query): Analysed | undefined {
     const folder = findProtocol(fileName, unsaved);
     if (folder === undefined) return undefined;
     const names = program.getSourceFiles().map((file) => file.fileName);

@@ -4,8 +4,8 @@
  */
 import { ts } from "ts-morph";
 import { catalog, type Code } from "../../diagnostics/catalog.ts";
-import type { Asked } from "./analyses.ts";
-import { Answers, FIX } from "./answers.ts";
+import type { Query } from "./analyses.ts";
+import { Responder, FIX } from "./responder.ts";
 import { isOurs, numberOf } from "./convert.ts";
 
 /** The TypeScript versions whose syntax trees and types the frontend can read. */
@@ -61,42 +61,42 @@ function decorate(
   log: (text: string) => void,
   isEnabled: () => boolean,
 ): ts.LanguageService {
-  const answers = new Answers();
+  const responder = new Responder();
   /** Computes Riven's additions to a response. Logs a failure and returns no additions. */
-  const add = <T>(fileName: string, what: string, answer: (asked: Asked) => readonly T[]): readonly T[] => {
+  const add = <T>(fileName: string, activity: string, answer: (query: Query) => readonly T[]): readonly T[] => {
     const program = isEnabled() ? service.getProgram() : undefined;
     if (program === undefined) return [];
     try {
       return answer({ program, fileName, unsaved: openTexts(project, program) });
     } catch (error) {
-      log(`${what} failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+      log(`${activity} failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
       return [];
     }
   };
   const changed: Partial<ts.LanguageService> = {
     getSemanticDiagnostics: (fileName) => {
       const theirs = service.getSemanticDiagnostics(fileName);
-      const ours = add(fileName, "The analysis", (asked) => answers.diagnostics(asked));
+      const ours = add(fileName, "The analysis", (query) => responder.diagnostics(query));
       return [...theirs, ...ours];
     },
     // The server requests suggestions last, and only if typing has paused, so the slow check belongs here.
     getSuggestionDiagnostics: (fileName) => {
-      const ours = add(fileName, "The check of the output", (asked) => answers.outputDiagnostics(asked));
+      const ours = add(fileName, "The check of the output", (query) => responder.outputDiagnostics(query));
       return [...service.getSuggestionDiagnostics(fileName), ...ours.filter(hasLocation)];
     },
-    getCodeFixesAtPosition: (fileName, start, end, wanted, ...rest) => {
+    getCodeFixesAtPosition: (fileName, start, end, codes, ...rest) => {
       // The server throws on unknown codes.
-      const theirs = wanted.filter((code) => !isOurs(code));
+      const theirs = codes.filter((code) => !isOurs(code));
       const fixes = theirs.length === 0 ? [] : service.getCodeFixesAtPosition(fileName, start, end, theirs, ...rest);
-      if (!wanted.some(isOurs)) return fixes;
+      if (!codes.some(isOurs)) return fixes;
       return [
         ...fixes,
-        ...add(fileName, "The search for fixes", (asked) => answers.fixesAt(asked, start, end, wanted)),
+        ...add(fileName, "The search for fixes", (query) => responder.fixesAt(query, start, end, codes)),
       ];
     },
     getCombinedCodeFix: (scope, fixId, ...rest) =>
       fixId === FIX
-        ? { changes: add(scope.fileName, "Applying all fixes", (asked) => answers.fixAll(asked)) }
+        ? { changes: add(scope.fileName, "Applying all fixes", (query) => responder.fixAll(query)) }
         : service.getCombinedCodeFix(scope, fixId, ...rest),
   };
   return new Proxy(service, {
@@ -120,7 +120,7 @@ function announceFixes(): void {
   ]);
 }
 
-function openTexts({ projectService }: ts.server.Project, program: ts.Program): Asked["unsaved"] {
+function openTexts({ projectService }: ts.server.Project, program: ts.Program): Query["unsaved"] {
   const names = [...projectService.openFiles.keys()].map(
     (path) => projectService.getScriptInfo(path)?.fileName ?? path,
   );

@@ -6,7 +6,7 @@ import type { VerificationJob, VerificationReport } from "../../../tools/verify/
 import { BuiltProtocols } from "../../../tools/bundler/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { describeLong } from "../../support/tier.ts";
-import { riven, type Ended } from "../cli/riven.ts";
+import { riven, type CommandResult } from "../cli/riven.ts";
 
 /** The rewrite is unsafe if the function in `key.ts` is not injective, which the static checker assumes. */
 const PROTOCOL = `
@@ -42,7 +42,7 @@ afterAll(() => {
   for (const root of roots) rmSync(root, { recursive: true });
 });
 
-function project(key: string): { readonly root: string; readonly run: (...argv: string[]) => Promise<Ended> } {
+function project(key: string): { readonly root: string; readonly run: (...argv: string[]) => Promise<CommandResult> } {
   const root = writeTemporaryProject({ "protocol.ts": PROTOCOL, "riven.plan.ts": PLAN, "key.ts": key });
   mkdirSync(join(root, "node_modules"));
   roots.push(root);
@@ -136,7 +136,7 @@ it("verifies and runs without a run.ts", async () => {
 });
 
 describeLong("a role that is not rewritten", () => {
-  async function buildBeside(other: string, files: { readonly [path: string]: string } = {}): Promise<Ended> {
+  async function buildBeside(other: string, files: { readonly [path: string]: string } = {}): Promise<CommandResult> {
     const { root, run } = project(RIGHT);
     const imports = 'import { On, Role, type Ref } from "riven";\nimport { Visitor } from "./protocol.ts";\n';
     for (const [path, text] of Object.entries({ "other.ts": imports + other, ...files })) {
@@ -146,7 +146,7 @@ describeLong("a role that is not rewritten", () => {
     return run("build", "--json");
   }
 
-  function parse({ out }: Ended): object {
+  function parse({ out }: CommandResult): object {
     return JSON.parse(out) as object;
   }
 

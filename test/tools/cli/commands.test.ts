@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { repository, riven, type Ended } from "./riven.ts";
+import { repository, riven, type CommandResult } from "./riven.ts";
 
 const echo = join(repository, "test", "package", "echo");
 let folder: string;
@@ -16,8 +16,8 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const inFolder = (...argv: readonly string[]): Promise<Ended> => riven(argv, { cwd: folder });
-const json = ({ out }: Ended): unknown => JSON.parse(out);
+const inFolder = (...argv: readonly string[]): Promise<CommandResult> => riven(argv, { cwd: folder });
+const json = ({ out }: CommandResult): unknown => JSON.parse(out);
 
 test("check reports no problems in a valid protocol", async () => {
   expect(await inFolder("check")).toEqual({

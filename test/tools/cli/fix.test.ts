@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openProject } from "../../../plugin/frontend/project/openProject.ts";
 import { compile } from "../../../plugin/pipeline.ts";
-import { repository, riven, type Ended } from "./riven.ts";
+import { repository, riven, type CommandResult } from "./riven.ts";
 import { fixtureFolder } from "../../support/fixtureFolders.ts";
 
 const folders: string[] = [];
@@ -35,7 +35,7 @@ afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true });
 });
 
-const json = ({ out }: Ended): unknown => JSON.parse(out);
+const json = ({ out }: CommandResult): unknown => JSON.parse(out);
 const read = (folder: string, file: string): string => readFileSync(join(folder, file), "utf8");
 
 test("check names the fix, and writes nothing", async () => {

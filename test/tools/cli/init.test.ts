@@ -11,13 +11,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { repository, riven, type Ended } from "./riven.ts";
+import { repository, riven, type CommandResult } from "./riven.ts";
 
 let folder: string;
 beforeEach(() => (folder = realpathSync(mkdtempSync(join(tmpdir(), "riven-init-")))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const inFolder = (...argv: readonly string[]): Promise<Ended> => riven(argv, { cwd: folder });
+const inFolder = (...argv: readonly string[]): Promise<CommandResult> => riven(argv, { cwd: folder });
 const read = (path: string): string => readFileSync(join(folder, path), "utf8");
 const write = (path: string, text: string): void => writeFileSync(join(folder, path), text);
 const everything = (): readonly (readonly [string, string])[] =>

@@ -1,14 +1,14 @@
 /** Commands that execute a protocol, with output that is current, outdated or absent. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { repository, riven, type Ended } from "./riven.ts";
+import { repository, riven, type CommandResult } from "./riven.ts";
 
 mkdirSync(join(repository, "test/.tmp"), { recursive: true });
 const folder = mkdtempSync(join(repository, "test/.tmp/stale-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const inFolder = (...argv: readonly string[]): Promise<Ended> => riven(argv, { cwd: folder });
-const run = (): Promise<Ended> => inFolder("run", "--json", "--seconds", "0.05", "--warm-up", "0.01");
+const inFolder = (...argv: readonly string[]): Promise<CommandResult> => riven(argv, { cwd: folder });
+const run = (): Promise<CommandResult> => inFolder("run", "--json", "--seconds", "0.05", "--warm-up", "0.01");
 
 function writeProtocol(step: number): void {
   const text = `import { Durable, On, Role, type Ref } from "riven";

@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
-import { riven, type Ended } from "./riven.ts";
+import { riven, type CommandResult } from "./riven.ts";
 
 const FIXTURES = "test/fixtures/migration";
 const data = mkdtempSync(join(tmpdir(), "riven-migrate-"));
 const log = join(data, "Store", "store-1", "main.0");
 afterAll(() => rmSync(data, { recursive: true }));
 
-const run = (version: string): Promise<Ended> =>
+const run = (version: string): Promise<CommandResult> =>
   riven(["run", `${FIXTURES}/${version}`, "--base", "--data", data, "--seconds", "0.05", "--warm-up", "0.05"]);
 const storedCount = (): unknown => (readPartitionState(log)?.fields.get("counts") as Map<string, unknown>).get("k0");
 

@@ -4,11 +4,11 @@ import { renderVerification } from "../../../tools/cli/verify/renderVerification
 import { coloursFor } from "../../../plugin/diagnostics/renderText.ts";
 import type { Coverage } from "../../../tools/verify/index.ts";
 import type { ProcessResult, RunResult } from "../../../tools/cluster/runResult.ts";
-import { reliefOfBusiest, renderComparison } from "../../../scripts/demo/comparison.ts";
+import { bottleneckReduction, renderComparison } from "../../../scripts/demo/comparison.ts";
 
 const plain = coloursFor(false);
 
-const process = (name: string, cpu: number, trouble: Partial<ProcessResult> = {}): ProcessResult => ({
+const process = (name: string, cpu: number, overrides: Partial<ProcessResult> = {}): ProcessResult => ({
   name,
   kind: "protocol",
   seconds: 1,
@@ -21,7 +21,7 @@ const process = (name: string, cpu: number, trouble: Partial<ProcessResult> = {}
   messages: 1234,
   writes: 100,
   messagesPerWrite: 12.34,
-  ...trouble,
+  ...overrides,
 });
 
 const run = (rewritten: boolean, processes: readonly ProcessResult[]): RunResult => {
@@ -46,8 +46,8 @@ const run = (rewritten: boolean, processes: readonly ProcessResult[]): RunResult
 };
 
 test("renders a run with failures and undelivered messages", () => {
-  const troubled = process("Server/b#main.0", 5, { failures: 1, deadLetters: 2, dropped: 3 });
-  expect(renderRun(run(false, [process("Server/a#main.0", 10), troubled]), plain))
+  const failing = process("Server/b#main.0", 5, { failures: 1, deadLetters: 2, dropped: 3 });
+  expect(renderRun(run(false, [process("Server/a#main.0", 10), failing]), plain))
     .toBe(`echo, as written, tcp: Server.main x 2
 load       2 clients x 8 in flight, 1.0 s
 commands   1000 per second
@@ -65,7 +65,7 @@ Server/b#main.0: 3 messages dropped`);
 
 test("renders a comparison of two runs", () => {
   const [base, rewritten] = [run(false, [process("base", 12)]), run(true, [process("part", 4), process("other", 3)])];
-  expect(reliefOfBusiest(base, rewritten)).toBe(3);
+  expect(bottleneckReduction(base, rewritten)).toBe(3);
   expect(renderComparison(base, rewritten)).toBe(`                            as written   rewritten
 processes of the protocol            1           2
 commands per second               1000        1000

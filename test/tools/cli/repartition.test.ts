@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { EXAMPLE, library, rewrittenLibrary, store } from "../repartition/library.ts";
-import { riven, type Ended } from "./riven.ts";
+import { riven, type CommandResult } from "./riven.ts";
 
 let folder: string;
 
@@ -15,7 +15,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const repartition = (...argv: readonly string[]): Promise<Ended> =>
+const repartition = (...argv: readonly string[]): Promise<CommandResult> =>
   riven(["repartition", ...argv], {
     cwd: folder,
     importModule: (file) => Promise.resolve({ default: basename(file) === "run.ts" ? library : rewrittenLibrary }),

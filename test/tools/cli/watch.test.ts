@@ -31,9 +31,9 @@ class Printed {
   };
 
   /** Waits for `expected`, then consumes and returns the output up to and including it. */
-  async until(wanted: string): Promise<string> {
-    while (!this.#text.includes(wanted)) await new Promise<void>((resolve) => (this.#look = resolve));
-    const end = this.#text.indexOf(wanted) + wanted.length;
+  async until(expected: string): Promise<string> {
+    while (!this.#text.includes(expected)) await new Promise<void>((resolve) => (this.#look = resolve));
+    const end = this.#text.indexOf(expected) + expected.length;
     const text = this.#text.slice(0, end);
     this.#text = this.#text.slice(end);
     return text;

@@ -9,7 +9,7 @@ import { baseAndRewritten } from "../../bench/contenders.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { benchFile, loadBenchSystem, rewrittenFile } from "../loadModules.ts";
-import { UsageError, theUsersErrors } from "../../usageError.ts";
+import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
@@ -59,7 +59,7 @@ export function declareBench(program: Command, run: Run): void {
     )
     .action((folder: string, options: BenchOptions, command: Command) =>
       run(command, (context) =>
-        options.render === undefined ? measure(folder, options, context) : renderAgain(options.render, context),
+        options.render === undefined ? measure(folder, options, context) : renderSavedResult(options.render, context),
       ),
     );
 }
@@ -71,7 +71,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data = options.data === undefined ? undefined : existingFolder(options.data, io.cwd);
   const { pairs, warmUp, clients, clientProcesses, cpu } = options;
-  const comparison = await theUsersErrors(() =>
+  const comparison = await withUsageErrors(() =>
     compare({
       name: system.name,
       contenders: baseAndRewritten(
@@ -103,14 +103,14 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   return report(comparison, directory, context);
 }
 
-async function renderAgain(out: string, context: Context): Promise<Outcome> {
+async function renderSavedResult(out: string, context: Context): Promise<Outcome> {
   const directory = existingFolder(out, context.io.cwd);
   if (!existsSync(join(directory, "result.json")))
     throw new UsageError(
       `There is no result.json in ${out}.`,
       "Name the directory that riven bench wrote its results to.",
     );
-  return report(await theUsersErrors(() => readResult(directory)), directory, context);
+  return report(await withUsageErrors(() => readResult(directory)), directory, context);
 }
 
 async function report(comparison: Comparison, directory: string, { io }: Context): Promise<Outcome> {

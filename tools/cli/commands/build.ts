@@ -15,11 +15,11 @@ import {
 } from "../../../plugin/internal.ts";
 import { count } from "../../../plugin/diagnostics/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { describeVerification } from "../verify/describeVerification.ts";
-import { buildAgain } from "../watch/buildAgain.ts";
+import { watchAndBuild } from "../watch/watchAndBuild.ts";
 
 interface BuildOptions {
   readonly check?: true;
@@ -56,7 +56,7 @@ export function declareBuild(program: Command, run: Run): void {
 function build(folder: string, options: BuildOptions, context: Context): Outcome | Promise<Outcome> {
   const path = existingFolder(folder, context.io.cwd);
   const write = (compiled: CompileResult): Outcome => verifyAndWrite(path, compiled, options, context);
-  return options.watch === true ? buildAgain(path, write, context) : write(compile(path));
+  return options.watch === true ? watchAndBuild(path, write, context) : write(compile(path));
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
@@ -84,10 +84,10 @@ function writeOrCompare(
     return { ...about, text: "Nothing was written.", result: { written: [], removed: [], outOfDate: [] } };
   }
   const folderBelowRoot = relativePath(root, join(path, OUTPUT_FOLDER));
-  const place = (file: string): string => shown(join(root, file), io.cwd);
+  const place = (file: string): string => displayPath(join(root, file), io.cwd);
   if (checkOnly) {
     const differences = compareEmitted(root, folderBelowRoot, files).map((one) => ({ ...one, path: place(one.path) }));
-    const text = differences.length === 0 ? upToDate(files.length) : staleOutput(differences, shown(path, io.cwd));
+    const text = differences.length === 0 ? upToDate(files.length) : staleOutput(differences, displayPath(path, io.cwd));
     const outOfDate = differences.map((one) => one.path);
     return { ...about, text, result: { written: [], removed: [], outOfDate }, failed: outOfDate.length > 0 };
   }

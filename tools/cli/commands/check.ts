@@ -12,7 +12,7 @@ import {
   replaceFiles,
 } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
@@ -38,7 +38,7 @@ export function declareCheck(program: Command, run: Run): void {
 function check(folder: string, { io }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
   const result = compile(path, { fixes: true });
-  return outcomeOf(result, shown(path, io.cwd), {}, []);
+  return outcomeOf(result, displayPath(path, io.cwd), {}, []);
 }
 
 function checkAndFix(folder: string, context: Context): Outcome {
@@ -46,23 +46,23 @@ function checkAndFix(folder: string, context: Context): Outcome {
   const path = existingFolder(folder, cwd);
   const opened = openProject(path);
   if (opened.diagnostics !== undefined) return check(folder, context);
-  const mended = applyFixes(opened.project);
-  write(mended, cwd);
-  const place = (file: string): string => shown(join(mended.result.root, file), cwd);
-  const fixed = mended.applied.map(({ diagnostic, fix }) => ({
+  const fixResult = applyFixes(opened.project);
+  write(fixResult, cwd);
+  const place = (file: string): string => displayPath(join(fixResult.result.root, file), cwd);
+  const fixed = fixResult.applied.map(({ diagnostic, fix }) => ({
     code: diagnostic.code,
     file: place(diagnostic.span.file),
     line: diagnostic.span.line,
     title: fix.title,
   }));
-  const written = mended.changed.map((file) => place(file.path));
+  const written = fixResult.changed.map((file) => place(file.path));
   const lines = [
     ...fixed.map(({ code, file, line, title }) => `fixed   ${code} at ${file}:${String(line)}: ${title}`),
     ...written.map((file) => `wrote   ${file}`),
   ];
-  const said = lines.length === 0 ? ["No automatic fix is available. Nothing was written."] : lines;
-  const isQuiet = mended.result.diagnostics.length === 0 && lines.length === 0;
-  return outcomeOf(mended.result, shown(path, cwd), { fixed, written }, isQuiet ? [] : said);
+  const summary = lines.length === 0 ? ["No automatic fix is available. Nothing was written."] : lines;
+  const isQuiet = fixResult.result.diagnostics.length === 0 && lines.length === 0;
+  return outcomeOf(fixResult.result, displayPath(path, cwd), { fixed, written }, isQuiet ? [] : summary);
 }
 
 /** Writes all fixed files or none. Refuses to overwrite a file that has changed since it was read. */
@@ -72,14 +72,14 @@ function write({ result: { root }, changed }: FixResult, cwd: string): void {
     const bytes = existsSync(file) ? readFileSync(file) : undefined;
     if (bytes !== undefined && !isUtf8(bytes)) {
       throw new UsageError(
-        `${shown(file, cwd)} is not UTF-8. Nothing was written.`,
+        `${displayPath(file, cwd)} is not UTF-8. Nothing was written.`,
         "Save it as UTF-8, and try again.",
       );
     }
     const now = bytes?.toString();
     const mark = now?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : "";
     if (now !== mark + before) {
-      throw new UsageError(`${shown(file, cwd)} changed during the check. Nothing was written.`, "Try again.");
+      throw new UsageError(`${displayPath(file, cwd)} changed during the check. Nothing was written.`, "Try again.");
     }
     return { path, text: mark + text };
   });
@@ -95,8 +95,8 @@ function outcomeOf(
   done: { readonly fixed?: readonly object[]; readonly written?: readonly string[] },
   lines: readonly string[],
 ): Outcome {
-  const what = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")} in ${folder}`;
-  const quiet = diagnostics.length === 0 ? [`${what}: no problems found.`] : [];
+  const subject = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")} in ${folder}`;
+  const quiet = diagnostics.length === 0 ? [`${subject}: no problems found.`] : [];
   return {
     diagnostics,
     root,

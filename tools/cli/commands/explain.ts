@@ -26,7 +26,7 @@ import { printable } from "../explain/printable.ts";
 import { renderPlan } from "../explain/renderPlan.ts";
 import { renderRewrites } from "../explain/renderRewrites.ts";
 import { renderRoles } from "../explain/renderRoles.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
@@ -136,7 +136,7 @@ function explainFolder(folder: string, effects: boolean, { io, colours }: Contex
   const more =
     diagnostics.length === 0
       ? []
-      : [`${countDiagnostics(diagnostics)}; riven check ${shown(path, io.cwd)} shows them.`];
+      : [`${countDiagnostics(diagnostics)}; riven check ${displayPath(path, io.cwd)} shows them.`];
   const text = [...sections, ...more].filter((section) => section !== "").join("\n\n");
   return { diagnostics: [], root, text, result: { roles, rewrites, plan } };
 }

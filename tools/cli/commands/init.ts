@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { replaceFiles } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { planInit } from "../init/planInit.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -39,9 +39,9 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
   const { changes, hasPlugins } = planInit(path, { example, version: io.version });
   const dryRun = options.dryRun === true;
   if (!dryRun) write(path, changes);
-  const place = (file: string): string => shown(join(path, file), io.cwd);
+  const place = (file: string): string => displayPath(join(path, file), io.cwd);
   const width = Math.max(...changes.map((change) => place(change.path).length));
-  const lines = changes.map((change) => `${place(change.path).padEnd(width)}  ${change.what}`);
+  const lines = changes.map((change) => `${place(change.path).padEnd(width)}  ${change.description}`);
   const text =
     changes.length === 0
       ? "Riven is already set up. Nothing was changed."

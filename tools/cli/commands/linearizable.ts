@@ -15,8 +15,8 @@ import {
   type Operation,
 } from "../../linearizability/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { shown } from "../folder.ts";
-import { drawing } from "../linearizable/drawing.ts";
+import { displayPath } from "../folder.ts";
+import { drawVerdict } from "../linearizable/drawing.ts";
 import { renderChecked } from "../linearizable/renderChecked.ts";
 import { UsageError } from "../../usageError.ts";
 import { wholeNumber } from "../numbers.ts";
@@ -80,7 +80,7 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
     failedCasAnswers: options.failedCasAnswers === true,
   });
   if (options.svg !== undefined) checkTarget(options.svg, io.cwd);
-  const name = shown(path, io.cwd);
+  const name = displayPath(path, io.cwd);
   const text = read(path, name);
   const format = options.format ?? formatOf(text);
   if (options.independent === true && format !== "edn")
@@ -88,7 +88,7 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
       `--independent requires EDN, but ${name} is read as ${format}.`,
       "In JSON, put the key in each event.",
     );
-  const operations = understood(name, () =>
+  const operations = withHistoryErrors(name, () =>
     operationsOf(atLeastOne(readHistory(text, format, { independent: options.independent === true }), name), dialect),
   );
   const checked = checkLinearizability(operations, model, {
@@ -101,7 +101,7 @@ function linearizable(file: string, options: LinearizableCommandOptions, { io, c
         `${String(steps)} steps, partition ${String(partitionsDone + 1)} of ${String(partitions)}: ${String(placed)} of ${String(all)} ...`,
       ),
   });
-  const picture = options.svg === undefined ? undefined : drawing(checked, model);
+  const picture = options.svg === undefined ? undefined : drawVerdict(checked, model);
   if (options.svg !== undefined && picture !== undefined)
     writeFiles([{ path: resolve(io.cwd, options.svg), text: picture }]);
   const drawn =
@@ -136,7 +136,7 @@ function* atLeastOne(events: Iterable<HistoryEvent>, name: string): Generator<Hi
     throw new UsageError(`There is no operation in ${name}.`, "Specify its format with --format: json, edn or log.");
 }
 
-function understood<T>(name: string, work: () => T): T {
+function withHistoryErrors<T>(name: string, work: () => T): T {
   try {
     return work();
   } catch (error) {

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { deploy, digest } from "../../../runtime/index.ts";
 import { migrate, type MigrateResult, type Migration, type RoleMigration } from "../../maintenance/migrate.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { loadDefault, loadSystem } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
@@ -67,7 +67,7 @@ async function loadMigration(file: string, io: Io): Promise<Migration> {
   const entries = typeof exported === "object" && exported !== null ? Object.entries(exported) : [];
   const roles = entries.filter((entry): entry is [string, RoleMigration] => typeof entry[1] === "function");
   if (roles.length === 0 || roles.length < entries.length) {
-    throw new UsageError(`The default export of ${shown(file, io.cwd)} is not a migration.`, SHAPE);
+    throw new UsageError(`The default export of ${displayPath(file, io.cwd)} is not a migration.`, SHAPE);
   }
   return { digest: digest(readFileSync(file, "utf8").replaceAll("\r\n", "\n")), roles: new Map(roles) };
 }

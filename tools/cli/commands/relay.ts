@@ -5,7 +5,7 @@ import { nearestConfig } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
-import { theUsersErrors } from "../../usageError.ts";
+import { withUsageErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
@@ -52,7 +52,7 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
   const path = existingFolder(folder, io.cwd);
   const { system, rewritten } = await loadSystem(path, io, options.base);
   const { port, clients, partitions, basePort } = options;
-  const result = await theUsersErrors(async () => {
+  const result = await withUsageErrors(async () => {
     const running = await RunningSystem.start(system, {
       rewritten,
       clients,
@@ -69,7 +69,7 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
       const { relayPort } = running;
       // Print the port now, because the outcome is printed only after the relay stops.
       io.err(`The relay is listening on 127.0.0.1:${String(relayPort)}.\n`);
-      await (options.seconds === undefined ? running.unlessFailed(FOR_EVER) : running.elapse(options.seconds));
+      await (options.seconds === undefined ? running.unlessFailed(NEVER) : running.elapse(options.seconds));
       return { port: relayPort, processes: running.processes };
     } finally {
       await running.stop();
@@ -79,4 +79,4 @@ async function relay(folder: string, options: RelayCommandOptions, { io }: Conte
   return { diagnostics: [], root: io.cwd, text, result };
 }
 
-const FOR_EVER = new Promise<never>(() => undefined);
+const NEVER = new Promise<never>(() => undefined);

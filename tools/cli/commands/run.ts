@@ -5,10 +5,10 @@ import { hasFailed } from "../../cluster/runResult.ts";
 import { launch } from "../../cluster/supervisor/launch.ts";
 import { nearestConfig } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
-import { theUsersErrors } from "../../usageError.ts";
+import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderRun } from "../run/renderRun.ts";
 
@@ -26,7 +26,7 @@ interface RunCommandOptions {
 }
 
 /** In seconds. Generated clients do not know which messages get a reply. */
-const GENERATED_PATIENCE = 0.1;
+const GENERATED_TIMEOUT = 0.1;
 
 const GENERATED_NOTE =
   "There is no run.ts, so the clients were generated from the payload types, and any reply completed an operation.\n" +
@@ -79,12 +79,12 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
     partitions,
     seconds: options.seconds,
     warmUpSeconds: options.warmUp,
-    giveUpSeconds: options.giveUp ?? (system.generated === undefined ? undefined : GENERATED_PATIENCE),
+    giveUpSeconds: options.giveUp ?? (system.generated === undefined ? undefined : GENERATED_TIMEOUT),
     data: options.data === undefined ? undefined : resolve(io.cwd, options.data),
     log,
   };
-  progress(`running ${shown(path, io.cwd)} for ${String(options.seconds)} s ...`);
-  const run = await theUsersErrors(() =>
+  progress(`running ${displayPath(path, io.cwd)} for ${String(options.seconds)} s ...`);
+  const run = await withUsageErrors(() =>
     options.transport === "memory"
       ? runInMemory(system, common)
       : launch(system, {

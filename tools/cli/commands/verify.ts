@@ -17,9 +17,9 @@ import {
   type WorkloadName,
 } from "../../verify/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { loadWorkloads, type ProtocolSource } from "../loadModules.ts";
-import { UsageError, theUsersErrors } from "../../usageError.ts";
+import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
@@ -155,7 +155,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const { seed, clients, operations, partitions, faults, scheduler } = options;
   const settings = { rewritten, clients, operations, partitions, faults, scheduler };
   const verifyWith = ({ name, system }: Workload): Promise<VerifiedWorkload> =>
-    theUsersErrors(() => ({
+    withUsageErrors(() => ({
       name,
       system,
       ...verifySystem({
@@ -194,7 +194,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
       (caveat, i, all) =>
         all.findIndex(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler) === i,
     );
-  const command = commandFor(shown(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
+  const command = commandFor(displayPath(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
   const further = verified.slice(1);
   return {
     diagnostics: [],

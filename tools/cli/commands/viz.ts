@@ -3,7 +3,7 @@ import { Option, type Command } from "commander";
 import { countDiagnostics, sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import { compile } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { shown } from "../folder.ts";
+import { displayPath } from "../folder.ts";
 import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -16,7 +16,7 @@ import { toMermaid } from "../../viz/mermaid.ts";
 import { openFile } from "../../viz/openFile.ts";
 import { describePicture } from "../../viz/picture/describePicture.ts";
 import type { Picture } from "../../viz/picture/picture.ts";
-import { folderOf, recordAsked, type RunOptions } from "../viz/recordRequestedRun.ts";
+import { folderOf, recordRequestedRun, type RunOptions } from "../viz/recordRequestedRun.ts";
 
 const FORMATS = ["html", "svg", "mermaid"] as const;
 
@@ -94,31 +94,31 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   if (file !== undefined) checkTarget(file, io.cwd);
   progress("analyzing the protocol ...");
   // SVG and Mermaid output show neither the possible rewrites nor the generated code.
-  const whole = options.format === "html" || options.json === true;
-  const compiled = compile(path, { explore: whole, emit: whole });
+  const isDetailed = options.format === "html" || options.json === true;
+  const compiled = compile(path, { explore: isDetailed, emit: isDetailed });
   const { root, protocol, diagnostics } = compiled;
   if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
-  const names = { name, folder: shown(path, io.cwd), file: sourceFiles(root, path).name };
-  const picture = { ...describePicture(compiled, names), run: await recordAsked(path, options, io) };
+  const names = { name, folder: displayPath(path, io.cwd), file: sourceFiles(root, path).name };
+  const picture = { ...describePicture(compiled, names), run: await recordRequestedRun(path, options, io) };
   progress("drawing ...");
   // The JSON output needs no layout, so it works without Graphviz.
   const text = file === undefined && options.json === true ? "" : await draw(picture, options);
   if (file === undefined) return { diagnostics: [], root, text: text.trimEnd(), result: { picture, written: null } };
   writeFiles([{ path: resolve(io.cwd, file), text }]);
   const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));
-  const said = [
-    `wrote ${shown(resolve(io.cwd, file), io.cwd)}`,
+  const lines = [
+    `wrote ${displayPath(resolve(io.cwd, file), io.cwd)}`,
     ...(opened ? [] : ["Could not launch a browser. Open the file manually."]),
     // Only count the diagnostics: `check` prints them, and the page shows the errors.
     ...(diagnostics.length === 0
       ? []
-      : [`${countDiagnostics(diagnostics)}; riven check ${shown(path, io.cwd)} shows them.`]),
+      : [`${countDiagnostics(diagnostics)}; riven check ${displayPath(path, io.cwd)} shows them.`]),
   ];
   return {
     diagnostics: [],
     root,
-    text: said.join("\n"),
-    result: { picture, written: shown(resolve(io.cwd, file), io.cwd) },
+    text: lines.join("\n"),
+    result: { picture, written: displayPath(resolve(io.cwd, file), io.cwd) },
   };
 }
 

@@ -10,18 +10,18 @@ function renderRole(
   { role, groups, handlers: forwarding, sends, fields, keys }: RewriteOptions,
   colours: Colours,
 ): string {
-  const apart = groups.length > 1;
+  const isSeparable = groups.length > 1;
   // A key that is refused for one group is refused for the whole role for the same reason, so list it once.
-  const known = new Set(apart ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
+  const known = new Set(isSeparable ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
   return [
     `Possible rewrites of ${colours.bold(role)}`,
     ...groups.flatMap(({ handlers, fields, rule, keys: groupKeys, inseparable }) => [
-      ...(apart && rule !== null
+      ...(isSeparable && rule !== null
         ? [possible(`move ${listed(handlers, fields)} to a separate component`, rule, colours)]
         : []),
       ...refusals(`split ${handlers.join(", ")} into independent components`, inseparable, colours),
-      ...(apart ? renderKeys(handlers.join(", "), groupKeys, colours) : []),
+      ...(isSeparable ? renderKeys(handlers.join(", "), groupKeys, colours) : []),
     ]),
     ...forwarding.map(({ name, split, returned, rule }) => {
       const along = split.length === 0 ? "" : `, with a fragment of ${split.join(", ")}`;
@@ -48,26 +48,26 @@ function listed(handlers: readonly string[], fields: readonly string[]): string 
     : `${handlers.join(", ")} (with ${fields.length === 1 ? "field" : "fields"} ${fields.join(", ")})`;
 }
 
-function renderKeys(what: string, { legal, refused }: RoutingOptions, colours: Colours): readonly string[] {
+function renderKeys(subject: string, { legal, refused }: RoutingOptions, colours: Colours): readonly string[] {
   return [
-    ...legal.map(({ by, rule, chosen, replicatedFields: copies, replicatedHandlers: together }) => {
+    ...legal.map(({ by, rule, chosen, replicatedFields, replicatedHandlers }) => {
       const why = [
         rule,
-        ...(copies.length === 0 ? [] : [`replicates ${copies.join(", ")}`]),
-        ...(together.length === 0 ? [] : [`runs ${together.join(", ")} on all partitions`]),
+        ...(replicatedFields.length === 0 ? [] : [`replicates ${replicatedFields.join(", ")}`]),
+        ...(replicatedHandlers.length === 0 ? [] : [`runs ${replicatedHandlers.join(", ")} on all partitions`]),
         ...(chosen && legal.length > 1 ? ["default key"] : []),
       ].join("; ");
-      return possible(`partition ${what} by ${by}`, why, colours);
+      return possible(`partition ${subject} by ${by}`, why, colours);
     }),
-    ...sameReasons(refused).flatMap(({ by, why }) => refusals(`partition ${what} by ${by}`, why, colours)),
+    ...mergeByReasons(refused).flatMap(({ by, why }) => refusals(`partition ${subject} by ${by}`, why, colours)),
   ];
 }
 
 /** Merges keys that are refused for the same reasons. For example, unkeyed state blocks every key. */
-function sameReasons(refused: RoutingOptions["refused"]): RoutingOptions["refused"] {
+function mergeByReasons(refused: RoutingOptions["refused"]): RoutingOptions["refused"] {
   const alike = new Map<string, (typeof refused)[number][]>();
   for (const option of refused) {
-    const reasons = option.why.map(({ message, place }) => `${place} ${lessKey(message, option.by)}`).join("\n");
+    const reasons = option.why.map(({ message, place }) => `${place} ${withoutKey(message, option.by)}`).join("\n");
     alike.set(reasons, [...(alike.get(reasons) ?? []), option]);
   }
   return [...alike.values()].map((group) => {
@@ -78,24 +78,24 @@ function sameReasons(refused: RoutingOptions["refused"]): RoutingOptions["refuse
 }
 
 /** Removes the key's name from a message, so that the messages for different keys can be compared. */
-function lessKey(message: string, by: string): string {
+function withoutKey(message: string, by: string): string {
   return message.replace(` by \`${by}\`: `, ": ");
 }
 
-function possible(what: string, rule: string, { green, dim }: Colours): string {
-  return `  ${green("yes")}  ${what}  ${dim(`(${rule})`)}`;
+function possible(subject: string, rule: string, { green, dim }: Colours): string {
+  return `  ${green("yes")}  ${subject}  ${dim(`(${rule})`)}`;
 }
 
 /** Limits the output: mutually dependent handlers produce one reason for each pair. */
 const REASONS_SHOWN = 3;
 
 /** Renders a refusal with its distinct reasons. Several handlers often produce the same reason. */
-function refusals(what: string, why: readonly Refusal[], { red, dim }: Colours): readonly string[] {
+function refusals(subject: string, why: readonly Refusal[], { red, dim }: Colours): readonly string[] {
   if (why.length === 0) return [];
   const reasons = [...new Map(why.map((refused) => [`${refused.place} ${refused.code}`, refused])).values()];
   const others = reasons.length - REASONS_SHOWN;
   return [
-    `  ${red("no")}   ${what}`,
+    `  ${red("no")}   ${subject}`,
     ...reasons
       .slice(0, REASONS_SHOWN)
       .flatMap(({ message, code, place }) => [wrap(message, "         "), `         ${dim(`${place}, ${code}`)}`]),

@@ -61,13 +61,13 @@ function placeAmong(keys: readonly string[], text: string, path: JSONPath): numb
   const isSorted = keys.every((key, i) => i === 0 || (keys[i - 1] ?? "") <= key);
   const next = keys.findIndex((key) => key > String(path.at(-1)));
   const hasComments = /\/[/*]/.test(text);
-  const wanted = isSorted && next >= (hasComments ? 1 : 0) ? next : keys.length;
+  const preferred = isSorted && next >= (hasComments ? 1 : 0) ? next : keys.length;
   const root = parseTree(text, [], { allowTrailingComma: true });
   const parent = root && findNodeAtLocation(root, path.slice(0, -1));
   const present = parent?.children ?? [];
   const isFree = ({ offset, length }: Node): boolean => /^\s*,?[ \t]*(?:[\r\n}]|$)/.test(text.slice(offset + length));
-  const before = present.slice(0, wanted).findLastIndex(isFree);
+  const before = present.slice(0, preferred).findLastIndex(isFree);
   if (before >= 0) return before + 1;
   const leading = text.slice((parent?.offset ?? 0) + 1, present[0]?.offset);
-  return leading.trim() === "" ? 0 : wanted;
+  return leading.trim() === "" ? 0 : preferred;
 }

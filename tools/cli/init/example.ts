@@ -5,16 +5,16 @@ export interface ExampleFile {
   readonly name: string;
   readonly text: string;
   /** A short description for the command's output. */
-  readonly what: string;
+  readonly description: string;
 }
 
 /** @param ending The extension that the project uses in relative imports. */
 export function exampleFiles(ending: ImportEnding, extension: ".ts" | ".mts" = ".ts"): readonly ExampleFile[] {
   const protocol = JSON.stringify(specifierOf(`protocol${extension}`, ".", ending));
   return [
-    { name: `protocol${extension}`, text: PROTOCOL, what: "an example protocol" },
-    { name: `riven.plan${extension}`, text: PLAN.replace("PROTOCOL", protocol), what: "its scaling plan" },
-    { name: `run${extension}`, text: RUN.replace("PROTOCOL", protocol), what: "its nodes and clients" },
+    { name: `protocol${extension}`, text: PROTOCOL, description: "an example protocol" },
+    { name: `riven.plan${extension}`, text: PLAN.replace("PROTOCOL", protocol), description: "its scaling plan" },
+    { name: `run${extension}`, text: RUN.replace("PROTOCOL", protocol), description: "its nodes and clients" },
   ];
 }
 

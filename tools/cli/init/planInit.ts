@@ -9,7 +9,7 @@ import {
   nearestConfig,
   needsMtsInCommonJs,
 } from "../../../plugin/internal.ts";
-import { shown } from "../folder.ts";
+import { displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import { isObject, parseObject, withValue } from "./editJson.ts";
 import { exampleFiles } from "./example.ts";
@@ -19,7 +19,7 @@ export interface Change {
   readonly path: string;
   readonly text: string;
   /** A short description for the command's output. */
-  readonly what: string;
+  readonly description: string;
 }
 
 export interface InitPlan {
@@ -43,7 +43,7 @@ export function planInit(folder: string, { example, version }: InitOptions): Ini
   const manifest = readText(folder, "package.json");
   if (manifest === undefined) throw new UsageError("There is no package.json here.", "Run npm init first.");
   const declared = parseObject(manifest, "package.json");
-  const hasPlugins = takesPlugins(folder, declared);
+  const hasPlugins = supportsPlugins(folder, declared);
   const changes = [
     ...addDependency(manifest, version),
     ...configureTypeScript(folder, join(folder, example ?? "src"), hasPlugins),
@@ -59,7 +59,7 @@ function addDependency(text: string, version: string): readonly Change[] {
   const manifest = parseObject(text, "package.json");
   if (manifest["name"] === "riven" || dependencyIn(manifest, "riven") !== undefined) return [];
   const changed = withValue(text, ["dependencies", "riven"], `^${version}`);
-  return [{ path: "package.json", text: changed, what: "adds riven as a dependency" }];
+  return [{ path: "package.json", text: changed, description: "adds riven as a dependency" }];
 }
 
 function dependencyIn(manifest: { readonly [key: string]: unknown }, name: string): unknown {
@@ -67,10 +67,10 @@ function dependencyIn(manifest: { readonly [key: string]: unknown }, name: strin
 }
 
 /** Tests whether the project's TypeScript server supports plugins. TypeScript 7 does not. */
-function takesPlugins(folder: string, manifest: { readonly [key: string]: unknown }): boolean {
+function supportsPlugins(folder: string, manifest: { readonly [key: string]: unknown }): boolean {
   const listed = dependencyIn(manifest, "typescript");
-  const wanted = isObject(listed) ? listed["typescript"] : undefined;
-  const major = installedTypeScript(folder) ?? (typeof wanted === "string" ? /\d+/.exec(wanted)?.[0] : undefined);
+  const range = isObject(listed) ? listed["typescript"] : undefined;
+  const major = installedTypeScript(folder) ?? (typeof range === "string" ? /\d+/.exec(range)?.[0] : undefined);
   return major !== undefined && Number(major) < 7;
 }
 
@@ -89,7 +89,7 @@ const NEW_CONFIG = `{
 /** @param sources Absolute path of the folder for protocols. Editors read plugins from the configuration that covers it. */
 function configureTypeScript(folder: string, sources: string, hasPlugins: boolean): readonly Change[] {
   const config = existsSync(join(folder, "tsconfig.json")) ? nearestConfig(sources) : undefined;
-  const path = config === undefined ? "tsconfig.json" : shown(config, folder);
+  const path = config === undefined ? "tsconfig.json" : displayPath(config, folder);
   const present = readText(folder, path);
   const text = present ?? NEW_CONFIG;
   const own = parseObject(text, path)["compilerOptions"];
@@ -97,12 +97,12 @@ function configureTypeScript(folder: string, sources: string, hasPlugins: boolea
   const listed = (isObject(own) ? own["plugins"] : undefined) ?? compilerOptionsIn(sources)["plugins"];
   const plugins: readonly unknown[] = Array.isArray(listed) ? listed : [];
   const isListed = plugins.some((plugin) => isObject(plugin) && plugin["name"] === "riven");
-  const what = "enables the editor plugin";
+  const description = "enables the editor plugin";
   if (hasPlugins && !isListed) {
     const changed = withValue(text, ["compilerOptions", "plugins"], [...plugins, { name: "riven" }]);
-    return [{ path, text: changed, what }];
+    return [{ path, text: changed, description }];
   }
-  return present === undefined ? [{ path, text, what: "sets the compiler options" }] : [];
+  return present === undefined ? [{ path, text, description: "sets the compiler options" }] : [];
 }
 
 /** Points VS Code at the project's TypeScript. Its bundled TypeScript would not find plugins in the project. */
@@ -117,10 +117,10 @@ function chooseTypeScript(folder: string): readonly Change[] {
   const located = withValue(
     present,
     ["typescript.tsdk"],
-    `${shown(owner, folder)}/node_modules/typescript/lib`.replace(/^\.\//, ""),
+    `${displayPath(owner, folder)}/node_modules/typescript/lib`.replace(/^\.\//, ""),
   );
   const text = withValue(located, ["typescript.enablePromptUseWorkspaceTsdk"], true);
-  return [{ path, text, what: "lets VS Code use the project's TypeScript, which loads the plugin" }];
+  return [{ path, text, description: "lets VS Code use the project's TypeScript, which loads the plugin" }];
 }
 
 function addExample(folder: string, example: string, isEsm: boolean): readonly Change[] {
@@ -130,7 +130,7 @@ function addExample(folder: string, example: string, isEsm: boolean): readonly C
   // `npm init -y` followed by `tsc --init` makes such a project.
   const extension = hasConfig && !isEsm && needsMtsInCommonJs(options) ? ".mts" : ".ts";
   const files = exampleFiles(hasConfig ? defaultEnding(options) : ".ts", extension);
-  return files.map(({ name, text, what }) => ({ path: `${example}/${name}`, text, what }));
+  return files.map(({ name, text, description }) => ({ path: `${example}/${name}`, text, description }));
 }
 
 function readText(folder: string, path: string): string | undefined {

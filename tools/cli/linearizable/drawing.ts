@@ -4,7 +4,7 @@ import { describer, renderHistoryAsSvg, type CheckResult, type Model } from "../
 const MAX_OPERATIONS = 400;
 
 /** Draws a verdict as an SVG document. Returns undefined if the history is too large or undecided. */
-export function drawing(
+export function drawVerdict(
   checked: CheckResult<unknown, unknown>,
   model: Model<unknown, unknown, unknown>,
 ): string | undefined {

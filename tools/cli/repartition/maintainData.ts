@@ -1,7 +1,7 @@
 import { MaintenanceRefusal } from "../../repartition/refusal.ts";
 import type { ExchangeResult } from "../../../runtime/index.ts";
 import type { Context } from "../context.ts";
-import { theUsersErrors } from "../../usageError.ts";
+import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
 /** Runs a command that rewrites a data directory, and reports its result or its refusal. */
@@ -12,7 +12,7 @@ export async function maintainData<Result extends ExchangeResult>(
   render: (result: Result) => string,
 ): Promise<Outcome> {
   try {
-    const result = await theUsersErrors(work);
+    const result = await withUsageErrors(work);
     const { finished } = result;
     const earlier =
       finished === undefined

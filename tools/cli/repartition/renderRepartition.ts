@@ -21,6 +21,6 @@ const COLUMNS = ["component", "from", "to partitions", "entries per partition", 
 function conclusion(moves: number, backup: string | undefined, dryRun: boolean, colours: Colours): string {
   if (dryRun) return moves === 0 ? "There is nothing to move." : "Nothing was changed: this was a dry run.";
   if (backup === undefined) return "There is nothing to move: every entry is already in the right partition.";
-  const what = `${count(moves, "component")} moved. The old data is in ${backup}; delete it once the system runs correctly.`;
-  return colours.green(what);
+  const summary = `${count(moves, "component")} moved. The old data is in ${backup}; delete it once the system runs correctly.`;
+  return colours.green(summary);
 }

@@ -7,7 +7,7 @@ export function renderRun(run: RunResult, colours: Colours): string {
   return [
     printRunResult(run),
     renderTable([COLUMNS, ...run.processes.map(processRow)]),
-    ...complaints(run.processes).map((line) => colours.red(line)),
+    ...listProblems(run.processes).map((line) => colours.red(line)),
   ].join("\n");
 }
 
@@ -23,7 +23,7 @@ function processRow(process: ProcessResult): readonly string[] {
 }
 
 /** Lists the failures and undelivered messages of each process. The list is empty for a healthy run. */
-function complaints(processes: readonly ProcessResult[]): readonly string[] {
+function listProblems(processes: readonly ProcessResult[]): readonly string[] {
   return processes.flatMap(({ name, failures, deadLetters, dropped, rejected = 0 }) => [
     ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed and had no effect`] : []),
     ...(rejected > 0 ? [`${name}: ${count(rejected, "message")} rejected`] : []),

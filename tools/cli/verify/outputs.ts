@@ -7,7 +7,7 @@ import { renderDiagramAsSvg } from "../../verify/counterexample/render/renderSvg
 import { printCounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { printJestTest } from "../../verify/counterexample/jestTest.ts";
 import type { Counterexample, Diagram, WorkloadName } from "../../verify/index.ts";
-import { shown } from "../folder.ts";
+import { displayPath } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { rewrittenFile, systemFile } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
@@ -39,7 +39,7 @@ export function checkOutputs({ save, saveTest, svg }: OutputOptions, cwd: string
 export function checkTarget(file: string, cwd: string): void {
   const path = resolve(cwd, file);
   if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new UsageError(`There is no folder ${shown(dirname(path), cwd)} to write ${file} to.`);
+    throw new UsageError(`There is no folder ${displayPath(dirname(path), cwd)} to write ${file} to.`);
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`${file} is a folder.`);
 }
 
@@ -84,7 +84,7 @@ export function writeOutputs(
   if (svg !== undefined && diagram !== undefined)
     files.push({ kind: "diagram", file: svg, text: renderDiagramAsSvg(diagram) });
   writeFiles(files.map(({ file, text }) => ({ path: resolve(cwd, file), text })));
-  return files.map(({ kind, file }) => ({ kind, file: shown(resolve(cwd, file), cwd) }));
+  return files.map(({ kind, file }) => ({ kind, file: displayPath(resolve(cwd, file), cwd) }));
 }
 
 /** Writes all files or none. Paths are absolute. */

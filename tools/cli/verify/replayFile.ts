@@ -4,9 +4,9 @@ import { wrap } from "../../../plugin/diagnostics/index.ts";
 import { parseCounterexampleFile, type CounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { replay } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
-import { existingFolder, shown } from "../folder.ts";
+import { existingFolder, displayPath } from "../folder.ts";
 import { loadWorkloads } from "../loadModules.ts";
-import { UsageError, theUsersErrors } from "../../usageError.ts";
+import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, readTextFile, type OutputOptions } from "./outputs.ts";
 import { renderProblem } from "./renderVerification.ts";
@@ -29,7 +29,7 @@ export async function replayFile(
   progress(`replaying ${file} ...`);
   const { setup, choices, problem } = saved;
   const counterexample = { setup, choices, problem };
-  const report = await theUsersErrors(() =>
+  const report = await withUsageErrors(() =>
     reportCounterexample(
       { ...options, folder: path, workload, system, rewritten, counterexample, effort: undefined },
       context,
@@ -50,7 +50,7 @@ export async function replayFile(
         "The run now refines the original, so the protocol, its rewrite or Riven has changed. The saved violation was:",
       ),
       wrap(problem.summary, "  "),
-      `riven verify ${shown(path, io.cwd)} searches for other violations.`,
+      `riven verify ${displayPath(path, io.cwd)} searches for other violations.`,
     ].join("\n\n");
     return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null } };
   }

@@ -2,7 +2,7 @@ import { verifyExactly, type WorkloadName } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadWorkloads } from "../loadModules.ts";
-import { theUsersErrors } from "../../usageError.ts";
+import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderExact } from "./renderExact.ts";
 
@@ -26,7 +26,7 @@ export async function runExactVerification(
   const { workloads, rewritten } = await loadWorkloads(path, io, options.workload);
   const [{ system }] = workloads;
   const { clients, operations, partitions, crashes, seconds } = options;
-  const verification = await theUsersErrors(() =>
+  const verification = await withUsageErrors(() =>
     verifyExactly({
       system,
       rewritten,

@@ -4,7 +4,7 @@ import { RunReplayer } from "../../verify/counterexample/recordedRun.ts";
 import { existingFolder } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { loadWorkloads } from "../loadModules.ts";
-import { theUsersErrors } from "../../usageError.ts";
+import { withUsageErrors } from "../../usageError.ts";
 import { readCounterexample } from "../verify/replayFile.ts";
 import type { Recording } from "../../viz/run/recording.ts";
 import { recordRun } from "../../viz/run/recordRun.ts";
@@ -27,15 +27,15 @@ export function folderOf(folder: string | undefined, { replay }: RunOptions, { c
 }
 
 /** @param folder Absolute path of the protocol's folder. */
-export async function recordAsked(folder: string, options: RunOptions, io: Io): Promise<Recording | null> {
+export async function recordRequestedRun(folder: string, options: RunOptions, io: Io): Promise<Recording | null> {
   const { run, replay, seed, clients, operations, partitions, faults = false } = options;
   if (run !== true && replay === undefined) return null;
-  const kept = replay === undefined ? undefined : readCounterexample(replay, io.cwd);
-  const { workloads, rewritten } = await loadWorkloads(folder, io, kept?.workload);
+  const saved = replay === undefined ? undefined : readCounterexample(replay, io.cwd);
+  const { workloads, rewritten } = await loadWorkloads(folder, io, saved?.workload);
   const [{ system }] = workloads;
-  return theUsersErrors(() => {
-    if (kept !== undefined) return recordRun({ system, rewritten, ...kept });
-    const asked = { system, rewritten, clients, operations, partitions, faults };
-    return recordRun({ system, rewritten, setup: new RunReplayer({ system, rewritten }).setupOf(asked, seed) });
+  return withUsageErrors(() => {
+    if (saved !== undefined) return recordRun({ system, rewritten, ...saved });
+    const requested = { system, rewritten, clients, operations, partitions, faults };
+    return recordRun({ system, rewritten, setup: new RunReplayer({ system, rewritten }).setupOf(requested, seed) });
   });
 }

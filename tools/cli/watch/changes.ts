@@ -11,7 +11,7 @@ import {
 import { UsageError } from "../../usageError.ts";
 
 /** A batch ends after this many milliseconds without an event. */
-const QUIET = 60;
+const DEBOUNCE_MILLISECONDS = 60;
 
 /**
  * Uses watcher events only as a trigger, and detects changes by comparing file contents. It therefore ignores generated
@@ -38,7 +38,7 @@ export class ProtocolChanges {
       this.#timer = setTimeout(() => {
         this.#isQuietAgain = true;
         this.#wake();
-      }, QUIET);
+      }, DEBOUNCE_MILLISECONDS);
     });
     this.#watcher.on("error", (error) => {
       this.#failure = error instanceof Error ? error.message : String(error);

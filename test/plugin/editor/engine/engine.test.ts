@@ -103,11 +103,11 @@ describe("Engine", () => {
     const typed = ECHO.replace("m.text;", "m.text + String(Math.random());");
     engine.setText(at("echo/protocol.ts"), typed);
     const [counter, echo] = [engine.check(at("counter")), engine.check(at("echo"))];
-    for (const turn of [0, 1]) expect(engine.rehearse(at("echo"), turn)).toBe(true);
+    for (const iteration of [0, 1]) expect(engine.warmUp(at("echo"), iteration)).toBe(true);
     const beforePass = (): never => {
       throw new Error("an edit came in between");
     };
-    expect(() => engine.rehearse(at("counter"), 0, { beforePass })).toThrow("an edit came in between");
+    expect(() => engine.warmUp(at("counter"), 0, { beforePass })).toThrow("an edit came in between");
     expect([engine.check(at("counter")), engine.check(at("echo"))]).toEqual([counter, echo]);
     expect(engine.open(at("echo")).sources[0]?.getFullText()).toBe(typed);
     engine.setText(at("echo/protocol.ts"), undefined);
@@ -115,7 +115,7 @@ describe("Engine", () => {
   });
 
   it("skips the warm-up before the first analysis", () => {
-    expect(new Engine().rehearse(at("echo"), 0)).toBe(false);
+    expect(new Engine().warmUp(at("echo"), 0)).toBe(false);
   });
 
   it("agrees with riven check after files are created and deleted", () => {

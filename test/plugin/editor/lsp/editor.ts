@@ -155,8 +155,8 @@ export class Editor {
   }
 
   /** Waits until a message from the server makes the condition true. Only Jest's timeout limits the wait. */
-  async until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) {
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
       await new Promise<void>((resolve) => {
         this.#listeners.add(resolve);
       });

@@ -88,7 +88,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
 
   const ours = async (file: string): Promise<readonly ServerDiagnostic[]> => {
     const parts = ["semanticDiagnosticsSync", "suggestionDiagnosticsSync"].map((command) =>
-      server.ask<readonly ServerDiagnostic[]>(command, { file }),
+      server.request<readonly ServerDiagnostic[]>(command, { file }),
     );
     return (await Promise.all(parts)).flat().filter(({ source }) => source === "riven");
   };
@@ -97,7 +97,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
     const { diagnostics } = compile(join(project, name));
     for (const part of ["protocol.ts", "riven.plan.ts"]) {
       const file = join(project, name, part);
-      server.tell("open", { file });
+      server.send("open", { file });
       const expected = diagnostics.filter(({ span }) => span.file === `${name}/${part}`);
       expect(await ours(file)).toMatchObject(expected.map(sent));
     }
@@ -106,9 +106,9 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
 
   test("offers a fix that removes the diagnostic", async () => {
     const file = join(project, "ledger/protocol.ts");
-    server.tell("open", { file, fileContent: LEDGER });
+    server.send("open", { file, fileContent: LEDGER });
     const event = server.event("semanticDiag");
-    server.tell("geterr", { files: [file], delay: 0 });
+    server.send("geterr", { files: [file], delay: 0 });
     const { diagnostics } = (await event) as { readonly diagnostics: readonly ServerDiagnostic[] };
     const [diagnostic] = diagnostics;
     expect(diagnostics.map(({ code }) => code)).toEqual([111]);
@@ -117,7 +117,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
       ...{ file, startLine: diagnostic?.start.line, startOffset: diagnostic?.start.offset },
       ...{ endLine: diagnostic?.end.line, endOffset: diagnostic?.end.offset },
     };
-    const fixes = await server.ask<
+    const fixes = await server.request<
       readonly { readonly description: string; readonly changes: readonly FileChanges[] }[]
     >("getCodeFixes", { ...place, errorCodes: [111] });
     expect(fixes.map(({ description }) => description)).toEqual([
@@ -125,7 +125,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
       "Disable RVN111 for this line",
     ]);
     const scope = { type: "file", args: { file } };
-    const all = await server.ask<{ readonly changes: readonly FileChanges[] }>("getCombinedCodeFix", {
+    const all = await server.request<{ readonly changes: readonly FileChanges[] }>("getCombinedCodeFix", {
       scope,
       fixId: "riven",
     });
@@ -134,7 +134,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
     );
     expect(texts).toEqual([0, 1].map(() => LEDGER.replace("total = 0", "private total = 0")));
 
-    server.tell("open", { file, fileContent: texts[0] });
+    server.send("open", { file, fileContent: texts[0] });
     expect(await ours(file)).toEqual([]);
   });
 
@@ -142,9 +142,9 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
     "adds nothing to TypeScript's errors for `%s`, and keeps its earlier diagnostics",
     async (line) => {
       const file = join(project, "ledger/protocol.ts");
-      server.tell("open", { file, fileContent: LEDGER });
+      server.send("open", { file, fileContent: LEDGER });
       expect(await ours(file)).toMatchObject([{ code: 111, start: { line: 5 } }]);
-      server.tell("open", { file, fileContent: LEDGER.replace("m.amount;\n", `m.amount;\n    ${line}\n`) });
+      server.send("open", { file, fileContent: LEDGER.replace("m.amount;\n", `m.amount;\n    ${line}\n`) });
       expect(await ours(file)).toMatchObject([{ code: 111, start: { line: 5 } }]);
     },
   );
@@ -152,8 +152,8 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
   test("reports nothing while disabled, whether a project was opened before or after", async () => {
     const file = join(project, "ledger/protocol.ts");
     const configure = (enabled: boolean): Promise<unknown> =>
-      server.ask("configurePlugin", { pluginName: "riven", configuration: { enabled } });
-    server.tell("open", { file, fileContent: LEDGER });
+      server.request("configurePlugin", { pluginName: "riven", configuration: { enabled } });
+    server.send("open", { file, fileContent: LEDGER });
     expect(await ours(file)).toHaveLength(1);
     const refreshed = server.event("projectsUpdatedInBackground");
     await configure(false);
@@ -161,7 +161,7 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
     expect(await ours(file)).toEqual([]);
     // This project is opened while the plugin is disabled.
     const later = join(project, "later/protocol.ts");
-    server.tell("open", { file: later });
+    server.send("open", { file: later });
     expect(await ours(later)).toEqual([]);
     await configure(true);
     expect(await ours(later)).toHaveLength(1);
@@ -171,17 +171,17 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
     const file = join(project, "ledger/protocol.ts");
     // TypeScript checks this chain iteratively, but a recursive tree walk overflows the stack.
     const endless = LEDGER.replace("m.amount;", `m.amount${" + 1".repeat(3_000)};`);
-    server.tell("open", { file, fileContent: endless });
-    expect(await server.ask("semanticDiagnosticsSync", { file })).toEqual([]);
+    server.send("open", { file, fileContent: endless });
+    expect(await server.request("semanticDiagnosticsSync", { file })).toEqual([]);
     expect(readFileSync(log, "utf8")).toMatch(/\[riven\] The analysis failed: RangeError[^\n]*\n +at /);
-    const hover = await server.ask<{ readonly displayString: string }>("quickinfo", { file, line: 5, offset: 3 });
+    const hover = await server.request<{ readonly displayString: string }>("quickinfo", { file, line: 5, offset: 3 });
     expect(hover.displayString).toContain("Ledger.total: number");
-    server.tell("open", { file, fileContent: LEDGER });
+    server.send("open", { file, fileContent: LEDGER });
     expect(await ours(file)).toHaveLength(1);
   });
 
   test("registers its codes as fixable, and logs the TypeScript version", async () => {
-    const codes = await server.ask<readonly string[]>("getSupportedCodeFixes", {
+    const codes = await server.request<readonly string[]>("getSupportedCodeFixes", {
       file: join(project, "ledger/protocol.ts"),
     });
     expect(codes).toEqual(expect.arrayContaining(["111", "301"]));

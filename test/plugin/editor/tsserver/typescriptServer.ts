@@ -52,7 +52,7 @@ export class TypeScriptServer {
   }
 
   /** Sends a request without waiting for a response, and returns its sequence number. */
-  tell(command: string, args: object): number {
+  send(command: string, args: object): number {
     this.#sent += 1;
     const request = { seq: this.#sent, type: "request", command, arguments: args };
     this.#process.stdin?.write(`${JSON.stringify(request)}\n`);
@@ -60,9 +60,9 @@ export class TypeScriptServer {
   }
 
   /** Sends a request and returns the response body, cast to `T`. */
-  async ask<T>(command: string, args: object): Promise<T> {
+  async request<T>(command: string, args: object): Promise<T> {
     const answer = await new Promise<Message>((resolve) => {
-      this.#answers.set(this.tell(command, args), resolve);
+      this.#answers.set(this.send(command, args), resolve);
     });
     if (answer.success !== true) throw new Error(`${command}: ${answer.message ?? "failed"}`);
     return answer.body as T;

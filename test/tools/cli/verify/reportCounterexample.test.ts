@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
-import { repository, riven, type Ended } from "../riven.ts";
+import { repository, riven, type CommandResult } from "../riven.ts";
 
 let scratch: string;
 
@@ -25,7 +25,7 @@ function read(path: string): string {
   return readFileSync(join(scratch, path), "utf8");
 }
 
-function verify(...argv: readonly string[]): Promise<Ended> {
+function verify(...argv: readonly string[]): Promise<CommandResult> {
   return riven(["verify", ...argv], { cwd: scratch });
 }
 

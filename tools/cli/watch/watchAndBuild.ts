@@ -1,7 +1,7 @@
 import { Engine } from "../../../plugin/editor/index.ts";
 import type { CompileResult } from "../../../plugin/internal.ts";
 import type { Context } from "../context.ts";
-import { shown } from "../folder.ts";
+import { displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { ProtocolChanges } from "./changes.ts";
@@ -13,7 +13,7 @@ import { ProtocolChanges } from "./changes.ts";
  * @param folder Absolute path of the protocol's folder.
  * @param write Writes a compilation's output and returns the outcome to print.
  */
-export async function buildAgain(
+export async function watchAndBuild(
   folder: string,
   write: (compiled: CompileResult) => Outcome,
   { io, show, progress }: Context,
@@ -22,7 +22,7 @@ export async function buildAgain(
   const changes = new ProtocolChanges(folder);
   const engine = new Engine();
   const build = (): Outcome => {
-    progress(`building ${shown(folder, io.cwd)} ...`);
+    progress(`building ${displayPath(folder, io.cwd)} ...`);
     try {
       return write(engine.check(folder));
     } catch (error) {
@@ -32,7 +32,7 @@ export async function buildAgain(
   };
   try {
     show(build());
-    io.err(`Watching ${shown(folder, io.cwd)} and its imports; press Ctrl-C to stop.\n`);
+    io.err(`Watching ${displayPath(folder, io.cwd)} and its imports; press Ctrl-C to stop.\n`);
     for (;;) {
       const burst = await Promise.race([changes.next(), interrupted]);
       if (burst === undefined) break;

@@ -7,7 +7,7 @@ import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import { compileProject, type CompileResult } from "../../pipeline.ts";
 import { LastReadable } from "../engine/lastReadable.ts";
-import { Analyses, type Asked } from "./analyses.ts";
+import { Analyses, type Query } from "./analyses.ts";
 import { changesOf, convertDiagnostic, numberOf } from "./convert.ts";
 
 /** The fix id by which the server requests "fix all". */
@@ -17,42 +17,42 @@ const FIX_ALL = "Fix all Riven diagnostics in this protocol";
 /** The time limit for trial compilations of fixes, in milliseconds. tsserver is blocked while they run. */
 const TIME_FOR_FIXES = 2000;
 
-export class Answers {
+export class Responder {
   readonly #analyses = new Analyses();
   readonly #lastReadable = new LastReadable();
   readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
 
-  diagnostics(asked: Asked): readonly ts.Diagnostic[] {
-    const result = this.#analyses.check(asked);
+  diagnostics(query: Query): readonly ts.Diagnostic[] {
+    const result = this.#analyses.check(query);
     if (result === undefined) return [];
-    const { diagnostics } = this.#lastReadable.shown(
+    const { diagnostics } = this.#lastReadable.select(
       result,
-      (file) => asked.program.getSourceFile(file)?.text ?? ts.sys.readFile(file),
+      (file) => query.program.getSourceFile(file)?.text ?? ts.sys.readFile(file),
     );
     // The server reports TypeScript's errors itself.
     return convertDiagnosticsIn(
-      asked,
+      query,
       result,
       diagnostics.filter(({ code }) => code !== "RVN100"),
     );
   }
 
   /** Returns the diagnostics that appear only when the output is generated and type-checked. */
-  outputDiagnostics(asked: Asked): readonly ts.Diagnostic[] {
-    const before = this.#analyses.check(asked)?.diagnostics ?? [];
-    const after = this.#analyses.checkOutput(asked);
-    return after === undefined ? [] : convertDiagnosticsIn(asked, after, after.diagnostics.slice(before.length));
+  outputDiagnostics(query: Query): readonly ts.Diagnostic[] {
+    const before = this.#analyses.check(query)?.diagnostics ?? [];
+    const after = this.#analyses.checkOutput(query);
+    return after === undefined ? [] : convertDiagnosticsIn(query, after, after.diagnostics.slice(before.length));
   }
 
   /** Returns the fixes for the diagnostics that overlap a range and have one of `codes`. */
-  fixesAt(asked: Asked, start: number, end: number, codes: readonly number[]): readonly ts.CodeFixAction[] {
-    const result = this.#analyses.check(asked);
+  fixesAt(query: Query, start: number, end: number, codes: readonly number[]): readonly ts.CodeFixAction[] {
+    const result = this.#analyses.check(query);
     if (result === undefined) return [];
     const touched = result.diagnostics.filter(
       ({ code, span }) =>
-        codes.includes(numberOf(code)) && isIn(asked, result, span.file) && span.start <= end && start <= span.end,
+        codes.includes(numberOf(code)) && isIn(query, result, span.file) && span.start <= end && start <= span.end,
     );
-    this.#tryFixes(asked, result, touched);
+    this.#tryFixes(query, result, touched);
     return touched
       .flatMap((diagnostic) => this.#fixes.get(diagnostic) ?? diagnostic.fixes)
       .map(({ title, edits }) => ({
@@ -65,8 +65,8 @@ export class Answers {
   }
 
   /** Returns the edits of `riven check --fix` for the file's protocol. */
-  fixAll(asked: Asked): readonly ts.FileTextChanges[] {
-    const open = this.#analyses.open(asked);
+  fixAll(query: Query): readonly ts.FileTextChanges[] {
+    const open = this.#analyses.open(query);
     if (open === undefined) return [];
     return applyFixes(open).changed.map(({ path, before, text }) => {
       const { start, end, newText } = changeBetween(before, text);
@@ -77,9 +77,9 @@ export class Answers {
     });
   }
 
-  #tryFixes(asked: Asked, result: CompileResult, diagnostics: readonly Diagnostic[]): void {
+  #tryFixes(query: Query, result: CompileResult, diagnostics: readonly Diagnostic[]): void {
     const untried = diagnostics.filter((diagnostic) => !this.#fixes.has(diagnostic));
-    const open = untried.length === 0 ? undefined : this.#analyses.open(asked);
+    const open = untried.length === 0 ? undefined : this.#analyses.open(query);
     if (open === undefined) return;
     const deadline = performance.now() + TIME_FOR_FIXES;
     const offered = offerFixes(
@@ -96,18 +96,18 @@ export class Answers {
   }
 }
 
-function isIn({ fileName }: Asked, { root }: CompileResult, file: string): boolean {
+function isIn({ fileName }: Query, { root }: CompileResult, file: string): boolean {
   return posix.join(root, file) === fileName;
 }
 
 function convertDiagnosticsIn(
-  asked: Asked,
+  query: Query,
   result: CompileResult,
   diagnostics: readonly Diagnostic[],
 ): readonly ts.Diagnostic[] {
-  const file = asked.program.getSourceFile(asked.fileName);
+  const file = query.program.getSourceFile(query.fileName);
   if (file === undefined) return [];
   return diagnostics
-    .filter(({ span }) => isIn(asked, result, span.file))
-    .map((diagnostic) => convertDiagnostic(diagnostic, file, result.root, asked.program));
+    .filter(({ span }) => isIn(query, result, span.file))
+    .map((diagnostic) => convertDiagnostic(diagnostic, file, result.root, query.program));
 }

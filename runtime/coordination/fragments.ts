@@ -83,6 +83,6 @@ export class Fragments<M extends FragmentHeader> {
 }
 
 /** Includes the sending handler, because each component of a node numbers its own rounds. */
-function nameOf({ handler, from }: FragmentHeader, { epoch, round, ordinal, partitions: of, by }: Fragment): string {
-  return JSON.stringify([from.role, from.id, by, handler, epoch, round, ordinal, of]);
+function nameOf({ handler, from }: FragmentHeader, { epoch, round, ordinal, partitions, by }: Fragment): string {
+  return JSON.stringify([from.role, from.id, by, handler, epoch, round, ordinal, partitions]);
 }

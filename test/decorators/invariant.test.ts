@@ -29,8 +29,8 @@ test("lists inherited invariants, and replaces overridden ones", () => {
       return nodes.history.length === 0;
     }
   }
-  const asked = describeInvariants(Derived).map(({ name, holds }) => [name, holds(nothing)]);
-  expect(asked).toEqual([
+  const results = describeInvariants(Derived).map(({ name, holds }) => [name, holds(nothing)]);
+  expect(results).toEqual([
     ["Derived.first", true],
     ["Derived.second", true],
   ]);

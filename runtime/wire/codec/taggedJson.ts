@@ -97,7 +97,7 @@ export function fromTaggedJson(json: unknown, depth = 0): unknown {
     case "$record":
       if (typeof content === "object" && content !== null && !Array.isArray(content)) return readRecord(content, read);
   }
-  throw new TaggedJsonError(`${tag} with something that it cannot mean`);
+  throw new TaggedJsonError(`${tag} with an invalid value`);
 }
 
 /** Returns the name of an object's only property, if it begins with `$`. */

@@ -11,8 +11,13 @@ import { Cluster } from "./cluster.ts";
 
 const by = "open";
 
-function fragmentOf(round: number, number: number, of: number, more: Partial<Fragment> = {}): FragmentHeader & { fragment: Fragment } {
-  const fragment = { epoch: 0, round, ordinal: 1, part: number, of, by, ...more };
+function fragmentOf(
+  round: number,
+  number: number,
+  of: number,
+  more: Partial<Fragment> = {},
+): FragmentHeader & { fragment: Fragment } {
+  const fragment = { epoch: 0, round, ordinal: 1, partition: number, partitions: of, by, ...more };
   return { handler: "opened", from: { role: "Register", id: "register" }, fragment };
 }
 

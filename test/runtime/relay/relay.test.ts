@@ -86,7 +86,7 @@ describe("a relay", () => {
       [{ to: leader, handler: "sendVote", payload: {} }, /^Leader takes no message "sendVote"$/],
       [{ to: { role: "Judge", id: "j" }, handler: "propose" }, /^there is no role "Judge" to send to$/],
       [{ to: { role: "Leader", id: "j" }, handler: "propose" }, /^there is no Leader "j"$/],
-      [{ to: leader, handler: "propose", payload: { $bytes: "?" } }, /^the payload has \$bytes with something/],
+      [{ to: leader, handler: "propose", payload: { $bytes: "?" } }, /^the payload has \$bytes with an invalid value/],
       [{ to: leader, handler: "voted" }, /^Leader.voted rejected a message from Client.client-1: only Participant/],
       [{ to: leader, handler: "propose", payload: { id: { $set: [{}] } } }, /^the message cannot be sent: /],
     ];

@@ -76,19 +76,19 @@ it("keeps a received record intact and immutable, even across a crash", () => {
       onDeadLetter: () => undefined,
     });
   const letter = { text: "hello", by: { name: "me" } };
-  const tell = (host: ComponentHost, handler: string, payload: object): unknown =>
+  const deliver = (host: ComponentHost, handler: string, payload: object): unknown =>
     host.deliver({ handler, from: client, payload: encodePayload(payload) });
   const lettersOf = (host: ComponentHost): unknown => [
     ...(host.inspect() as { readonly letters: ReadonlyMap<string, unknown> }).letters,
   ];
 
   const first = start();
-  tell(first, "keep", { id: "a", letter });
-  tell(first, "forge", { id: "a" });
+  deliver(first, "keep", { id: "a", letter });
+  deliver(first, "forge", { id: "a" });
   expect(failures).toHaveLength(1);
   const second = start();
   expect(lettersOf(second)).toEqual([["a", letter]]);
-  tell(second, "forge", { id: "a" });
+  deliver(second, "forge", { id: "a" });
   expect(failures).toHaveLength(2);
   expect(lettersOf(second)).toEqual([["a", letter]]);
 });

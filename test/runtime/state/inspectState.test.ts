@@ -52,17 +52,17 @@ class Quiet extends Client {
   }
 }
 
-function createKeeper(): { readonly host: ComponentHost; readonly look: () => Keeper; readonly noticed: string[] } {
+function createKeeper(): { readonly host: ComponentHost; readonly inspect: () => Keeper; readonly accesses: string[] } {
   const deployment = deploy(
     system({ name: "keeper", roles: [instances(Keeper, ["keeper"])], clients: { driver: Quiet } }),
     { clients: 1 },
   );
   const [instance] = deployment.instances;
   if (instance === undefined) throw new Error("There is no keeper.");
-  const noticed: string[] = [];
+  const accesses: string[] = [];
   const observer: StateObserver = {
-    onRead: ({ field }) => noticed.push(`read ${field}`),
-    onWrite: ({ field }) => noticed.push(`wrote ${field}`),
+    onRead: ({ field }) => accesses.push(`read ${field}`),
+    onWrite: ({ field }) => accesses.push(`wrote ${field}`),
   };
   const nothing = (): void => undefined;
   const host = new ComponentHost({
@@ -73,7 +73,7 @@ function createKeeper(): { readonly host: ComponentHost; readonly look: () => Ke
     onFailure: nothing,
     onDeadLetter: nothing,
   });
-  return { host, look: () => host.inspect() as Keeper, noticed };
+  return { host, inspect: () => host.inspect() as Keeper, accesses };
 }
 
 function keep(host: ComponentHost, name: string, n: number): void {
@@ -81,12 +81,12 @@ function keep(host: ComponentHost, name: string, n: number): void {
 }
 
 test("exposes a node's state, class, methods and id without notifying the observer", () => {
-  const { host, look, noticed } = createKeeper();
-  const before = look();
+  const { host, inspect, accesses } = createKeeper();
+  const before = inspect();
   expect([before.total, before.late, before.byName.size]).toEqual([0, undefined, 0]);
   keep(host, "a", 3);
-  noticed.length = 0;
-  const node = look();
+  accesses.length = 0;
+  const node = inspect();
   expect(node).toBeInstanceOf(Keeper);
   expect((node as Keeper & { readonly id: string }).id).toBe("keeper");
   expect([...node.byName]).toEqual([["a", { n: 3, tags: ["new"] }]]);
@@ -99,7 +99,7 @@ test("exposes a node's state, class, methods and id without notifying the observ
   ]);
   expect([...node.bytes]).toEqual([3, 2]);
   expect(node.clients.ids).toEqual(["client-1"]);
-  expect(noticed).toEqual([]);
+  expect(accesses).toEqual([]);
 });
 
 const attempts: readonly (readonly [string, (node: Keeper) => unknown, RegExp])[] = [
@@ -122,16 +122,22 @@ const attempts: readonly (readonly [string, (node: Keeper) => unknown, RegExp])[
 ];
 
 test.each(attempts)("throws when an invariant %s", (_what, attempt, message) => {
-  const { host, look } = createKeeper();
+  const { host, inspect } = createKeeper();
   keep(host, "a", 1);
-  const shown = (): unknown => [[...look().byName], look().total, [...look().names], look().record, look().many.value];
+  const shown = (): unknown => [
+    [...inspect().byName],
+    inspect().total,
+    [...inspect().names],
+    inspect().record,
+    inspect().many.value,
+  ];
   const before = JSON.stringify(shown());
-  expect(() => attempt(look())).toThrow(message);
+  expect(() => attempt(inspect())).toThrow(message);
   expect(JSON.stringify(shown())).toBe(before);
 });
 
 test("copies byte arrays", () => {
-  const { look } = createKeeper();
-  look().bytes[0] = 9;
-  expect([...look().bytes]).toEqual([1, 2]);
+  const { inspect } = createKeeper();
+  inspect().bytes[0] = 9;
+  expect([...inspect().bytes]).toEqual([1, 2]);
 });

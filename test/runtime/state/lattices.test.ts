@@ -38,24 +38,25 @@ describe("the state of lattices", () => {
     const events = fc.array(fc.constantFrom("go on", "snapshot", "crash"), { maxLength: 8 });
     fc.assert(
       fc.property(latticeActivations, events, (activations, after) => {
-        let life = begin([]);
+        let incarnation = begin([]);
         const plain = new Ledger();
         for (const [index, { steps, fails }] of activations.entries()) {
-          life.membrane.begin();
-          for (const step of steps) applyStep(life.membrane.view as Ledger, step);
+          incarnation.membrane.begin();
+          for (const step of steps) applyStep(incarnation.membrane.view as Ledger, step);
           if (fails) {
-            life.membrane.rollback();
+            incarnation.membrane.rollback();
           } else {
-            life.membrane.conclude();
-            const record = life.state.encodeChanges([]);
-            life.membrane.commit();
-            if (record !== undefined) life.log.push(record);
+            incarnation.membrane.conclude();
+            const record = incarnation.state.encodeChanges([]);
+            incarnation.membrane.commit();
+            if (record !== undefined) incarnation.log.push(record);
             for (const step of steps) applyStep(plain, step);
           }
-          if (after[index] === "snapshot") life.log.splice(0, life.log.length, life.state.encodeSnapshot());
-          if (after[index] === "crash") life = begin(life.log);
-          expect(contentsOf(begin(life.log).membrane.view as Ledger)).toEqual(contentsOf(plain));
-          expect(contentsOf(life.membrane.view as Ledger)).toEqual(contentsOf(plain));
+          if (after[index] === "snapshot")
+            incarnation.log.splice(0, incarnation.log.length, incarnation.state.encodeSnapshot());
+          if (after[index] === "crash") incarnation = begin(incarnation.log);
+          expect(contentsOf(begin(incarnation.log).membrane.view as Ledger)).toEqual(contentsOf(plain));
+          expect(contentsOf(incarnation.membrane.view as Ledger)).toEqual(contentsOf(plain));
         }
       }),
     );
@@ -72,13 +73,13 @@ describe("the state of lattices", () => {
   });
 });
 
-interface Life {
+interface Incarnation {
   readonly membrane: Membrane;
   readonly state: DurableState;
   readonly log: Uint8Array[];
 }
 
-function begin(log: readonly Uint8Array[]): Life {
+function begin(log: readonly Uint8Array[]): Incarnation {
   const state = new DurableState(NAMES);
   const membrane = createMembrane(new Ledger(), { durable: { state, dependencies: new FieldDependencies() } });
   state.restore(log);

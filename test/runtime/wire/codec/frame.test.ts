@@ -28,8 +28,15 @@ const message = {
   payload: fc.uint8Array({ maxLength: 100 }),
 };
 const fragment: fc.Arbitrary<FrameFragment> = fc
-  .record({ epoch: number, round: sequence, ordinal: sequence, part: number, more: fc.nat({ max: 20 }), by: number })
-  .map(({ more, ...rest }) => ({ ...rest, of: rest.part + 1 + more }));
+  .record({
+    epoch: number,
+    round: sequence,
+    ordinal: sequence,
+    partition: number,
+    more: fc.nat({ max: 20 }),
+    by: number,
+  })
+  .map(({ more, ...rest }) => ({ ...rest, partitions: rest.partition + 1 + more }));
 const [nothing, round] = [fc.constant(undefined), fc.option(sequence, { nil: undefined })];
 const frame: fc.Arbitrary<Frame> = fc.oneof(
   fc.record({ ...message, stamp: nothing, round: nothing, fragment: fc.option(fragment, { nil: undefined }) }),
@@ -105,8 +112,8 @@ describe("frames", () => {
     ["a forward without a message", [0xfc, 0x7f, 1, 0]],
     ["a round without a forward", [0xfb, 0x7f, 1, 3, 0, 0]],
     ["the round 0", [0xfb, 0x7f, 0, 0xfc, 0x7f, 1, 0, 0, 0, 0]],
-    ["a part that there is not", [0xfa, 0x7f, 0, 1, 1, 2, 2, 0, 0, 0, 0]],
-    ["a part of something cut off", [0xfa, 0x7f, 0, 1, 1, 0, 2]],
+    ["a fragment from a nonexistent partition", [0xfa, 0x7f, 0, 1, 1, 2, 2, 0, 0, 0, 0]],
+    ["a truncated fragment header", [0xfa, 0x7f, 0, 1, 1, 0, 2]],
     ["an acknowledgement without an end", [0xff, 0x7f, 0, 1, 0]],
     ["an acknowledgement on no channel", [0xff, 0x7f, 9, 1, 0, 0]],
     ["a handler beyond all handlers", [0x80, 0x80, 0x01, 0, 0]],

@@ -10,3 +10,4 @@ export { diagnosticToJson } from "./renderJson.ts";
 export { renderTable } from "./renderTable.ts";
 export { type Colours, coloursFor, count, indented, wrap } from "./renderText.ts";
 export { sourceFiles } from "./sourceFiles.ts";
+export { helpOf, labelOf } from "./diagnostic.ts";

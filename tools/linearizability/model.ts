@@ -1,33 +1,50 @@
-/** What a linearizable object does when nothing is concurrent: its sequential specification. */
+/** The result of applying an operation: the next state, or a rejection. */
 
 export type Step<State> = { readonly ok: true; readonly state: State } | { readonly ok: false };
 
-/** What {@link Model.step} says of an operation that is impossible in a state. */
+/** The result of {@link Model.step} for an operation that cannot produce the given output in the given state. */
 export const impossible: Step<never> = { ok: false };
 
 /**
- * A sequential object, as pure functions over immutable states.
+ * The sequential specification of an object, as pure functions over immutable states.
  *
- * Two laws that the search relies on: the same arguments give the same step, in all states of one key; and an operation
- * that changes the state and has a known output is possible with an unknown output too, and changes the state in the same way.
+ * The search relies on two laws. First, `step` is deterministic and treats all states with the same key alike. Second,
+ * if an operation changes the state with a known output, it is also possible with an unknown output and makes the same
+ * change.
+ *
+ * @example
+ * ```ts
+ * const sequencer: Model<number, "next", number> = {
+ *   name: "sequencer",
+ *   init: () => 0,
+ *   step: (state, _input, output) =>
+ *     output === undefined || output === state ? { ok: true, state: state + 1 } : impossible,
+ * };
+ * ```
  */
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly init: () => State;
-  /** @param output What came back, or undefined when that is not known: then any output is fine. */
+  /** @param output The observed result, or undefined if it is unknown, in which case any result is acceptable. */
   readonly step: (state: State, input: Input, output: Output | undefined) => Step<State>;
   /**
-   * What tells states apart: two states are the same when their keys are the same primitive (or the same object). The
-   * state itself unless said, so states that are not primitives need a key, or to be unique objects.
+   * Identifies a state. Two states are equal if their keys are the same primitive or the same object, so states that
+   * are not primitives need a key function or must be interned.
+   *
+   * @defaultValue The state itself.
    */
   readonly key?: (state: State) => unknown;
   /**
-   * The part of the object that an operation is about: operations on different parts have nothing to do with each other, so
-   * each part is checked alone, from its own initial state (Herlihy and Wing: linearizability is local). A primitive.
+   * Returns a primitive that identifies the independent sub-object an operation acts on. Each partition is checked
+   * separately, from its own initial state, because linearizability is local (Herlihy and Wing).
    */
   readonly partition?: (input: Input) => unknown;
-  /** Whether an operation that got this output changes no state in which it is possible. No operation, unless said. */
+  /**
+   * Tests whether an operation with this output preserves every state in which it is possible.
+   *
+   * @defaultValue No operation is a read.
+   */
   readonly isRead?: (input: Input, output: Output | undefined) => boolean;
-  /** For people. */
+  /** Formats an operation for display. */
   readonly describe?: (input: Input, output: Output | undefined) => string;
 }

@@ -1,17 +1,16 @@
-/** Numbers keys in the order in which they come, however many there are. */
+/** Assigns consecutive numbers to any number of distinct keys. */
 
 export class Numbering {
   private readonly maps: Map<unknown, number>[] = [];
   private readonly mapSize: number;
-  /** How many keys there are: the next number. */
+  /** The number of keys, which is also the next number. */
   size = 0;
 
-  /** @param mapSize How many keys one map takes. V8's maps end at 2^24 entries, and throw. */
+  /** @param mapSize The capacity of each underlying map. A V8 map throws beyond 2^24 entries. */
   constructor(mapSize = 2 ** 23) {
     this.mapSize = mapSize;
   }
 
-  /** The number of a key that was met before. */
   find(key: unknown): number | undefined {
     for (const map of this.maps) {
       const number = map.get(key);
@@ -20,7 +19,7 @@ export class Numbering {
     return undefined;
   }
 
-  /** The number of a key: {@link size} as it was before, when the key is new. */
+  /** Returns the number of `key`, assigning the next one if the key is new. */
   of(key: unknown): number {
     const known = this.find(key);
     if (known !== undefined) return known;

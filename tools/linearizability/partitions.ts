@@ -1,15 +1,18 @@
-/** The parts of a history that have nothing to do with each other. */
+/** The operations of a history that act on one independent sub-object. */
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 import { Numbering } from "./numbering.ts";
 
 export interface Partition<Input, Output> {
-  /** What the model calls the part; undefined when it has no parts. */
+  /** The result of `Model.partition`, or undefined if the model has no such function. */
   readonly key: unknown;
   readonly operations: readonly Operation<Input, Output>[];
 }
 
-/** The smallest first: what is wrong with a small one is found and understood soonest. */
+/**
+ * Splits a history into partitions, smallest first, because a violation in a small one is faster to find and easier to
+ * read.
+ */
 export function partitionsOf<Input, Output>(
   history: readonly Operation<Input, Output>[],
   { partition }: Pick<Model<never, Input, Output>, "partition">,

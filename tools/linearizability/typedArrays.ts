@@ -1,11 +1,9 @@
-/** Typed arrays that are known to be long enough. */
-
-/** An element that is there. */
+/** Reads an element whose index is known to be in bounds. */
 export function at(array: Int32Array | Uint32Array | Uint8Array | Float64Array, index: number): number {
   return array[index] ?? 0;
 }
 
-/** Twice as long, with what was in it; undefined when there is not enough memory. */
+/** Copies an array into one of twice the length. Returns undefined if the allocation fails. */
 export function doubled<Kind extends Int32Array | Uint32Array>(array: Kind): Kind | undefined {
   try {
     const Constructor = array.constructor as new (length: number) => Kind;
@@ -13,7 +11,7 @@ export function doubled<Kind extends Int32Array | Uint32Array>(array: Kind): Kin
     larger.set(array);
     return larger;
   } catch (error) {
-    // What an engine says of an array that it cannot make.
+    // // Engines report a failed allocation as a RangeError.
     if (error instanceof RangeError) return undefined;
     throw error;
   }

@@ -1,4 +1,4 @@
-/** The page without its data, and what draws pictures for documents. The package has both; the repository makes them. */
+/** The page template and the SVG renderer. The package ships both prebuilt; a source checkout builds them on demand. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";

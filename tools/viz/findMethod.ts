@@ -1,14 +1,14 @@
 /**
- * Where a method stands in a source file, going by how code is laid out: a class and its methods end with a brace that is
- * indented like their first line. Enough to show somebody the place; nothing else may rely on it.
+ * Locates a method by indentation, assuming that a closing brace is indented like the line that opens it. This
+ * heuristic is suitable only for display.
  */
 export interface MethodPlace {
-  /** From 1. */
+  /** One-based. */
   readonly line: number;
   readonly endLine: number;
 }
 
-/** Undefined when the file has no such class, or the class no such method of its own. */
+/** Returns undefined if the file has no such class or the class does not declare the method. */
 export function findMethod(text: string, className: string, method: string): MethodPlace | undefined {
   const lines = text.split(/\r?\n/);
   const opening = new RegExp(`^\\s*(?:export\\s+|default\\s+|abstract\\s+)*class\\s+${quoted(className)}\\b`);
@@ -22,7 +22,7 @@ export function findMethod(text: string, className: string, method: string): Met
   return at < 0 ? undefined : { line: at + 1, endLine: endOf(lines, at) + 1 };
 }
 
-/** The line of the brace that closes what begins in a line. */
+/** Returns the index of the line that closes the block opened at `begin`. */
 function endOf(lines: readonly string[], begin: number): number {
   const first = lines[begin] ?? "";
   if (/\{.*\}\s*$/.test(first)) return begin;

@@ -1,4 +1,4 @@
-/** A view of a protocol as a Mermaid flowchart, for documents whose viewers draw them. */
+/** Renders a view of a protocol as a Mermaid flowchart. */
 import { noteOf } from "./layout/measures.ts";
 import { sceneOf, type SceneCard, type View } from "./layout/scene.ts";
 import type { Picture } from "./picture/picture.ts";
@@ -7,10 +7,10 @@ export function toMermaid(picture: Picture, view: View): string {
   const { cards, messages } = sceneOf(picture, view);
   const nameOf = (id: string): string => `c${String(cards.findIndex((card) => card.id === id))}`;
   const roles = [...new Set(cards.map(({ role }) => role))];
-  const ways = new Map<string, string[]>();
+  const edges = new Map<string, string[]>();
   for (const { from, to, name, kind } of messages) {
-    const way = `${nameOf(from)} ${kind === "internal" ? "-.->" : "-->"}|%| ${nameOf(to)}`;
-    ways.set(way, [...(ways.get(way) ?? []), escape(name)]);
+    const edge = `${nameOf(from)} ${kind === "internal" ? "-.->" : "-->"}|%| ${nameOf(to)}`;
+    edges.set(edge, [...(edges.get(edge) ?? []), escape(name)]);
   }
   return [
     "flowchart LR",
@@ -20,7 +20,7 @@ export function toMermaid(picture: Picture, view: View): string {
       if (own.length === 1) return nodes.map((node) => `  ${node}`);
       return [`  subgraph r${String(index)}["${escape(role)}"]`, ...nodes.map((node) => `    ${node}`), "  end"];
     }),
-    ...[...ways].map(([way, names]) => `  ${way.replace("%", () => `"${names.join("<br>")}"`)}`),
+    ...[...edges].map(([edge, names]) => `  ${edge.replace("%", () => `"${names.join("<br>")}"`)}`),
   ]
     .join("\n")
     .concat("\n");
@@ -35,7 +35,7 @@ function labelOf(card: SceneCard): string {
   return [`<b>${escape(card.heading)}${times}</b>`, ...rows].join("<br>");
 }
 
-/** Anything but letters, digits and harmless signs as Mermaid's entities, by number. */
+/** Replaces everything except letters, digits and safe punctuation with Mermaid's numeric entities. */
 function escape(text: string): string {
   return text.replace(/[^\p{L}\p{N} _.,:×…-]/gu, (sign) => `#${String(sign.codePointAt(0))};`);
 }

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 
-/** Has the system open a file with whatever opens such files; false when it knows no way. */
+/** Opens a file in the system's default application. Resolves to false if the opener cannot be started. */
 export function openFile(file: string): Promise<boolean> {
   const [command, ...args] = openerFor(process.platform);
   return new Promise((resolve) => {

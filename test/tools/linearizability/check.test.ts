@@ -17,7 +17,7 @@ import { histories, type Workload } from "./support/histories.ts";
 
 type AnyWorkload = Workload<unknown, unknown, unknown>;
 
-/** Erases the types of a workload, which a table of several cannot keep. */
+/** Erases a workload's type parameters, so that different workloads fit in one table. */
 function workload<State, Input, Output>(one: Workload<State, Input, Output>): AnyWorkload {
   return one as AnyWorkload;
 }
@@ -77,7 +77,7 @@ const workloads: Readonly<Record<string, AnyWorkload>> = {
     inputs: [{ f: "append", value: "a" }, { f: "append", value: "b" }, { f: "read" }],
     outputs: [...lists, undefined, 0, 1],
   }),
-  "log at most once": workload({
+  "deduplicating log": workload({
     model: logAtMostOnce(),
     inputs: [{ f: "append", value: "a" }, { f: "append", value: "b" }, { f: "read" }],
     outputs: [...lists, 0, 1, undefined],
@@ -87,7 +87,7 @@ const workloads: Readonly<Record<string, AnyWorkload>> = {
 const runs = Number(process.env["FAST_CHECK_RUNS"] ?? 400);
 
 describe.each(Object.entries(workloads))("%s", (_name, { model, inputs, outputs }) => {
-  test("histories of the object are linearizable, and of others exactly those that have an order", () => {
+  test("accepts generated histories, and agrees with brute force on corrupted ones", () => {
     fc.assert(
       fc.property(histories({ model, inputs, outputs }, 7), ({ operations, isRight }) => {
         const expected = hasLinearization(operations, model);
@@ -112,7 +112,7 @@ describe.each(Object.entries(workloads))("%s", (_name, { model, inputs, outputs 
   });
 });
 
-/** Each operation is possible where it is, and none is before one that had returned when it was invoked. */
+/** Checks that an order is valid for the model and respects real time. */
 function expectOrder(order: readonly Operation[], model: Model<unknown, unknown, unknown>): void {
   let state = model.init();
   let latest = Number.NEGATIVE_INFINITY;

@@ -21,7 +21,7 @@ const stale: readonly OnRegister[] = [
   { process: 2, input: { f: "read" }, output: 1, invoked: 4, returned: 5 },
 ];
 
-test("a line for each process, marks, and open ends", () => {
+test("renders a line per process, with marked and open operations", () => {
   expect(renderHistory(stale, { describe: described, marked: stale.slice(3) })).toBe(
     [
       " 0  [write 1  ]",
@@ -32,7 +32,7 @@ test("a line for each process, marks, and open ends", () => {
   );
 });
 
-test("a process with two operations under way has two lines", () => {
+test("gives a process with two concurrent operations two lines", () => {
   const both: readonly OnRegister[] = [
     { process: "a", input: { f: "read" }, output: 1, invoked: 0, returned: 3 },
     { process: "a", input: { f: "read" }, output: 2, invoked: 1, returned: 2 },
@@ -40,19 +40,19 @@ test("a process with two operations under way has two lines", () => {
   expect(renderHistory(both, { describe: described }).split("\n")).toHaveLength(2);
 });
 
-test("the explanation has what contradicts each other, what does not help, and where the search ended", () => {
+test("explains a violation with the contradiction, the open operations and the dead end", () => {
   const text = explain(checkLinearizability(stale, model), model);
   expect(text).toContain("not linearizable: 4 operations on a register.");
   expect(text).toContain("[write 1  ]");
-  expect(text).toContain("do not help (1): write 9 of process 10.");
+  expect(text).toContain("do not resolve the contradiction (1): write 9 of process 10.");
   expect(text).toContain("then read → 1 of process 2 is impossible in");
 });
 
-test("the explanation of what could not be decided", () => {
+test("explains an exhausted budget", () => {
   const checked = checkLinearizability(stale, model, { budget: { steps: 0 } });
   expect(explain(checked, model)).toBe(
-    "not decided: 4 operations on a register. The budget ended after 1 step; " +
-      "1 of 1 parts are open (4 operations), all others are linearizable.",
+    "not decided: 4 operations on a register. The budget was exhausted after 1 step; " +
+      "1 of 1 partitions are undecided (4 operations); all others are linearizable.",
   );
 });
 
@@ -63,36 +63,36 @@ describe("SVG", () => {
       title: 'a "title" & more',
     });
 
-  test("is escaped", () => {
+  test("escapes text", () => {
     const text = svg("]]></text><script>alert('1')</script>\u0000\u202e");
     expect(text).toContain("&lt;script&gt;alert(&#39;1&#39;)");
     expect(text).toContain("a &quot;title&quot; &amp; more");
     expect(text).not.toMatch(/<script|<p>|\u0000|\u202e/);
   });
 
-  test("is the same each time, and has a point for each operation of the order", () => {
+  test("is deterministic and has a point for each linearized operation", () => {
     const history: readonly OnRegister[] = stale.slice(0, 2);
     const picture = { describe: described, title: "t", order: history };
     const text = renderHistoryAsSvg(history, picture);
     expect(renderHistoryAsSvg(history, picture)).toBe(text);
     expect(text.match(/<circle/g)).toHaveLength(2);
-    expect(text).toContain("green: takes effect, in this order");
+    expect(text).toContain("green: linearization points");
   });
 
-  test("points out what is marked, and what is open", () => {
+  test("highlights marked and open operations", () => {
     const text = renderHistoryAsSvg(stale, { describe: described, title: "t", marked: stale.slice(3) });
-    expect(text).toContain("red: these contradict each other · dashed: may take effect at any later time, or never");
+    expect(text).toContain("red: contradictory operations · dashed: may take effect at any later time, or never");
     expect(text.match(/stroke-dasharray/g)).toHaveLength(1);
   });
 
-  test("points lie within their operations, in order", () => {
+  test("draws linearization points in order", () => {
     const history: readonly OnRegister[] = [
       { process: 0, input: { f: "write", value: 1 }, invoked: 0, returned: 9 },
       { process: 1, input: { f: "read" }, output: null, invoked: 1, returned: 2 },
       { process: 1, input: { f: "read" }, output: 1, invoked: 3, returned: 4 },
     ];
     const checked = checkLinearizability(history, model);
-    if (checked.verdict !== "linearizable") throw new Error("It is linearizable.");
+    if (checked.verdict !== "linearizable") throw new Error("Expected a linearizable history.");
     const order = checked.linearizations[0]?.order ?? [];
     const points = renderHistoryAsSvg(history, { describe: described, title: "t", order })
       .split("\n")
@@ -105,6 +105,6 @@ describe("SVG", () => {
   });
 });
 
-test("operations of a model without words for them are shown as they are", () => {
+test("prints operations as JSON if the model has no describe function", () => {
   expect(describer<unknown, unknown>({})({ f: "get", key: "k" }, "v")).toBe('{"f":"get","key":"k"} → "v"');
 });

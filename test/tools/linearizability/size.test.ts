@@ -9,7 +9,7 @@ import {
 import { Numbering } from "../../../tools/linearizability/numbering.ts";
 import { Visited, type Configuration } from "../../../tools/linearizability/visited.ts";
 
-/** All writes are concurrent, and the read sees what none has written: every order has to be tried. */
+/** Concurrent writes and a read of a value that none of them wrote, which forces an exhaustive search. */
 function hard(writes: number): readonly Operation<{ f: "add"; value: number } | { f: "read" }, number>[] {
   return [
     ...Array.from({ length: writes }, (_, i) => ({
@@ -22,18 +22,18 @@ function hard(writes: number): readonly Operation<{ f: "add"; value: number } | 
   ];
 }
 
-test.each([{ steps: 1000 }, { bytes: 50_000 }])("the budget %j ends a search", (budget) => {
+test.each([{ steps: 1000 }, { bytes: 50_000 }])("stops a search at the budget %j", (budget) => {
   const checked = checkLinearizability(hard(20), counter(), { budget });
   expect(checked).toMatchObject({ verdict: "budget exhausted", undecided: [{ operations: { length: 21 } }] });
   if (budget.steps !== undefined) expect(checked.effort.steps).toBeLessThan(2 * budget.steps);
   if (budget.bytes !== undefined) expect(checked.effort.bytes).toBeLessThan(2 * budget.bytes);
 });
 
-test("within the budget the same is decided", () => {
+test("decides the same history with enough budget", () => {
   expect(checkLinearizability(hard(8), counter()).verdict).toBe("violated");
 });
 
-test("a part that is too hard does not hide that another one is wrong", () => {
+test("reports a violation even if another partition exhausts its budget", () => {
   type Input = { readonly part: string } & ({ readonly f: "add"; readonly value: number } | { readonly f: "read" });
   const single = counter();
   const model: Model<number, Input, number> = {
@@ -49,7 +49,7 @@ test("a part that is too hard does not hide that another one is wrong", () => {
   expect(checked).toMatchObject({ verdict: "violated", violation: { key: "wrong" } });
 });
 
-test("progress is reported while a search is under way", () => {
+test("reports progress during a search", () => {
   const seen: number[] = [];
   checkLinearizability(hard(16), counter(), {
     onProgress: ({ steps }) => seen.push(steps),
@@ -59,7 +59,7 @@ test("progress is reported while a search is under way", () => {
   expect(seen).toEqual([...seen].sort((a, b) => a - b));
 });
 
-test("neither length nor one operation that takes all the time exhausts the stack or the memory", () => {
+test("handles a long history with one long operation in bounded stack and memory", () => {
   const history: Operation<{ f: "read" } | { f: "write"; value: number }, number | boolean | null>[] = [
     { process: "slow", input: { f: "write", value: -1 }, invoked: 0, returned: 1e9 },
   ];
@@ -72,14 +72,14 @@ test("neither length nor one operation that takes all the time exhausts the stac
   expect(checked.effort.bytes).toBeLessThan(100_000_000);
 });
 
-test("numbers go on where one map is full", () => {
+test("continues numbering when a map is full", () => {
   const numbers = new Numbering(4);
   const keys = Array.from({ length: 30 }, (_, i) => `key ${i % 15}`);
   expect(keys.map((key) => numbers.of(key))).toEqual(keys.map((_, i) => i % 15));
   expect(numbers.find("another")).toBeUndefined();
 });
 
-describe("the table of configurations", () => {
+describe("the set of visited configurations", () => {
   const configuration = (
     state: number,
     high: number,
@@ -94,7 +94,7 @@ describe("the table of configurations", () => {
     openCount: open.length,
   });
 
-  test("knows what it has, as it grows", () => {
+  test("retains its entries when it grows", () => {
     const visited = new Visited(2 ** 24, 2);
     const all = Array.from({ length: 3000 }, (_, i) =>
       configuration(i % 7, i % 50, i % 3 === 0 ? [i] : [i, i + 1], i % 5 === 0 ? [] : [i]),
@@ -104,7 +104,7 @@ describe("the table of configurations", () => {
     expect(visited.size).toBe(3000);
   });
 
-  test("takes a configuration for known when fewer open operations have led to the same", () => {
+  test("treats a configuration as visited if one with fewer open operations subsumes it", () => {
     const visited = new Visited(2 ** 20);
     expect(visited.add(configuration(1, 2, [0], [3, 5]))).toBe("new");
     expect(visited.add(configuration(1, 2, [0], [3, 4, 5]))).toBe("known");
@@ -114,7 +114,7 @@ describe("the table of configurations", () => {
     expect(visited.add(configuration(2, 2, [0], [3, 5]))).toBe("new");
   });
 
-  test("says when there is no room", () => {
+  test("reports when it is out of memory", () => {
     const visited = new Visited(8000, 2);
     const additions = Array.from({ length: 3000 }, (_, i) => visited.add(configuration(i, i)));
     expect(additions).toContain("no room");

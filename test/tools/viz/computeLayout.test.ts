@@ -1,4 +1,3 @@
-/** Whatever the protocol, nothing covers anything else. */
 import { computeLayout } from "../../../tools/viz/layout/computeLayout.ts";
 import type { Box, Layout } from "../../../tools/viz/layout/layout.ts";
 import type { Picture } from "../../../tools/viz/picture/picture.ts";
@@ -9,7 +8,7 @@ beforeAll(() => {
   picture = pictureOf("rset/partial");
 });
 
-test("a coordinator is a card of its own, and what it orders goes through it", () => {
+test("gives a coordinator its own card and routes replicated messages through it", () => {
   const provided = picture.cards.filter((card) => card.provided).map(({ id }) => id);
   expect(provided).toEqual(["Replica.coordinator"]);
   const through = picture.messages.filter(({ from }) => from === "Replica.coordinator");
@@ -23,7 +22,7 @@ test("a coordinator is a card of its own, and what it orders goes through it", (
 });
 
 test.each(["before", "after"] as const)(
-  "%s: cards and names are apart from each other, and within the picture",
+  "%s: places cards and labels within bounds and without overlap",
   async (view) => {
     const layout = (await computeLayout(picture))[view];
     const boxes = boxesOf(layout);

@@ -1,4 +1,3 @@
-/** Where methods stand, by how code is laid out. */
 import { findMethod } from "../../../tools/viz/findMethod.ts";
 
 const text = `import { On, Role } from "riven";
@@ -38,7 +37,7 @@ test.each([
   expect(findMethod(text, owner, method)).toEqual(place);
 });
 
-test("what is not there is not found", () => {
+test("returns undefined for a missing class or method", () => {
   expect(findMethod(text, "Lead", "vote")).toBeUndefined();
   expect(findMethod(text, "Other", "decided")).toBeUndefined();
   expect(findMethod(text, "Leader", "set")).toBeUndefined();

@@ -1,6 +1,6 @@
 /**
- * The page in a real browser: `npm run test:long -- page`. It needs Chromium, from the PATH or from the variable CHROMIUM, and
- * leaves pictures of what it saw in test/.tmp/page, for people to look at.
+ * Tests the page in a real browser: `npm run test:long -- page`. It needs Chromium on the PATH or in the CHROMIUM
+ * variable, and saves screenshots in test/.tmp/page.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -17,8 +17,8 @@ const file = join(pictures, "voting.html");
 const fileOfRun = join(pictures, "run.html");
 let browser: Browser;
 let page: Page;
-/** What should not happen: errors, and requests for anything but the page. */
-let complaints: string[];
+/** Errors, console output and requests for anything but the page. */
+let problems: string[];
 
 beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
@@ -29,19 +29,19 @@ beforeAll(async () => {
 afterAll(() => browser.close());
 
 beforeEach(async () => {
-  complaints = [];
+  problems = [];
   page = await browser.newPage({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
-  page.on("pageerror", (error) => complaints.push(String(error)));
-  page.on("console", (message) => complaints.push(message.text()));
+  page.on("pageerror", (error) => problems.push(String(error)));
+  page.on("console", (message) => problems.push(message.text()));
   page.on("request", (request) => {
     if (![file, fileOfRun].some((one) => request.url().split("#")[0] === pathToFileURL(one).href))
-      complaints.push(`asks for ${request.url()}`);
+      problems.push(`requested ${request.url()}`);
   });
   await page.goto(pathToFileURL(file).href);
 });
 afterEach(async () => {
   await page.close();
-  expect(complaints).toEqual([]);
+  expect(problems).toEqual([]);
 });
 
 function findChromium(): string {
@@ -58,19 +58,19 @@ function findChromium(): string {
 }
 
 const details = (): ReturnType<Page["locator"]> => page.locator(".details");
-/** The page draws itself anew in a moment after what was done to it. */
+/** Waits for text, because the page renders asynchronously. */
 const shows = (text: string): Promise<void> => details().filter({ hasText: text }).waitFor();
 const screenshot = (name: string): Promise<Buffer> => page.screenshot({ path: join(pictures, `${name}.png`) });
 
-test("shows both views, and what was done", async () => {
+test("shows both views and the applied rewrites", async () => {
   expect(await page.locator("svg.diagram").count()).toBe(2);
-  await shows("What was rewritten");
+  await shows("Applied rewrites");
   await screenshot("overview");
   await page.emulateMedia({ colorScheme: "dark" });
   await screenshot("dark");
 });
 
-test("a click on a handler shows where its lines run, and the address remembers it", async () => {
+test("shows where a clicked handler runs, and stores the selection in the URL", async () => {
   await page.keyboard.press("2");
   await page.locator("svg.diagram").nth(1).waitFor({ state: "detached" });
   await page.getByRole("link", { name: "propose", exact: true }).click();
@@ -80,28 +80,28 @@ test("a click on a handler shows where its lines run, and the address remembers 
   await page.reload();
   await shows("runs in broadcaster");
   await page.keyboard.press("Escape");
-  await shows("What was rewritten");
+  await shows("Applied rewrites");
 });
 
-test("finds things by keyboard alone", async () => {
+test("supports search by keyboard alone", async () => {
   await page.keyboard.press("/");
   await page.locator("input:focus").waitFor();
   await page.keyboard.type("collec");
   await shows("Leader.collector");
-  await page.keyboard.press("Tab"); // the switch of colours
-  await page.keyboard.press("Tab"); // the diagram's scrolling region, or the first thing on it
+  await page.keyboard.press("Tab"); // // The theme switch.
+  await page.keyboard.press("Tab"); // // The diagram's scroll region or its first link.
   await page.locator(".details a").first().press("Enter");
   expect(page.url()).toContain("#card/Leader.collector");
 });
 
-test("the switch turns the colours, against the system's", async () => {
+test("overrides the system colour scheme", async () => {
   const ground = (): Promise<string> => page.evaluate("getComputedStyle(document.body.parentElement).backgroundColor");
   const before = await ground();
-  await page.getByRole("button", { name: "Dark colours" }).click();
+  await page.getByRole("button", { name: "Dark theme" }).click();
   expect(await ground()).not.toBe(before);
 });
 
-test("a run is stepped through, by buttons and by keys", async () => {
+test("steps through a run with buttons and keys", async () => {
   expect(await riven(["viz", "samples/voting", "--run", "--out", fileOfRun])).toMatchObject({ exitCode: 0 });
   await page.goto(pathToFileURL(fileOfRun).href);
   const isAt = (moment: number): Promise<void> =>
@@ -109,7 +109,7 @@ test("a run is stepped through, by buttons and by keys", async () => {
   await page.locator(".moment .icon").nth(8).click();
   await isAt(8);
   const before = await details().innerText();
-  await page.getByRole("button", { name: "On", exact: true }).click();
+  await page.getByRole("button", { name: "Next", exact: true }).click();
   await isAt(9);
   expect(await details().innerText()).not.toBe(before);
   await screenshot("run");
@@ -118,7 +118,7 @@ test("a run is stepped through, by buttons and by keys", async () => {
   expect(await details().innerText()).toBe(before);
 }, 60_000);
 
-test("on a narrow screen nothing but the diagram is wider than the page", async () => {
+test("does not overflow a narrow screen", async () => {
   await page.setViewportSize({ width: 380, height: 800 });
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(380);
   await page.screenshot({ path: join(pictures, "narrow.png"), fullPage: true });

@@ -1,4 +1,4 @@
-/** The contrast that WCAG 2.2 asks for: 4.5 for text, 3 for what is no text but has a meaning. */
+/** Checks the WCAG 2.2 contrast ratios: 4.5 for text and 3 for meaningful graphics. */
 import { DARK, LIGHT, type Colour, type Palette } from "../../../tools/viz/page/palette.ts";
 
 const GROUNDS: readonly Colour[] = ["page", "panel", "card", "region"];
@@ -8,7 +8,7 @@ const SIGNS: readonly Colour[] = ["edge", "independent", "functional", "monotoni
 test.each([
   ["light", LIGHT],
   ["dark", DARK],
-])("%s: everything can be told from what it stands on", (_, palette) => {
+])("%s: every colour has enough contrast with its background", (_, palette) => {
   const weak = GROUNDS.flatMap((ground) =>
     [...TEXT.map((colour) => [colour, 4.5] as const), ...SIGNS.map((colour) => [colour, 3] as const)]
       .filter(([colour, least]) => contrast(palette, colour, ground) < least)

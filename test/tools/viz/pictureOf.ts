@@ -5,7 +5,7 @@ import type { Picture } from "../../../tools/viz/picture/picture.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { repository } from "../cli/riven.ts";
 
-/** The picture of a sample. */
+/** Builds the picture of a sample. */
 export function pictureOf(sample: string): Picture {
   const folder = join(repository, "samples", sample);
   const compiled = compile(folder, { explore: true });

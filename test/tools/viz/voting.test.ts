@@ -1,4 +1,4 @@
-/** One protocol, from the compiler's data to each kind of picture. */
+/** Follows one protocol from the compiler's result to each output format. */
 import { builtPage, type BuiltPage } from "../../../tools/viz/builtPage.ts";
 import { fillPage } from "../../../tools/viz/fillPage.ts";
 import { computeLayout } from "../../../tools/viz/layout/computeLayout.ts";
@@ -16,7 +16,7 @@ beforeAll(async () => {
   built = builtPage();
 });
 
-test("a role has a card for each component, with the rules that made it", () => {
+test("creates a card for each component, with the rules that justify it", () => {
   const cards = picture.cards.map(({ id, partitions, decoupledBy, partitionedBy }) => [
     id,
     partitions,
@@ -32,7 +32,7 @@ test("a role has a card for each component, with the rules that made it", () => 
   ]);
 });
 
-test("messages say which way they go before the rewrite, and which way after it", () => {
+test("describes each message's route before and after the rewrite", () => {
   const ways = picture.messages.map(
     ({ name, from, to, when, key }) => `${when}: ${name} ${from} > ${to} by ${String(key)}`,
   );
@@ -46,7 +46,7 @@ test("messages say which way they go before the rewrite, and which way after it"
   ]);
 });
 
-test("a handler shows its source, the lines that leave it, and what was written for them", () => {
+test("includes a handler's source, its moved lines and their generated code", () => {
   const propose = picture.roles.flatMap(({ handlers }) => handlers).find(({ name }) => name === "propose");
   const { text = "", line = 0, file } = propose?.code ?? {};
   const [moved] = propose?.moved ?? [];
@@ -57,22 +57,22 @@ test("a handler shows its source, the lines that leave it, and what was written 
     "  }",
   ]);
   const rows = picture.cards.find(({ id }) => id === moved?.card)?.rows;
-  expect(rows).toMatchObject([{ name: "sendVote", handler: "propose", kind: "part", key: "id" }]);
+  expect(rows).toMatchObject([{ name: "sendVote", handler: "propose", kind: "fragment", key: "id" }]);
   expect(rows?.[0]?.code).toMatchObject({ file: "rewritten/leader.broadcaster.ts" });
   expect(rows?.[0]?.code?.text).toMatch(/^sendVote\(.*participant\.vote\(.*^}$/ms);
 });
 
-test("steps that were done, that are open and that were refused are told apart, and none is both", () => {
+test("separates applied, possible and refused steps", () => {
   const titles = (verdict: string): readonly string[] =>
     picture.steps.filter((step) => step.verdict === verdict).map(({ role, title }) => `${role}: ${title}`);
-  expect(titles("done")).toContain("Leader: `collector` is a component of its own");
-  expect(titles("possible")).toContain("Participant: `vote -> Leader.voted` in a component of its own");
-  expect(titles("refused")).toContain("Leader: all of it partitioned by `client`");
+  expect(titles("done")).toContain("Leader: decouple `collector`");
+  expect(titles("possible")).toContain("Participant: decouple `vote -> Leader.voted`");
+  expect(titles("refused")).toContain("Leader: partition the whole role by `client`");
   expect(picture.steps.filter(({ verdict, reasons }) => (verdict === "refused") !== reasons.length > 0)).toEqual([]);
   expect(titles("possible").filter((title) => /`voted`|propose ->/.test(title))).toEqual([]);
 });
 
-test("a Mermaid chart has the same cards and messages", () => {
+test("renders the same cards and messages in Mermaid", () => {
   expect(toMermaid(picture, "before")).toBe(`flowchart LR
   c0["<b>Client</b><br>decided"]
   c1["<b>Leader</b><br>propose<br>voted"]
@@ -91,7 +91,7 @@ test("a Mermaid chart has the same cards and messages", () => {
   expect(toMermaid(picture, "after")).toContain('c1 -.->|"sendVote"| c3');
 });
 
-test("an SVG picture stands alone: its colours are in it, and nothing refers to anything outside", () => {
+test("renders a self-contained SVG", () => {
   const svg = built.renderStill(picture, layouts, "after");
   expect(svg).toMatch(/^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" [^>]*viewBox="0 0 [\d.]+ [\d.]+"/);
   for (const name of ["collector", "broadcaster", "sendVote", "votes"]) expect(svg).toContain(`>${name}</text>`);
@@ -99,7 +99,7 @@ test("an SVG picture stands alone: its colours are in it, and nothing refers to 
   expect(svg).not.toMatch(/var\(--|href|url\((?!#)|<script/);
 });
 
-test("a page takes any text as data, and loads nothing", () => {
+test("embeds arbitrary text safely and loads no resources", () => {
   const nasty = '</script><script>alert("$&")</script><!-- \u2028 &amp;';
   const page = fillPage(built.page, { ...picture, name: nasty }, layouts);
   const [, data = ""] = /<script type="application\/json" id="data">(.*?)<\/script>/s.exec(page) ?? [];

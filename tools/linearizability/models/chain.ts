@@ -1,6 +1,6 @@
 /**
- * Lists that share what they begin with: each is the list before it and one more value, and two lists of the same values are the
- * same object. So a list is compared and extended in constant time, however long it is.
+ * An interned persistent list. Each list is a shorter list plus one value, and equal lists are the same object, so
+ * comparing and appending take constant time.
  */
 import { keyOfValue } from "../plainValue.ts";
 
@@ -8,7 +8,7 @@ export class Chain {
   readonly length: number;
   private readonly before: Chain | undefined;
   private readonly last: unknown;
-  /** Most lists are extended by one value only. */
+  /** Avoids allocating a map for the common case of a single successor. */
   private onlyNext: Chain | undefined;
   private next: Map<unknown, Chain> | undefined;
 
@@ -18,7 +18,7 @@ export class Chain {
     this.length = before === undefined ? 0 : before.length + 1;
   }
 
-  /** An empty list; those that are made of it are compared with each other. */
+  /** Creates an empty list. Only lists derived from the same empty list are comparable by identity. */
   static empty(): Chain {
     return new Chain();
   }
@@ -34,7 +34,6 @@ export class Chain {
     return longer;
   }
 
-  /** Whether these are the values. */
   equals(values: readonly unknown[]): boolean {
     if (values.length !== this.length) return false;
     let at = values.length;
@@ -45,7 +44,7 @@ export class Chain {
     return true;
   }
 
-  /** Where a value is first, counted from 0, or -1. */
+  /** Returns the index of the first occurrence of `value`, or -1. */
   indexOf(value: unknown): number {
     const key = keyOfValue(value);
     let [at, found] = [this.length, -1];

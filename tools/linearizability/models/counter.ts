@@ -1,13 +1,21 @@
-/** A number that is added to, under each key one. */
+/** An operation on a counter. */
 import { impossible, type Model } from "../model.ts";
 import { showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type CounterInput = Keyed & ({ readonly f: "add"; readonly value: number } | { readonly f: "read" });
 
-/** The number; an `add` may say what it is afterwards, or nothing. */
+/** The counter's value. An `add` may report the new value. */
 export type CounterOutput = number;
 
+/**
+ * Creates a model of a counter that starts at `initial`.
+ *
+ * @example
+ * ```ts
+ * checkLinearizability(history, counter(0));
+ * ```
+ */
 export function counter(initial = 0): Model<number, CounterInput, CounterOutput> {
   return {
     name: "counter",

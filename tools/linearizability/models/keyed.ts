@@ -1,10 +1,10 @@
-/** Objects of which there are many, under keys. */
+/** An input that may address one of many independent objects. */
 import { keyOfValue } from "../plainValue.ts";
 
 export interface Keyed {
-  /** Which object is meant, when there are many; plain data. */
+  /** Plain data that identifies the object. */
   readonly key?: unknown;
 }
 
-/** What a model needs for that. */
+/** Partitions a model by the key of its input. */
 export const keyed = { partition: ({ key }: Keyed): unknown => keyOfValue(key ?? null) };

@@ -1,4 +1,4 @@
-/** A list that only grows, under each key one: a log, as its clients see it. */
+/** An operation on an append-only list. */
 import { impossible, type Model } from "../model.ts";
 import { showValue } from "../plainValue.ts";
 import { Chain } from "./chain.ts";
@@ -6,19 +6,32 @@ import { keyed, type Keyed } from "./keyed.ts";
 
 export type ListInput = Keyed & ({ readonly f: "append"; readonly value: unknown } | { readonly f: "read" });
 
-/** Of a read the list; an append may say at which place the value is, counted from 0, or nothing. */
+/** The list for `read`. An `append` may report the zero-based index of its value. */
 export type ListOutput = readonly unknown[] | number;
 
+/**
+ * Creates a model of an append-only list that starts empty.
+ *
+ * @example
+ * ```ts
+ * checkLinearizability(history, appendOnlyList());
+ * ```
+ */
 export function appendOnlyList(): Model<Chain, ListInput, ListOutput> {
   return listModel("append-only list", (list, value) => ({ list: list.with(value), place: list.length }));
 }
 
 /**
- * A log in which every value is at most once: appending one that is there already changes nothing, as when a client sends a
- * command again and the command is executed once.
+ * Creates a model of a log that ignores duplicate appends, as a replicated state machine ignores a retransmitted
+ * command.
+ *
+ * @example
+ * ```ts
+ * checkLinearizability(history, logAtMostOnce());
+ * ```
  */
 export function logAtMostOnce(): Model<Chain, ListInput, ListOutput> {
-  return listModel("log at most once", (list, value) => {
+  return listModel("deduplicating log", (list, value) => {
     const known = list.indexOf(value);
     return known < 0 ? { list: list.with(value), place: list.length } : { list, place: known };
   });

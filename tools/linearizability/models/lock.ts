@@ -1,4 +1,4 @@
-/** A lock that one owner at a time can have, under each key one. */
+/** An operation on a mutual exclusion lock. */
 import { impossible, type Model } from "../model.ts";
 import { showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
@@ -8,12 +8,20 @@ export type LockInput = Keyed & {
   readonly owner: string | number;
 };
 
-/** Whether it was acquired, or released. Without an answer it was: then an `acquire` has waited until it could. */
+/** True if the operation succeeded. A missing output counts as success, which models a blocking `acquire`. */
 export type LockOutput = boolean;
 
-/** Who has it, or null. */
+/** The owner, or null if the lock is free. */
 type LockState = string | number | null;
 
+/**
+ * Creates a model of a non-reentrant lock that only its owner can release.
+ *
+ * @example
+ * ```ts
+ * checkLinearizability(history, lock());
+ * ```
+ */
 export function lock(): Model<LockState, LockInput, LockOutput> {
   return {
     name: "lock",

@@ -1,13 +1,21 @@
-/** A first-in first-out queue, under each key one. */
+/** An operation on a FIFO queue. */
 import { impossible, type Model } from "../model.ts";
 import { equalValues, keyOfValue, showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type QueueInput = Keyed & ({ readonly f: "enqueue"; readonly value: unknown } | { readonly f: "dequeue" });
 
-/** Of a dequeue the value, or null when there is none; of an enqueue nothing. */
+/** The value for `dequeue`, or null if the queue is empty. `enqueue` has no output. */
 export type QueueOutput = unknown;
 
+/**
+ * Creates a model of a FIFO queue that starts empty.
+ *
+ * @example
+ * ```ts
+ * checkLinearizability(history, queue());
+ * ```
+ */
 export function queue(): Model<readonly unknown[], QueueInput, QueueOutput> {
   return {
     name: "queue",

@@ -1,6 +1,18 @@
-/** Something in a history file that is not understood; it is the user's to put right. */
+/**
+ * Reports a malformed history file. The message begins with the line number.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   operationsOf(readHistory(text), dialect);
+ * } catch (error) {
+ *   if (!(error instanceof HistoryError)) throw error;
+ *   console.error(error.message);
+ * }
+ * ```
+ */
 export class HistoryError extends Error {
-  /** Counted from 1. */
+  /** One-based. */
   readonly line: number;
 
   constructor(message: string, line: number) {

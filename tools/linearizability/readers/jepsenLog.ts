@@ -1,10 +1,12 @@
 /**
- * Histories as Jepsen logs them, and Porcupine keeps them for its tests:
+ * Reads Jepsen logs, the format of Porcupine's etcd test data:
  *
- *     INFO  jepsen.util - 2	:invoke	:write	2
- *     INFO  jepsen.util - 2	:ok	:write	2
+ * ```
+ * INFO  jepsen.util - 2 :invoke :write 2
+ * INFO  jepsen.util - 2 :ok :write 2
+ * ```
  *
- * Other lines of a log say nothing of operations, and are left out. So is what comes after the value of a line (`:hint 0`).
+ * Other log lines are ignored, as is any text after an event's value (`:hint 0`).
  */
 import { EdnName, plainEdn, readEdn, type Edn } from "./edn.ts";
 import { isEventType, type HistoryEvent } from "./events.ts";
@@ -13,17 +15,17 @@ import { linesOf } from "./lines.ts";
 
 const LINE = /^INFO.*\bjepsen\.util\b\s+-\s+(.*)$/;
 
-/** @throws HistoryError for a line that begins like an event and is none. */
+/** @throws HistoryError for a malformed event line. */
 export function* readJepsenLog(text: string): Generator<HistoryEvent> {
   for (const { line, number } of linesOf(text)) {
-    const [, said] = LINE.exec(line) ?? [];
-    if (said === undefined) continue;
-    const [process, type, f, value] = elementsOf(said, number);
+    const [, fields] = LINE.exec(line) ?? [];
+    if (fields === undefined) continue;
+    const [process, type, f, value] = elementsOf(fields, number);
     if (process instanceof EdnName) continue;
     const kind = type instanceof EdnName ? type.name.slice(1) : undefined;
     if (typeof process !== "number" || !isEventType(kind) || !(f instanceof EdnName) || value === undefined) {
       throw new HistoryError(
-        "An event is: process, :invoke, :ok, :fail or :info, the operation, and its value.",
+        "Expected a process, a type (:invoke, :ok, :fail or :info), an operation and its value.",
         number,
       );
     }
@@ -31,9 +33,9 @@ export function* readJepsenLog(text: string): Generator<HistoryEvent> {
   }
 }
 
-function elementsOf(said: string, number: number): readonly Edn[] {
+function elementsOf(fields: string, number: number): readonly Edn[] {
   try {
-    return Array.from(readEdn(said), ({ value }) => value);
+    return Array.from(readEdn(fields), ({ value }) => value);
   } catch (error) {
     if (error instanceof HistoryError) throw new HistoryError(error.message.replace(/^Line 1: /, ""), number);
     throw error;

@@ -1,4 +1,4 @@
-/** The lines of a text, one at a time: there may be millions. */
+/** Yields lines lazily, because a history may have millions. */
 export function* linesOf(text: string): Generator<{ readonly line: string; readonly number: number }> {
   let number = 0;
   for (let start = 0; start < text.length;) {

@@ -1,4 +1,4 @@
-/** Histories from files, whichever format they are in. */
+/** The format of a history file: JSON lines, EDN or a Jepsen log. */
 import type { HistoryEvent } from "./events.ts";
 import { readEdnHistory, type EdnHistoryOptions } from "./ednHistory.ts";
 import { readJepsenLog } from "./jepsenLog.ts";
@@ -6,14 +6,29 @@ import { readJsonLines } from "./jsonLines.ts";
 
 export type HistoryFormat = "json" | "edn" | "log";
 
-/** The format of a text, by what it begins with: JSON has quotes after a brace, EDN colons. */
+/**
+ * Detects the format of a history from its first characters.
+ *
+ * @example
+ * ```ts
+ * formatOf("{:process 0 :type :invoke :f :read}"); // "edn"
+ * ```
+ */
 export function formatOf(text: string): HistoryFormat {
   const beginning = text.slice(0, 4096).trimStart();
   if (/^\{\s*"/.test(beginning)) return "json";
   return /^[[({;#]/.test(beginning) ? "edn" : "log";
 }
 
-/** @throws HistoryError, while it is read, for what is not in the format. */
+/**
+ * Parses the events of a history lazily.
+ *
+ * @throws HistoryError during iteration, if the text is malformed.
+ * @example
+ * ```ts
+ * const events = [...readHistory(readFileSync("history.edn", "utf8"), "edn", { independent: true })];
+ * ```
+ */
 export function readHistory(
   text: string,
   format: HistoryFormat = formatOf(text),

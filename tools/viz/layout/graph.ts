@@ -1,38 +1,38 @@
-/** The picture as a graph, in Graphviz's language. Names on lines are nodes, so that nothing ever covers them. */
+/** Converts a scene to Graphviz's DOT language. Line labels are nodes, so that nothing overlaps them. */
 import type { Line } from "./layout.ts";
 import { measureLabel, type CardMeasures, type Size } from "./measures.ts";
 import type { Scene, SceneMessage } from "./scene.ts";
 
-/** What goes between the same two cards shares a line. Messages of a card to itself have none. */
+/** The messages between two cards, which share one line. Messages from a card to itself are not drawn. */
 export type Bundle = Pick<Line, "ends" | "internal" | "messages"> & { readonly size: Size };
 
 export function bundleMessages({ cards, messages }: Scene): readonly Bundle[] {
   const isOutside = (id: string): boolean => cards.some((card) => card.external && card.id === id);
-  const ways = new Map<string, SceneMessage[]>();
+  const routes = new Map<string, SceneMessage[]>();
   for (const message of messages) {
     const { from, to, kind } = message;
     if (from === to) continue;
-    const way = JSON.stringify([kind, ...[from, to].sort()]);
-    ways.set(way, [...(ways.get(way) ?? []), message]);
+    const route = JSON.stringify([kind, ...[from, to].sort()]);
+    routes.set(route, [...(routes.get(route) ?? []), message]);
   }
-  return [...ways.values()].flatMap((those) => {
-    const [first] = those;
+  return [...routes.values()].flatMap((group) => {
+    const [first] = group;
     if (first === undefined) return [];
     const { from, to, kind } = first;
-    const indexes = those.map(({ index }) => index);
-    // Graphviz draws from the first end to the second, and what comes from outside is where reading begins.
+    const indexes = group.map(({ index }) => index);
+    // // Graphviz ranks the first end before the second, and the diagram should start with external roles.
     const ends = isOutside(to) ? ([to, from] as const) : ([from, to] as const);
-    return [{ ends, messages: indexes, internal: kind === "internal", size: measureLabel(those) }];
+    return [{ ends, messages: indexes, internal: kind === "internal", size: measureLabel(group) }];
   });
 }
 
 export interface Arrangement {
   readonly direction: "LR" | "TB";
-  /** One ranking for the whole graph, instead of one for each role. */
-  readonly together: boolean;
+  /** Ranks the whole graph at once instead of each role separately. */
+  readonly globalRanking: boolean;
 }
 
-/** The room above the cards of a role, for its name. */
+/** The height reserved for a role's name above its cards. */
 const ROLE_HEADING = 24;
 const DOTS_PER_INCH = 72;
 
@@ -40,7 +40,7 @@ export function toDot(
   { cards }: Scene,
   measured: ReadonlyMap<string, CardMeasures>,
   bundles: readonly Bundle[],
-  { direction, together }: Arrangement,
+  { direction, globalRanking }: Arrangement,
 ): string {
   const inches = (dots: number): string => (dots / DOTS_PER_INCH).toFixed(3);
   const node = (id: string, { width, height }: Size): string =>
@@ -61,7 +61,7 @@ export function toDot(
     return `subgraph ${JSON.stringify(clusterId(name))} { margin=14; label=${heading};\n${nodes.join("\n")} }`;
   });
   return [
-    `digraph { rankdir=${direction}; nodesep=0.3; ranksep=0.32; newrank=${String(together)};`,
+    `digraph { rankdir=${direction}; nodesep=0.3; ranksep=0.32; newrank=${String(globalRanking)};`,
     'node [shape=box, fixedsize=true, label=""]; edge [arrowhead=none];',
     ...clusters,
     ...labelled.filter((bundle) => !roles.some((name) => isWithin(name, bundle))).map(({ id, size }) => node(id, size)),

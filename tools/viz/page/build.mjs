@@ -1,9 +1,11 @@
 /**
- * Builds the page, in a tenth of a second: `node build.mjs FOLDER` writes there
- * - page.html, one file with everything but the data, which stands at `<!--data-->`;
- * - still.cjs, which draws pictures for documents without a browser.
- * `npm run build` puts both into the package; in the repository `riven viz` has them made whenever it needs them, so that
- * nothing built is committed, and nothing can be out of date.
+ * Builds the page. `node build.mjs FOLDER` writes two files:
+ *
+ * - page.html, the complete page with a `<!--data-->` placeholder;
+ * - still.cjs, which renders SVG without a browser.
+ *
+ * `npm run build` puts both in the package. In a source checkout, `riven viz` builds them on demand (in about 0.1 s),
+ * so no build output is committed or stale.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -12,7 +14,7 @@ import { join, resolve } from "node:path";
 import { build, transform } from "esbuild";
 
 const [folder] = process.argv.slice(2);
-if (folder === undefined) throw new Error("Name the folder to write to.");
+if (folder === undefined) throw new Error("Usage: node build.mjs FOLDER");
 mkdirSync(folder, { recursive: true });
 
 const common = {
@@ -25,13 +27,13 @@ const [page] = await Promise.all([
   build({ ...common, entryPoints: ["still.tsx"], format: "cjs", platform: "node", outfile: still }),
 ]);
 const script = page.outputFiles[0].text.trim();
-if (script.includes("</script")) throw new Error("The script would end early.");
+if (script.includes("</script")) throw new Error("The bundle contains a closing script tag.");
 const { code: style } = await transform(createRequire(import.meta.url)(still).pageStyle, {
   loader: "css",
   minify: true,
 });
 
-/** Only these two run or apply, and nothing is fetched from anywhere. */
+/** The content security policy allows only this script and this style sheet, and no network requests. */
 const hash = (text) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 const policy = `default-src 'none'; style-src ${hash(style)}; script-src ${hash(script)}`;
 writeFileSync(
@@ -46,7 +48,7 @@ writeFileSync(
 <style>${style}</style>
 </head>
 <body>
-<div id="page"><noscript>This page needs JavaScript. It loads nothing from anywhere.</noscript></div>
+<div id="page"><noscript>This page needs JavaScript. It makes no network requests.</noscript></div>
 <script type="application/json" id="data"><!--data--></script>
 <script>${script}</script>
 </body>

@@ -1,4 +1,4 @@
-/** Source code with the numbers of its lines, and with those marked that run elsewhere after the rewrite. */
+/** Shows source code with line numbers, and marks the lines that the rewrite moves to another component. */
 import type { JSX } from "preact";
 import { parse } from "sugar-high/core";
 import * as typescript from "sugar-high/lang/typescript";
@@ -9,7 +9,7 @@ interface MarkedLines {
   readonly from: number;
   readonly to: number;
   readonly mark: Mark;
-  /** Said where they begin. */
+  /** Shown on the first marked line. */
   readonly note: string;
 }
 

@@ -1,4 +1,4 @@
-/** Style sheets come as text; the bundler has made them small. */
+/** The bundler imports style sheets as text. */
 declare module "*.css" {
   const css: string;
   export default css;

@@ -1,4 +1,4 @@
-/** What the signs on the diagram mean; only those that are there. */
+/** Explains the symbols that occur in the diagram. */
 import type { JSX } from "preact";
 import type { Picture } from "../picture/picture.ts";
 import { markOf } from "./palette.ts";
@@ -21,9 +21,9 @@ export function Legend({ picture: { cards, messages } }: { readonly picture: Pic
           <Sign d="M4,8a4,4 0 1 0 8,0a4,4 0 1 0 -8,0M8,5.6v2.4h2" /> timer or start
         </li>
       )}
-      {has("part") && (
+      {has("fragment") && (
         <li>
-          <Sign d="M4.8,8a3.2,3.2 0 1 0 6.4,0a3.2,3.2 0 1 0 -6.4,0M8,4.8v6.4M9.6,5.5v5" /> part of a handler
+          <Sign d="M4.8,8a3.2,3.2 0 1 0 6.4,0a3.2,3.2 0 1 0 -6.4,0M8,4.8v6.4M9.6,5.5v5" /> handler fragment
         </li>
       )}
       {messages.some(({ kind }) => kind === "internal") && (

@@ -1,4 +1,4 @@
-/** Colours, for light pages and for dark ones. Text has a contrast of at least 4.5 on what it stands on, in both. */
+/** The light and dark colour schemes. Text has a contrast ratio of at least 4.5 in both. */
 
 export type Colour =
   | "page"
@@ -15,7 +15,7 @@ export type Colour =
   | "changed"
   | RuleColour;
 
-/** One for each rule that lets code move. Partitioning has none: it shows as a stack of cards. */
+/** Each decoupling rule has a colour. Partitioning has none, because it appears as a stack of cards. */
 export type RuleColour = "independent" | "functional" | "monotonic" | "machine" | "asymmetric";
 
 export type Palette = { readonly [C in Colour]: string };
@@ -68,21 +68,21 @@ const RULES: { readonly [rule: string]: RuleColour } = {
   "asymmetric decoupling": "asymmetric",
 };
 
-/** What marks the work of a rule: the name of a colour, and of a class; `plain` for what no rule has moved. */
+/** The colour name and CSS class of a rule, or `plain` for code that no rule moved. */
 export type Mark = RuleColour | "plain";
 
 export function markOf(rule: string | null): Mark {
   return (rule === null ? undefined : RULES[rule]) ?? "plain";
 }
 
-/** As custom properties: `--ink: #1b2430; ...` */
+/** Prints a palette as CSS custom properties, such as `--ink:#1b2430`. */
 export function properties(palette: Palette): string {
   return Object.entries(palette)
     .map(([name, value]) => `--${name}:${value}`)
     .join(";");
 }
 
-/** Style rules with the colours filled in, for viewers that know no custom properties. */
+/** Substitutes colours into a style sheet, for viewers that do not support custom properties. */
 export function filledIn(css: string, palette: Palette): string {
   return css.replace(/var\(--([a-z-]+)\)/g, (whole, name: string) =>
     name in palette ? palette[name as Colour] : whole,

@@ -1,4 +1,4 @@
-/** What the compiler says: sentences, with names between backticks. */
+/** Renders compiler text, with names in backticks as code. */
 import type { JSX } from "preact";
 
 export function Prose({ text }: { readonly text: string }): JSX.Element {

@@ -1,16 +1,16 @@
-/** What somebody has asked about. It stands behind the `#` of the address, so that the browser's history and links work. */
+/** The selected element. It is stored in the URL fragment, so that links and the browser history work. */
 
 export type Selection =
   | { readonly kind: "nothing" }
-  /** `Leader.collector`; or `Leader`, which is one card before the rewrite. */
+  /** A component such as `Leader.collector`, or a role such as `Leader`, which is one card before the rewrite. */
   | { readonly kind: "card"; readonly id: string }
   /** `Leader.voted` */
   | { readonly kind: "handler"; readonly id: string }
   /** `Leader.votes` */
   | { readonly kind: "field"; readonly id: string }
-  /** The position among the messages of the picture. */
+  /** An index into `Picture.messages`. */
   | { readonly kind: "message"; readonly id: string }
-  /** A moment of the recorded run, from 0. */
+  /** A zero-based row of the recorded run. */
   | { readonly kind: "moment"; readonly id: string };
 
 const KINDS = ["card", "handler", "field", "message", "moment"] as const;

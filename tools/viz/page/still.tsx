@@ -1,4 +1,4 @@
-/** What is made without a browser: pictures for documents, which are the page's own diagram, and the style of the page. */
+/** Renders the page's diagram and style sheet without a browser. */
 import { renderToStaticMarkup } from "preact-render-to-string";
 import type { Layouts } from "../layout/layout.ts";
 import type { View } from "../layout/scene.ts";
@@ -8,7 +8,7 @@ import { Diagram } from "./diagram/diagram.tsx";
 import { DARK, filledIn, LIGHT, properties } from "./palette.ts";
 import pageCss from "./style.css";
 
-/** SVG that stands alone. Its colours follow the reader's preference, as far as the viewer knows it. */
+/** Renders a standalone SVG that follows the reader's colour scheme if the viewer supports it. */
 export function renderStill(picture: Picture, layouts: Layouts, view: View): string {
   const svg = renderToStaticMarkup(
     <Diagram picture={picture} layout={layouts[view]} view={view} selection={{ kind: "nothing" }} />,

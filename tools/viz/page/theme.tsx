@@ -1,4 +1,4 @@
-/** Light or dark: as the reader's system has it, until they say otherwise here. */
+/** The colour scheme follows the system preference until the user overrides it. */
 import type { JSX } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 
@@ -12,15 +12,15 @@ export function ThemeSwitch(): JSX.Element {
     document.documentElement.dataset["theme"] = chosen;
     remember(chosen);
   }, [chosen]);
-  const isOpaqueTerm = (chosen ?? preferred()) === "dark";
+  const isDark = (chosen ?? preferred()) === "dark";
   return (
     <button
       type="button"
       class="theme"
-      aria-pressed={isOpaqueTerm}
-      title={isOpaqueTerm ? "Light" : "Dark"}
-      aria-label="Dark colours"
-      onClick={() => choose(isOpaqueTerm ? "light" : "dark")}
+      aria-pressed={isDark}
+      title={isDark ? "Light" : "Dark"}
+      aria-label="Dark theme"
+      onClick={() => choose(isDark ? "light" : "dark")}
     >
       <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
         <circle cx="9" cy="9" r="6.5" />
@@ -34,7 +34,7 @@ function preferred(): Theme {
   return matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
 }
 
-/** Pages that are opened from a disk may not be allowed to remember anything. */
+/** Reads the stored theme. Browsers may deny storage to pages opened from disk. */
 function remembered(): Theme | undefined {
   try {
     const theme = localStorage.getItem(KEY);
@@ -48,6 +48,6 @@ function remember(theme: Theme): void {
   try {
     localStorage.setItem(KEY, theme);
   } catch {
-    // Then it is asked for again next time.
+    // // Without storage, the choice lasts until the page is closed.
   }
 }

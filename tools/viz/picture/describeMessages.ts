@@ -1,17 +1,17 @@
-/** Who sends what to whom, before the rewrite and after it. */
+/** Describes the message routes before and after the rewrite. */
 import { inferMessageFlow, printKey, sendersOf } from "../../../plugin/internal.ts";
 import type { Protocol, Rewrite, SendEffect } from "../../../plugin/model/index.ts";
 import type { Message } from "./picture.ts";
 import { cardId, placementOf, type Placement } from "./placement.ts";
 
-/** One way of a message, of which several senders may make use. */
-type Way = Omit<Message, "when" | "senders"> & { readonly sender: string; readonly when: "before" | "after" };
+/** The route of a message from one sender in one view. */
+type Route = Omit<Message, "when" | "senders"> & { readonly sender: string; readonly when: "before" | "after" };
 
 export function describeMessages(protocol: Protocol, rewrite: Rewrite): readonly Message[] {
   const placements = new Map(rewrite.roles.map((role) => [role.role, placementOf(role)]));
   const placed = (role: string): Placement => placements.get(role) ?? placementOf({ role, components: [] });
-  const ways = [...sent(protocol, placed), ...fromOutside(protocol, placed)].flatMap(
-    ({ sender, receiver, before, after }): readonly Way[] => {
+  const routes = [...handlerSends(protocol, placed), ...externalSends(protocol, placed)].flatMap(
+    ({ sender, receiver, before, after }): readonly Route[] => {
       const [role = "", name = ""] = receiver.split(".");
       const partitioning = rewrite.roles
         .find((one) => one.role === role)
@@ -31,18 +31,18 @@ export function describeMessages(protocol: Protocol, rewrite: Rewrite): readonly
       ];
     },
   );
-  return merge([...ways, ...inside(rewrite)]);
+  return merge([...routes, ...internalRoutes(rewrite)]);
 }
 
 interface Sending {
   readonly sender: string;
   readonly receiver: string;
-  /** The cards that it leaves from. */
+  /** The card that sends the message, in each view. */
   readonly before: string;
   readonly after: string;
 }
 
-function sent(protocol: Protocol, placed: (role: string) => Placement): readonly Sending[] {
+function handlerSends(protocol: Protocol, placed: (role: string) => Placement): readonly Sending[] {
   return protocol.roles.flatMap((role) =>
     role.handlers.flatMap((handler) =>
       (handler.body?.effects ?? [])
@@ -60,40 +60,41 @@ function sent(protocol: Protocol, placed: (role: string) => Placement): readonly
 }
 
 /**
- * What external roles may send: the messages that say so, and those that nobody else sends. The compiler reckons with more,
- * for a handler that does not name its sender may be called by anyone; here that would only hide what is meant.
+ * Lists the messages from external roles: those whose handler names its sender, and those that no internal role sends.
+ * The compiler assumes that clients may also call any handler that does not name its sender, but those edges would
+ * clutter the diagram.
  */
-function fromOutside(protocol: Protocol, placed: (role: string) => Placement): readonly Sending[] {
+function externalSends(protocol: Protocol, placed: (role: string) => Placement): readonly Sending[] {
   const flow = inferMessageFlow(protocol);
   return flow.edges.flatMap(({ from, to }) => {
     if (from.kind !== "external") return [];
     const handler = protocol.roles
       .find(({ name }) => name === to.role)
       ?.handlers.find(({ name }) => name === to.handler);
-    const isMeant =
+    const isShown =
       handler?.from !== undefined || sendersOf(flow, to.role, to.handler).every(({ kind }) => kind === "external");
-    if (!isMeant) return [];
+    if (!isShown) return [];
     const card = placed(from.role).ofHandler("");
     return [{ sender: from.role, receiver: `${to.role}.${to.handler}`, before: card, after: card }];
   });
 }
 
-/** What travels between the parts of one node. */
-function inside(rewrite: Rewrite): readonly Way[] {
+/** Lists the messages between the components of one node. */
+function internalRoutes(rewrite: Rewrite): readonly Route[] {
   return rewrite.roles.flatMap(({ role, components }) =>
-    components.flatMap(({ name: component, forwards, partitioning }): readonly Way[] => {
+    components.flatMap(({ name: component, forwards, partitioning }): readonly Route[] => {
       const to = cardId(role, component);
       const shared = { kind: "internal", when: "after", to } as const;
       const { coordinator = "", handlers = {} } = partitioning?.replication ?? {};
       return [
-        ...forwards.map(({ name, handler, from, channel }): Way => {
+        ...forwards.map(({ name, handler, from, channel }): Route => {
           const key = partitioning?.keys[name];
           return {
             ...{ ...shared, name, from: cardId(role, from), key: key === undefined ? null : printKey(key) },
             ...{ sender: `${role}.${handler}`, receiver: `${role}.${handler}`, channel: channel ?? "once" },
           };
         }),
-        ...Object.keys(handlers).map((name): Way => {
+        ...Object.keys(handlers).map((name): Route => {
           const handler = `${role}.${name}`;
           const channel = "to all partitions";
           return {
@@ -111,14 +112,14 @@ function inside(rewrite: Rewrite): readonly Way[] {
   );
 }
 
-function merge(ways: readonly Way[]): readonly Message[] {
+function merge(routes: readonly Route[]): readonly Message[] {
   const merged = new Map<string, Message>();
-  for (const { sender, when, ...way } of ways) {
-    const id = JSON.stringify([way.kind, way.receiver, way.name, way.from, way.to]);
+  for (const { sender, when, ...route } of routes) {
+    const id = JSON.stringify([route.kind, route.receiver, route.name, route.from, route.to]);
     const known = merged.get(id);
     merged.set(id, {
-      ...way,
-      key: way.key ?? known?.key ?? null,
+      ...route,
+      key: route.key ?? known?.key ?? null,
       when: known === undefined || known.when === when ? when : "both",
       senders: [...new Set([...(known?.senders ?? []), sender])],
     });

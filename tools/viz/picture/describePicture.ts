@@ -1,4 +1,4 @@
-/** What was found in a protocol, and what its plan makes of it, as one picture. */
+/** Builds the picture of a protocol from the compiler's result. */
 import {
   contains,
   type Field,
@@ -7,15 +7,16 @@ import {
   type Rewrite,
   type Role,
 } from "../../../plugin/model/index.ts";
-import { type CompileResult, describeRoles, refusalsOf, type RoleDescription } from "../../../plugin/internal.ts";
+import { type CompileResult, describeRoles, type RoleDescription } from "../../../plugin/internal.ts";
 import { describeCards } from "./describeCards.ts";
 import { describeMessages } from "./describeMessages.ts";
 import { describeSteps } from "./describeSteps.ts";
+import { describeReasons } from "./describeReasons.ts";
 import { codeAt, type NameOfFile } from "./excerpts.ts";
 import type { FieldPicture, HandlerPicture, Picture, RolePicture } from "./picture.ts";
 import { cardId, placementOf } from "./placement.ts";
 
-/** @param names What the protocol and its folder are called in front of people, and its files. */
+/** The second parameter holds the display names of the protocol, its folder and its files. */
 export function describePicture(
   { protocol, rewrite, exploration, diagnostics, files }: CompileResult,
   { name, folder, file }: { readonly name: string; readonly folder: string; readonly file: NameOfFile },
@@ -27,7 +28,7 @@ export function describePicture(
     roles: protocol.roles.map((role, index) => describeRole(protocol, rewrite, role, descriptions[index], file)),
     messages: describeMessages(protocol, rewrite),
     steps: describeSteps(exploration, rewrite, cards, file),
-    problems: refusalsOf(
+    problems: describeReasons(
       diagnostics.filter(({ severity }) => severity === "error"),
       file,
     ),
@@ -73,10 +74,10 @@ function describeField(rewrite: Rewrite, role: Role, { name, type, is, durable }
       .map(({ id }) => ofEffect(handler.name, id)),
   );
   const partitioned = components.flatMap(({ partitioning }) => partitioning ?? []);
-  const isCopied = partitioned.some(({ replication }) => replication?.fields.includes(name) === true);
-  const isSpread = partitioned.some(({ positions, owners }) => name in positions || name in (owners ?? {}));
+  const isReplicated = partitioned.some(({ replication }) => replication?.fields.includes(name) === true);
+  const isPartitioned = partitioned.some(({ positions, owners }) => name in positions || name in (owners ?? {}));
   return {
     ...{ name, type, durable, mutable: is.kind === "state", cards: [...new Set(changed)] },
-    spread: isCopied ? "copies" : isSpread ? "entries" : null,
+    distribution: isReplicated ? "replicated" : isPartitioned ? "partitioned" : null,
   };
 }

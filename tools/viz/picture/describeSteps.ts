@@ -1,7 +1,8 @@
-/** The rewrites that were done, those that could be done as well, and those that were refused. */
+/** Lists the applied, possible and refused rewrites. */
 import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import type { Proof, Rewrite } from "../../../plugin/model/index.ts";
-import { refusalsOf, type RoleRewrites } from "../../../plugin/internal.ts";
+import { type RoleRewrites } from "../../../plugin/internal.ts";
+import { describeReasons } from "./describeReasons.ts";
 import type { NameOfFile } from "./excerpts.ts";
 import type { Card, Step } from "./picture.ts";
 import { cardId, placementOf, type Placement } from "./placement.ts";
@@ -18,77 +19,86 @@ export function describeSteps(
     return [...decouplings(role, placement), ...partitionings(role, cards)];
   });
   return [
-    ...cards.flatMap(done),
+    ...cards.flatMap(appliedSteps),
     ...open.map(({ refusals = [], proof, ...step }): Step => {
-      const reasons = refusalsOf(refusals, name);
+      const reasons = describeReasons(refusals, name);
       const { rule = null, statement = null } = proof ?? {};
       return { ...step, verdict: proof === undefined ? "refused" : "possible", rule, statement, reasons };
     }),
   ];
 }
 
-/** What the plan has made of a component. */
-function done({ id, role, component, partitions, decoupledBy, partitionedBy, proofs }: Card): readonly Step[] {
+/** Lists the rewrites that the plan applied to a component. */
+function appliedSteps({ id, role, component, partitions, decoupledBy, partitionedBy, proofs }: Card): readonly Step[] {
   const step = (kind: Step["kind"], rule: string | null, title: string): readonly Step[] => {
     const statement = proofs.find((proof) => proof.rule === rule)?.statement ?? null;
     const about = { kind: "card", id } as const;
     return rule === null ? [] : [{ role, verdict: "done", kind, title, rule, statement, about, reasons: [] }];
   };
   return [
-    ...step("decouple", decoupledBy, `\`${component}\` is a component of its own`),
-    ...step("partition", partitionedBy, `\`${component}\` in ${String(partitions)} partitions`),
+    ...step("decouple", decoupledBy, `decouple \`${component}\``),
+    ...step("partition", partitionedBy, `split \`${component}\` into ${String(partitions)} partitions`),
   ];
 }
 
-/** Something that the compiler was asked, and its answer. */
-interface Asked extends Pick<Step, "role" | "kind" | "title" | "about"> {
+/** A rewrite that the compiler explored, with its proof or refusals. */
+interface Candidate extends Pick<Step, "role" | "kind" | "title" | "about"> {
   readonly proof?: Proof | undefined;
   readonly refusals?: readonly Diagnostic[] | undefined;
 }
 
-/** What could go to a component of its own, or cannot. What has left `main` already is no question any more. */
-function decouplings({ role, groups, handlers, sends, fields }: RoleRewrites, placement: Placement): readonly Asked[] {
+/** Lists the decoupling candidates, except code that has already left `main`. */
+function decouplings(
+  { role, groups, handlers, sends, fields }: RoleRewrites,
+  placement: Placement,
+): readonly Candidate[] {
   const main = cardId(role, "main");
-  const stays = (handler: string): boolean => placement.ofHandler(handler) === main;
-  const ask = (what: string, about: Step["about"], { proof, refusals }: Pick<Asked, "proof" | "refusals">): Asked => ({
-    ...{ role, kind: "decouple", title: `${what} in a component of its own`, about, proof, refusals },
+  const isInMain = (handler: string): boolean => placement.ofHandler(handler) === main;
+  const candidate = (
+    subject: string,
+    about: Step["about"],
+    { proof, refusals }: Pick<Candidate, "proof" | "refusals">,
+  ): Candidate => ({
+    ...{ role, kind: "decouple", title: `decouple ${subject}`, about, proof, refusals },
   });
   const ofHandler = (handler: string): Step["about"] => ({ kind: "handler", id: `${role}.${handler}` });
-  const independent = groups.filter((group) => group.handlers.every(stays));
+  const independent = groups.filter((group) => group.handlers.every(isInMain));
   return [
     ...(independent.length < 2 ? [] : independent).map((group) =>
-      ask(group.handlers.map(quoted).join(", "), ofHandler(group.handlers[0] ?? ""), group),
+      candidate(group.handlers.map(quoted).join(", "), ofHandler(group.handlers[0] ?? ""), group),
     ),
     ...handlers
-      .filter(({ handler }) => stays(handler))
-      .map((one) => ask(quoted(one.handler), ofHandler(one.handler), one)),
+      .filter(({ handler }) => isInMain(handler))
+      .map((one) => candidate(quoted(one.handler), ofHandler(one.handler), one)),
     ...groups
-      .flatMap(({ singleMoves: apart }) => apart)
-      .filter(({ handler }) => stays(handler) && !handlers.some((option) => option.handler === handler))
-      .map((one) => ask(quoted(one.handler), ofHandler(one.handler), one)),
+      .flatMap(({ singleMoves }) => singleMoves)
+      .filter(({ handler }) => isInMain(handler) && !handlers.some((option) => option.handler === handler))
+      .map((one) => candidate(quoted(one.handler), ofHandler(one.handler), one)),
     ...sends
-      .filter(({ handler, effect }) => stays(handler) && placement.ofEffect(handler, effect) === main)
-      .map((send) => ask(quoted(send.name), ofHandler(send.handler), send)),
+      .filter(({ handler, effect }) => isInMain(handler) && placement.ofEffect(handler, effect) === main)
+      .map((send) => candidate(quoted(send.name), ofHandler(send.handler), send)),
     ...fields
-      .filter((field) => [...field.handlers, ...field.split].some(stays))
-      .map((field) => ask(`state ${quoted(field.field)}`, { kind: "field", id: `${role}.${field.field}` }, field)),
+      .filter((field) => [...field.handlers, ...field.split].some(isInMain))
+      .map((field) =>
+        candidate(`state ${quoted(field.field)}`, { kind: "field", id: `${role}.${field.field}` }, field),
+      ),
   ];
 }
 
-/** By what a role could be spread that is not, or cannot. */
-function partitionings({ role, keys }: RoleRewrites, cards: readonly Card[]): readonly Asked[] {
+/** Lists the candidate partition keys of a role that is not fully partitioned. */
+function partitionings({ role, keys }: RoleRewrites, cards: readonly Card[]): readonly Candidate[] {
   const own = cards.filter((card) => card.role === role);
   if (own.every(({ partitions, provided }) => partitions > 1 || provided)) return [];
   const about = { kind: "card", id: cardId(role, "main") } as const;
-  const ask = (by: string): Asked => ({
+  const candidate = (by: string): Candidate => ({
     role,
     kind: "partition",
-    title: `all of it partitioned by ${quoted(by)}`,
+    title: `partition the whole role by ${quoted(by)}`,
     about,
   });
   return [
-    ...keys.legal.map(({ by, proof }) => ({ ...ask(by), proof })),
-    ...keys.refused.map(({ by, refusals }) => ({ ...ask(by), refusals })),
+    ...keys.legal.map(({ by, proof }) => ({ ...candidate(by), proof })),
+    ...keys.refused.map(({ by, refusals }) => ({ ...candidate(by), refusals })),
   ];
 }
 

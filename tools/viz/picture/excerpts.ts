@@ -1,27 +1,27 @@
-/** Pieces of source code that the page shows: the author's handlers, and what was written for each component. */
+/** Extracts the source and generated code that the page shows. */
 import { componentClass, componentFile, type EmittedFile } from "../../../plugin/internal.ts";
 import type { Protocol, Span } from "../../../plugin/model/index.ts";
 import { findMethod } from "../findMethod.ts";
 import type { Code } from "./picture.ts";
 
-/** How a file is called in front of people. */
+/** Returns the display name of a file. */
 export type NameOfFile = (file: string) => string;
 
-/** Whole lines, without the indentation that all of them have. */
+/** Returns the whole lines of a span, without their common indentation. */
 export function codeAt({ modules }: Protocol, { file, line, endLine }: Span, name: NameOfFile): Code | null {
   const text = modules.find((module) => module.file === file)?.text;
   return text === undefined ? null : excerpt(text, { line, endLine }, name(file));
 }
 
-/** A method of a component as it was emitted; null when nothing was, or it has no such method. */
+/** Returns the generated method of a component, or null if it was not emitted. */
 export function emittedMethod(
   files: readonly EmittedFile[],
   component: { readonly role: string; readonly name: string },
   method: string,
   name: NameOfFile,
 ): Code | null {
-  const wanted = componentFile(component.role, component.name);
-  const file = files.find(({ path }) => /([^/]*)\.m?ts$/.exec(path)?.[1] === wanted);
+  const baseName = componentFile(component.role, component.name);
+  const file = files.find(({ path }) => /([^/]*)\.m?ts$/.exec(path)?.[1] === baseName);
   if (file === undefined) return null;
   const place = findMethod(file.text, componentClass(component.role, component.name), method);
   return place === undefined ? null : excerpt(file.text, place, name(file.path));

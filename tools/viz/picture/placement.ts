@@ -1,16 +1,16 @@
-/** Where everything of a role runs after the rewrite. */
+/** Maps the code of a role to the cards that run it after the rewrite. */
 import type { Component, RewrittenRole } from "../../../plugin/model/index.ts";
 
 export interface Placement {
-  /** Where the messages of a handler enter. */
+  /** Returns the card that runs the start of a handler. */
   readonly ofHandler: (handler: string) => string;
-  /** Where the handler is dealt with first: at a coordinator, when every partition runs it. */
+  /** Returns the card that first receives a handler's messages. For a replicated handler, this is the coordinator. */
   readonly ofArrival: (handler: string) => string;
-  /** Where an effect of a handler happens. */
+  /** Returns the card that performs an effect of a handler. */
   readonly ofEffect: (handler: string, effect: number) => string;
 }
 
-/** The card of a component; it is what stands in links too. */
+/** Returns the id of a component's card, which also appears in links. */
 export function cardId(role: string, component: string): string {
   return `${role}.${component}`;
 }

@@ -1,28 +1,28 @@
-/** A simulated run, as the page steps through it: plain JSON. */
+/** A simulated run for the page to step through, as plain JSON. */
 import type { Panel } from "../../verify/counterexample/diagram/diagram.ts";
 import type { Problem } from "../../verify/verdict.ts";
 
 export interface Recording {
   /** `seed 1, 2 clients, 1 operation each` */
   readonly title: string;
-  /** By the ids of the nodes that take part. */
+  /** Maps each node id to its role. */
   readonly roles: { readonly [node: string]: string };
-  /** What is wrong with it, when something is. */
+  /** The violation that the run exhibits, if any. */
   readonly problem: Problem | null;
   readonly run: Panel;
-  /** The original in the same order, as far as it could be like that; only where something is wrong. */
+  /** The original protocol's run in the same order, as far as it can follow. Present only with a violation. */
   readonly original: Panel | null;
-  /** In the order of steps. */
+  /** In step order. */
   readonly changes: readonly StateChange[];
 }
 
-/** What a step has changed in the state of a node, or of a part of one. */
+/** The changes that one step made to the state of one instance. */
 export interface StateChange {
-  /** -1: what was there at the start. */
+  /** -1 denotes the initial state. */
   readonly step: number;
-  /** As a lifeline has them. */
+  /** `node` and `instance` match those of a lifeline. */
   readonly node: string;
-  readonly part: string | null;
-  /** The new values by path, such as `votes["b1"]`; null for what is gone. */
+  readonly instance: string | null;
+  /** The new values by path, such as `votes["b1"]`. Null marks a deleted entry. */
   readonly values: readonly (readonly [path: string, value: string | null])[];
 }

@@ -1,4 +1,4 @@
-/** A checker that tries every order: slow, and obviously right. */
+/** A reference checker that tries every order. */
 import type { Model, Operation } from "../../../../tools/linearizability/index.ts";
 
 export function hasLinearization<State, Input, Output>(

@@ -1,8 +1,8 @@
-/** Histories that an object has produced, some of them with an answer that it has not given. */
+/** Generates histories from a model, some with a corrupted output. */
 import fc from "fast-check";
 import type { Model, Operation } from "../../../../tools/linearizability/index.ts";
 
-/** What a model would answer: tests find it by asking for each answer that there could be. */
+/** A model with its inputs and candidate outputs. The generator finds the correct output by trying each candidate. */
 export interface Workload<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly inputs: readonly Input[];
@@ -16,7 +16,7 @@ interface Running<Input, Output> {
   tookEffect: boolean;
 }
 
-/** Of up to so many operations; `isRight` when it was produced by the object, and nothing was changed. */
+/** Generates histories of bounded length. `isRight` is true if no output was corrupted. */
 export function histories<State, Input, Output>(
   { model, inputs, outputs }: Workload<State, Input, Output>,
   most: number,

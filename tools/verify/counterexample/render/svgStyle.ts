@@ -1,4 +1,7 @@
-/** How a picture looks. Colours are said twice, for light pages and for dark ones; there are no variables, which not every viewer knows. */
+/**
+ * The style sheet of counterexample SVGs. It repeats the colour rules for each scheme, because some viewers do not
+ * support CSS variables.
+ */
 
 interface Palette {
   readonly page: string;

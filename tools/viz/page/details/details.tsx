@@ -1,4 +1,4 @@
-/** Whatever somebody has asked about. */
+/** Shows the details of the selection, or the overview if nothing is selected. */
 import type { JSX } from "preact";
 import type { Picture } from "../../picture/picture.ts";
 import type { Selection } from "../selection.ts";
@@ -19,7 +19,7 @@ export function Details({
   return find(picture, selection) ?? <Overview picture={picture} />;
 }
 
-/** Undefined for what is not there: a link may be older than the page. */
+/** Returns undefined if the selection does not exist, as happens with a stale link. */
 function find(picture: Picture, selection: Selection): JSX.Element | undefined {
   if (selection.kind === "nothing" || selection.kind === "moment") return undefined;
   const [roleName = "", name = ""] = selection.id.split(".");

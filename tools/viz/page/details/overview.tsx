@@ -1,4 +1,4 @@
-/** What there is to know when nobody has asked about anything in particular. */
+/** Lists the applied, possible and refused rewrites. */
 import type { JSX } from "preact";
 import type { Card, Picture } from "../../picture/picture.ts";
 import { markOf } from "../palette.ts";
@@ -15,14 +15,14 @@ export function Overview({ picture }: { readonly picture: Picture }): JSX.Elemen
     <>
       {problems.length > 0 && (
         <section class="problems">
-          <h2>The plan is not carried out</h2>
+          <h2>The plan was not applied</h2>
           <Reasons reasons={problems} />
         </section>
       )}
       <section>
-        <h2>What was rewritten</h2>
+        <h2>Applied rewrites</h2>
         {changed.length === 0 ? (
-          <p class="dim">Nothing yet: a plan says what should go where, and lists below say what could.</p>
+          <p class="dim">None yet. Add a plan to apply rewrites.</p>
         ) : (
           <ul class="changes">
             {changed.map((card) => (
@@ -35,7 +35,7 @@ export function Overview({ picture }: { readonly picture: Picture }): JSX.Elemen
         <section>
           <details>
             <summary class="heading">
-              <h2>Could be done as well</h2> <span class="count">{possible.length}</span>
+              <h2>Possible rewrites</h2> <span class="count">{possible.length}</span>
             </summary>
             <StepList steps={possible} />
           </details>
@@ -45,7 +45,7 @@ export function Overview({ picture }: { readonly picture: Picture }): JSX.Elemen
         <section>
           <details>
             <summary class="heading">
-              <h2>Refused, and why</h2> <span class="count">{refused.length}</span>
+              <h2>Refused rewrites</h2> <span class="count">{refused.length}</span>
             </summary>
             <StepList steps={refused} />
           </details>

@@ -1,10 +1,8 @@
-/** Rewrites that were done, could be done, or were refused, with why. */
+/** Lists rewrites with their proofs or diagnostics. */
 import type { JSX } from "preact";
-import type { Picture, Step } from "../../picture/picture.ts";
+import type { Reason, Step } from "../../picture/picture.ts";
 import { Prose } from "../prose.tsx";
 import { hrefOf } from "../selection.ts";
-
-type Reason = Picture["problems"][number];
 
 export function StepList({ steps }: { readonly steps: readonly Step[] }): JSX.Element {
   return (
@@ -32,7 +30,7 @@ export function StepList({ steps }: { readonly steps: readonly Step[] }): JSX.El
 
 const SHOWN = 4;
 
-/** Why not: the first few; there may be dozens that say much the same. */
+/** Shows the first few diagnostics and collapses the rest, because dozens may be nearly identical. */
 export function Reasons({ reasons }: { readonly reasons: readonly Reason[] }): JSX.Element {
   const rest = reasons.slice(SHOWN);
   return (
@@ -42,7 +40,7 @@ export function Reasons({ reasons }: { readonly reasons: readonly Reason[] }): J
       ))}
       {rest.length > 0 && (
         <details>
-          <summary>{rest.length} more reasons</summary>
+          <summary>{rest.length} more</summary>
           {rest.map((reason) => (
             <ReasonText key={reason.message} {...reason} />
           ))}
@@ -52,32 +50,26 @@ export function Reasons({ reasons }: { readonly reasons: readonly Reason[] }): J
   );
 }
 
-function ReasonText({ code, message, place, scenario, help }: Reason): JSX.Element {
+/** Mirrors the terminal's layout: the message, the labelled location, the notes and the help. */
+function ReasonText({ code, message, place, label, scenario, help }: Reason): JSX.Element {
   return (
     <div class="reason">
       <p>
         <Prose text={message} />
       </p>
-      {scenario.length > 0 && (
-        <>
-          <h4>What would go wrong</h4>
-          <ol>
-            {scenario.map((line) => (
-              <li key={line}>
-                <Prose text={line} />
-              </li>
-            ))}
-          </ol>
-        </>
-      )}
+      <p class="place">
+        {code} · {place}: <Prose text={label} />
+      </p>
+      {scenario.map((note) => (
+        <p key={note}>
+          <b>note:</b> <Prose text={note} />
+        </p>
+      ))}
       {help !== null && (
         <p>
-          <b>What to do:</b> <Prose text={help} />
+          <b>help:</b> <Prose text={help} />
         </p>
       )}
-      <p class="place">
-        {place} · {code}
-      </p>
     </div>
   );
 }

@@ -14,7 +14,7 @@ interface LineShapeProps extends Targeting {
 }
 
 export function LineShape({ picture, layout, line, related, ...target }: LineShapeProps): JSX.Element {
-  const { ends, internal, label, segments: halves } = line;
+  const { ends, internal, label, segments } = line;
   const shown = line.messages.flatMap((index) => {
     const message = picture.messages[index];
     return message === undefined ? [] : [{ message, index, mark: markOf(ruleFor(picture, message)) }];
@@ -29,8 +29,8 @@ export function LineShape({ picture, layout, line, related, ...target }: LineSha
   const way = `way ${mark} ${internal ? "internal" : ""}`;
   return (
     <g class={`line ${isDimmed ? "dimmed" : ""}`}>
-      <path class={way} d={halves[0]} marker-start={marker(0)} />
-      <path class={way} d={halves[1]} marker-end={marker(1)} />
+      <path class={way} d={segments[0]} marker-start={marker(0)} />
+      <path class={way} d={segments[1]} marker-end={marker(1)} />
       {shown.map(({ message, index, mark: own }, row) => (
         <Target
           key={index}

@@ -1,20 +1,19 @@
-/** What belongs to what somebody points at. */
 import type { Message, Picture } from "../../picture/picture.ts";
 import type { Selection } from "../selection.ts";
 
-/** The messages that have to do with it; undefined when that is no question. */
+/** Returns the messages related to the selection, or undefined if no diagram element is selected. */
 export function relatedMessages({ messages, roles }: Picture, selection: Selection): ReadonlySet<Message> | undefined {
-  const those = (belongs: (message: Message) => boolean): ReadonlySet<Message> => new Set(messages.filter(belongs));
+  const select = (belongs: (message: Message) => boolean): ReadonlySet<Message> => new Set(messages.filter(belongs));
   switch (selection.kind) {
     case "nothing":
     case "moment":
       return undefined;
     case "card": {
-      const isMeant = (card: string): boolean => card === selection.id || card.startsWith(`${selection.id}.`);
-      return those(({ from, to }) => isMeant(from) || isMeant(to));
+      const isSelected = (card: string): boolean => card === selection.id || card.startsWith(`${selection.id}.`);
+      return select(({ from, to }) => isSelected(from) || isSelected(to));
     }
     case "handler":
-      return those(({ senders, receiver }) => senders.includes(selection.id) || receiver === selection.id);
+      return select(({ senders, receiver }) => senders.includes(selection.id) || receiver === selection.id);
     case "message":
       return new Set(messages.slice(Number(selection.id), Number(selection.id) + 1));
     case "field": {
@@ -22,12 +21,12 @@ export function relatedMessages({ messages, roles }: Picture, selection: Selecti
       const users = (roles.find(({ name }) => name === roleName)?.handlers ?? [])
         .filter(({ reads, writes }) => [...reads, ...writes].some((access) => mentions(access, field)))
         .map(({ name }) => `${roleName}.${name}`);
-      return those(({ senders, receiver }) => users.includes(receiver) || senders.some((one) => users.includes(one)));
+      return select(({ senders, receiver }) => users.includes(receiver) || senders.some((one) => users.includes(one)));
     }
   }
 }
 
-/** Whether a line such as `set votes[m.id]` is about a field. */
+/** Tests whether an access such as `set votes[m.id]` refers to `field`. */
 export function mentions(access: string, field: string): boolean {
   const [, name] =
     /^(?:(?:all of|has|set|putIfAbsent|add|delete|clear|increment|max|append|forget) )?([\w$]+)/.exec(access) ?? [];

@@ -1,4 +1,4 @@
-/** A handler on a card, or a part of one, with what decides which partition runs it. */
+/** Draws a handler or fragment on a card, with its partition key. */
 import type { JSX } from "preact";
 import { HEADER, ICON, noteOf, PADDING, ROW } from "../../layout/measures.ts";
 import type { SceneCard } from "../../layout/scene.ts";
@@ -34,14 +34,14 @@ export function Row({ card, row, index, place, mark, ...target }: RowProps): JSX
   );
 }
 
-/** A dot for a message, a clock for a timer, half a dot for a part of a handler. */
+/** Draws a dot for a message handler, a clock for a timer and a half-filled dot for a fragment. */
 function Icon({ kind, mark }: Pick<CardRow, "kind"> & { readonly mark: Mark }): JSX.Element {
   switch (kind) {
     case "message":
       return <circle class={`icon full ${mark}`} cx={PADDING + 4} cy="10" r="3.2" />;
     case "timer":
       return <path class={`icon ${mark}`} d="M12,10a4,4 0 1 0 8,0a4,4 0 1 0 -8,0M16,7.6v2.4h2" />;
-    case "part":
+    case "fragment":
       return (
         <g>
           <circle class={`icon ${mark}`} cx={PADDING + 4} cy="10" r="3.2" />

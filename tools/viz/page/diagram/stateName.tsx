@@ -1,4 +1,4 @@
-/** A piece of state on the card that keeps it. */
+/** Draws a field name on the card that stores the field. */
 import type { JSX } from "preact";
 import type { Chip } from "../../layout/measures.ts";
 import type { OnCard } from "./cardFrame.tsx";

@@ -1,4 +1,4 @@
-/** A recorded run with what it takes to step through it. */
+/** Shows a recorded run with controls for stepping through it. */
 import type { JSX } from "preact";
 import type { Picture } from "../../picture/picture.ts";
 import type { Recording } from "../../run/recording.ts";
@@ -16,11 +16,11 @@ export function RunView({ picture, recording, moment, onChoose }: RunViewProps):
   const { run, original, problem, title, roles } = recording;
   const last = run.rows.length - 1;
   const markOfLane = (lane: number): Mark => {
-    const { node = "", instance: part = "main" } = run.lifelines[lane] ?? {};
-    const card = picture.cards.find(({ id }) => id === `${roles[node] ?? ""}.${part.replace(/\.\d+$/, "")}`);
+    const { node = "", instance = "main" } = run.lifelines[lane] ?? {};
+    const card = picture.cards.find(({ id }) => id === `${roles[node] ?? ""}.${instance.replace(/\.\d+$/, "")}`);
     return markOf(card?.decoupledBy ?? null);
   };
-  /** The same activation in the other run. */
+  /** The number identifies the same activation in the original run. */
   const number = run.rows[moment]?.number;
   const counterpart = original?.rows.findIndex((row) => number !== undefined && row.number === number);
   return (
@@ -28,8 +28,8 @@ export function RunView({ picture, recording, moment, onChoose }: RunViewProps):
       <div class="steps-through">
         <button
           type="button"
-          aria-label="Back"
-          title="Key ←"
+          aria-label="Previous"
+          title="Shortcut: ←"
           disabled={moment <= 0}
           onClick={() => onChoose(moment - 1)}
         >
@@ -37,8 +37,8 @@ export function RunView({ picture, recording, moment, onChoose }: RunViewProps):
         </button>
         <button
           type="button"
-          aria-label="On"
-          title="Key →"
+          aria-label="Next"
+          title="Shortcut: →"
           disabled={moment >= last}
           onClick={() => onChoose(moment + 1)}
         >
@@ -46,7 +46,7 @@ export function RunView({ picture, recording, moment, onChoose }: RunViewProps):
         </button>
         <input
           type="range"
-          aria-label="Moment"
+          aria-label="Event"
           min="0"
           max={last}
           value={moment}

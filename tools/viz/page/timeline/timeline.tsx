@@ -1,4 +1,4 @@
-/** One run: a lane for each part of each node, time to the right, and messages as arrows between them. */
+/** Draws a run with a lane per instance, time from left to right, and messages as arrows. */
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Panel, Row } from "../../../verify/counterexample/diagram/diagram.ts";
@@ -8,15 +8,15 @@ import type { Mark } from "../palette.ts";
 const LANE = 34;
 const MOMENT = 46;
 const MARGIN = 24;
-/** Room for the names on the first lane. */
+/** Leaves room for the labels of the first lane. */
 const TOP = 10;
 
 interface TimelineProps {
   readonly panel: Panel;
-  /** The row that is looked at; what comes later has not happened yet. */
+  /** The selected row. Later rows are dimmed. */
   readonly current: number | undefined;
   readonly markOfLane: (lane: number) => Mark;
-  /** Remarks speak of activations by their numbers. */
+  /** Shows activation numbers, to which the remarks refer. */
   readonly numbered: boolean;
   readonly onChoose: (row: number) => void;
 }
@@ -37,9 +37,9 @@ export function Timeline({ panel, current, markOfLane, numbered, onChoose }: Tim
   return (
     <div class="timeline" ref={scrolled}>
       <ul class="lanes">
-        {lifelines.map(({ node, instance: part, external }, lane) => (
+        {lifelines.map(({ node, instance, external }, lane) => (
           <li key={lane} class={current !== undefined && rows[current]?.at === lane ? "here" : ""}>
-            <span class={external ? "dim" : ""}>{node}</span> {part !== undefined && <b>{part}</b>}
+            <span class={external ? "dim" : ""}>{node}</span> {instance !== undefined && <b>{instance}</b>}
           </li>
         ))}
       </ul>
@@ -102,7 +102,7 @@ interface ArrowProps {
   readonly kind: string;
 }
 
-/** It ends short of the dot, from above or from below. */
+/** Draws an arrow that ends just above or below its target dot. */
 function Arrow({ from, to, kind }: ArrowProps): JSX.Element {
   const side = from.y < to.y ? -1 : 1;
   const end = to.y + side * 12;
@@ -116,13 +116,13 @@ function Arrow({ from, to, kind }: ArrowProps): JSX.Element {
   );
 }
 
-/** What coordinators and partitions say to each other has names like `#prepare main`. */
+/** Returns a row's label, shortening coordination messages such as `#prepare main`. */
 function nameOf({ name, number }: Row, numbered: boolean): string {
   const short = name.replace(/^#(\w+).*$/, "$1");
   return numbered && number !== undefined ? `(${String(number)}) ${short}` : short;
 }
 
-/** Until the next thing that happens on the same lane. */
+/** Returns the width available before the next event on the same lane. */
 function roomAfter(rows: readonly Row[], index: number): number {
   const next = rows.findIndex((row, later) => later > index && row.at === rows[index]?.at);
   return (next < 0 ? 4 : next - index) * MOMENT - 16;

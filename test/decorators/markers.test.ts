@@ -94,7 +94,7 @@ function tsconfig(mode: Mode): string {
 }
 
 describe.each([
-  ["markers record the same, and change nothing", "marked", MARKED],
+  ["markers record the same metadata without changing behaviour", "marked", MARKED],
   ["marks survive decorators that wrap a member or the class", "wrapped", WRAPPED],
 ])("%s", (_title, name, expected) => {
   const program = join(fixture, `${name}.ts`);

@@ -11,14 +11,18 @@ const freeze = Object.freeze;
 it.each<readonly [what: string, value: object, immutable: boolean]>([
   ["a frozen record", freeze({ a: 1, b: "x" }), true],
   ["frozen throughout", freeze({ a: freeze({ b: freeze({}) }) }), true],
-  ["a record that is not", { a: 1 }, false],
-  ["a frozen record around one that is not", freeze({ a: {} }), false],
+  ["an unfrozen record", { a: 1 }, false],
+  ["a frozen record around an unfrozen one", freeze({ a: {} }), false],
   ["a frozen record around a collection", freeze({ a: freeze(new Map()) }), false],
   ["a frozen record with bytes", freeze({ a: new Uint8Array(1) }), false],
   ["a frozen record that lacks a value", freeze({ a: undefined }), false],
   ["a frozen array", freeze([1]), false],
   ["an instance of a class", freeze(new Error("x")), false],
-  ["more than is looked at", freeze(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`p${i}`, i]))), false],
+  [
+    "a record with too many properties",
+    freeze(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`p${i}`, i]))),
+    false,
+  ],
 ])("detects deep immutability: %s", (_, value, immutable) => {
   expect(isImmutable(value)).toBe(immutable);
 });

@@ -104,7 +104,7 @@ test("exposes a node's state, class, methods and id without notifying the observ
 
 const attempts: readonly (readonly [string, (node: Keeper) => unknown, RegExp])[] = [
   ["assigns a field", (node) => (node.total = 1), /Keeper\.total was assigned by an invariant/],
-  ["calls a method that does", (node) => node.raise(1), /Keeper\.total was assigned by an invariant/],
+  ["calls a method that assigns a field", (node) => node.raise(1), /Keeper\.total was assigned by an invariant/],
   ["adds to a map", (node) => node.byName.set("b", { n: 1, tags: [] }), /must not be changed/],
   ["deletes from a map", (node) => node.byName.delete("a"), /must not be changed/],
   ["changes an entry", (node) => Object.assign(node.byName.get("a") ?? {}, { n: 2 }), /read only property/],
@@ -115,7 +115,7 @@ const attempts: readonly (readonly [string, (node: Keeper) => unknown, RegExp])[
   ["changes a record", (node) => (node.record.nested.n = 2), /read only property/],
   ["adds a field", (node) => Object.assign(node, { more: 1 }), /not extensible/],
   ["assigns the id", (node) => Object.assign(node, { id: "other" }), /id of a node was assigned/],
-  ["replaces what the topology gave", (node) => Object.assign(node, { clients: 1 }), /clients was assigned/],
+  ["replaces a value from the topology", (node) => Object.assign(node, { clients: 1 }), /clients was assigned/],
   ["sends", (node) => node.clients.at("client-1").done({ n: 1 }), /outside a handler/],
   ["sets a timer", (node) => node.timers.never.set(1), /outside a handler|no method is marked/],
   ["calls a function that has captured the node", (node) => node.doubled(), /function in a field/],

@@ -102,11 +102,11 @@ describe("frames", () => {
   });
 
   it.each([
-    ["cut off numbers", []],
-    ["cut off numbers", [0x80]],
-    ["cut off numbers", [1, 2, 0x80]],
-    ["too long numbers", [0xff, 0xff, 0xff, 0xff, 0xff]],
-    ["a cut off sequence number", [0xfc, 0x7f, 0x80]],
+    ["a truncated header", []],
+    ["a truncated header", [0x80]],
+    ["a truncated header", [1, 2, 0x80]],
+    ["an overlong varint", [0xff, 0xff, 0xff, 0xff, 0xff]],
+    ["a truncated sequence number", [0xfc, 0x7f, 0x80]],
     ["the sequence number 0", [0xfc, 0x7f, 0, 0, 0, 0, 0]],
     ["an endless sequence number", [0xfc, 0x7f, ...new Array<number>(9).fill(0xff), 1]],
     ["a forward without a message", [0xfc, 0x7f, 1, 0]],
@@ -114,9 +114,9 @@ describe("frames", () => {
     ["the round 0", [0xfb, 0x7f, 0, 0xfc, 0x7f, 1, 0, 0, 0, 0]],
     ["a fragment from a nonexistent partition", [0xfa, 0x7f, 0, 1, 1, 2, 2, 0, 0, 0, 0]],
     ["a truncated fragment header", [0xfa, 0x7f, 0, 1, 1, 0, 2]],
-    ["an acknowledgement without an end", [0xff, 0x7f, 0, 1, 0]],
-    ["an acknowledgement on no channel", [0xff, 0x7f, 9, 1, 0, 0]],
-    ["a handler beyond all handlers", [0x80, 0x80, 0x01, 0, 0]],
+    ["a truncated acknowledgement", [0xff, 0x7f, 0, 1, 0]],
+    ["an acknowledgement on an unknown channel", [0xff, 0x7f, 9, 1, 0, 0]],
+    ["a first varint above all markers", [0x80, 0x80, 0x01, 0, 0]],
   ])("are rejected with %s", (_, bytes) => {
     expect(() => readFrame(Uint8Array.from(bytes), 0, bytes.length)).toThrow(FrameError);
   });

@@ -258,19 +258,19 @@ describe("malformed bytes", () => {
   it.each([
     ["nothing", []],
     ["two payloads", [0x01, 0x01]],
-    ["cut off text", [0x63, 0x61]],
+    ["truncated text", [0x63, 0x61]],
     ["a list longer than the bytes", [0x9a, 0xff, 0xff, 0xff, 0xff]],
     ["an indefinite length", [0x9f, 0xff]],
     ["an unknown tag", [0xc1, 0x00]],
     ["a half float", [0xf9, 0x00, 0x00]],
-    ["a property name that is no text", [0xa1, 0x01, 0x01]],
+    ["a property name that is not text", [0xa1, 0x01, 0x01]],
     ["an object as a key", [0xd9, 0x01, 0x03, 0xa1, 0x80, 0x01]],
-    ["text that is no UTF-8", [0x61, 0xff]],
+    ["text that is not UTF-8", [0x61, 0xff]],
     ["well-formed text tagged as WTF-8", [0xd9, 0x01, 0x11, 0x41, 0x61]],
     ["a surrogate pair written as two lone surrogates", [0xd9, 0x01, 0x11, 0x46, 0xed, 0xa0, 0x80, 0xed, 0xb0, 0x80]],
     ["a typed array that ends inside an element", [0xd8, 0x55, 0x43, 0, 0, 0]],
     ["an integer beyond 2^53", [0x1b, 0xff, 0, 0, 0, 0, 0, 0, 0]],
-    ["a set of no list", [0xd9, 0x01, 0x02, 0x01]],
+    ["a set tag on a non-array", [0xd9, 0x01, 0x02, 0x01]],
     ["deep nesting", new Array<number>(300).fill(0x81)],
   ])("are rejected: %s", (_, bytes) => {
     expect(() => decodePayload(Uint8Array.from(bytes))).toThrow(PayloadError);

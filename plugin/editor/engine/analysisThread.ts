@@ -39,8 +39,8 @@ export class AnalysisThread {
   readonly #texts = new Map<string, string>();
   readonly #waiting = new Map<number, Waiting>();
   #worker: Worker | undefined;
-  #deaths = 0;
-  #asked = 0;
+  #crashes = 0;
+  #lastId = 0;
 
   constructor(log: (text: string) => void) {
     this.#log = log;
@@ -55,7 +55,7 @@ export class AnalysisThread {
   async setText(file: string, text: string | undefined): Promise<readonly string[]> {
     if (text === undefined) this.#texts.delete(file);
     else this.#texts.set(file, text);
-    this.#deaths = 0;
+    this.#crashes = 0;
     return (await this.#send(true, "setText", file, text)) ?? [];
   }
 
@@ -84,19 +84,19 @@ export class AnalysisThread {
     ...args: Parameters<Assistant[M]>
   ): Promise<ReturnType<Assistant[M]> | undefined> {
     return new Promise((resolve) => {
-      if (this.#deaths >= MAX_CRASHES) {
+      if (this.#crashes >= MAX_CRASHES) {
         resolve(undefined);
         return;
       }
       const worker = (this.#worker ??= this.#start());
-      this.#asked += 1;
+      this.#lastId += 1;
       // The cast is safe because the thread responds with this method's return value.
       const settle = (value: unknown): void => {
         resolve(value as ReturnType<Assistant[M]> | undefined);
       };
-      this.#waiting.set(this.#asked, { method, settle });
+      this.#waiting.set(this.#lastId, { method, settle });
       if (isEdit) Atomics.add(this.#editsSent, 0, 1);
-      worker.postMessage({ id: this.#asked, isEdit, call: [method, ...args] } satisfies ThreadRequest);
+      worker.postMessage({ id: this.#lastId, isEdit, call: [method, ...args] } satisfies ThreadRequest);
     });
   }
 
@@ -105,7 +105,7 @@ export class AnalysisThread {
     const workerData: ThreadData = { editsSent: this.#editsSent };
     const worker = startWorker(workerData);
     worker.on("message", (answer: ThreadResponse) => {
-      this.#deaths = 0;
+      this.#crashes = 0;
       const waiting = this.#waiting.get(answer.id);
       this.#waiting.delete(answer.id);
       if ("error" in answer) this.#log(`The analysis failed (${waiting?.method ?? "?"}): ${answer.error}`);
@@ -119,7 +119,7 @@ export class AnalysisThread {
       if (this.#worker !== worker) return;
       this.#log(`The analysis thread exited, and will restart on the next request${reason}`);
       this.#worker = undefined;
-      this.#deaths += 1;
+      this.#crashes += 1;
       const lost = [...this.#waiting.values()];
       this.#waiting.clear();
       for (const { settle } of lost) settle(undefined);

@@ -56,12 +56,12 @@ export class Assistant {
 
   /** Returns the diagnostics that are available before code generation. */
   analyse(folder: string): Checked {
-    return checkedOf(this.#shown(this.#engine.analyse(folder, this.#options())));
+    return checkedOf(this.#displayed(this.#engine.analyse(folder, this.#options())));
   }
 
   /** Returns the diagnostics of `riven check`. Fixes that need a trial compilation are deferred to `fixesAt`. */
   check(folder: string): Checked {
-    return checkedOf(this.#shown(this.#engine.check(folder, this.#options())));
+    return checkedOf(this.#displayed(this.#engine.check(folder, this.#options())));
   }
 
   /** See `Engine.warmUp`. */
@@ -128,14 +128,14 @@ export class Assistant {
     return steps.map((step) => fixWithAbsoluteFiles(step, result.root));
   }
 
-  #shown(result: CompileResult): DisplayedAnalysis {
+  #displayed(result: CompileResult): DisplayedAnalysis {
     return this.#lastReadable.select(result, (file) => this.#engine.textOf(file));
   }
 
   #notes(file: string, notesOf: (result: CompileResult) => readonly Note[]): readonly Note[] {
     const current = this.#resultFor(file);
     if (current === undefined) return [];
-    const { result, move } = this.#shown(current);
+    const { result, move } = this.#displayed(current);
     return (result.isUnreadable ? [] : notesOf(result)).flatMap((note) => {
       const span = move(note.span);
       return span === undefined ? [] : [{ ...note, span }];

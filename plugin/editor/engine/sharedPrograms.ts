@@ -29,7 +29,7 @@ export class SharedPrograms {
   /** Caches each protocol's files and options, because locating them on disk takes longer than processing an edit. */
   readonly #located = new Map<string, LocatedProtocol>();
   /** Keyed by the protocol's folder. */
-  readonly #kept = new Map<string, CachedReadings>();
+  readonly #readings = new Map<string, CachedReadings>();
 
   constructor(unsaved: UnsavedTexts) {
     this.#unsaved = unsaved;
@@ -51,8 +51,8 @@ export class SharedPrograms {
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(path) || existsSync(path)) ?? join(folder, PLAN_FILE);
     const program = workspace.programOf([...files, plan]);
     const place = { root, folder, files, plan: program.getSourceFile(plan) === undefined ? undefined : plan };
-    const kept = this.#kept.get(folder) ?? new CachedReadings();
-    this.#kept.set(folder, kept);
+    const kept = this.#readings.get(folder) ?? new CachedReadings();
+    this.#readings.set(folder, kept);
     const opened = openProgram(program, place, (before, texts) => workspace.changed(before, texts));
     return refuseWithoutRole({ ...opened, kept }, folder);
   }
@@ -68,7 +68,7 @@ export class SharedPrograms {
    */
   reset(): void {
     this.#workspaces.clear();
-    this.#kept.clear();
+    this.#readings.clear();
     this.#located.clear();
   }
 }
@@ -82,7 +82,7 @@ class Workspace {
   readonly #resolved: ts.ModuleResolutionCache;
   readonly #roots = new Set<string>();
   readonly #files = new Map<string, ts.SourceFile | undefined>();
-  readonly #there = new Map<string, boolean>();
+  readonly #existence = new Map<string, boolean>();
   #program: ts.Program | undefined;
   #isStale = true;
 
@@ -174,11 +174,11 @@ class Workspace {
    * file looks up in each of its ancestor folders.
    */
   #exists(path: string): boolean {
-    const known = this.#there.get(path);
+    const known = this.#existence.get(path);
     if (known !== undefined) return known;
-    const isThere = this.#unsaved.has(path) || libraryTexts().has(path) || ts.sys.fileExists(path);
-    if (isThere || path.endsWith("/package.json")) this.#there.set(path, isThere);
-    return isThere;
+    const exists = this.#unsaved.has(path) || libraryTexts().has(path) || ts.sys.fileExists(path);
+    if (exists || path.endsWith("/package.json")) this.#existence.set(path, exists);
+    return exists;
   }
 }
 

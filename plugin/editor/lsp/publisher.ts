@@ -27,7 +27,7 @@ export class Publisher {
   readonly #unbuilt = new Set<string>();
   #pause: NodeJS.Timeout | undefined;
   #isRunning = false;
-  #rehearsed = 0;
+  #warmUps = 0;
 
   constructor(
     connection: Pick<Connection, "sendDiagnostics">,
@@ -92,16 +92,16 @@ export class Publisher {
       this.#publish(checked);
     }
     this.#onSettled();
-    await this.#rehearse();
+    await this.#warmUp();
   }
 
   /** Warms up the JIT compiler while the editor is idle. An edit suspends this until the next pause. */
-  async #rehearse(): Promise<void> {
+  async #warmUp(): Promise<void> {
     const [folder] = this.#open.values();
     if (folder === undefined) return;
-    while (this.#rehearsed < WARM_UP_ITERATIONS && !this.#isRunning) {
-      if ((await this.#thread.call("warmUp", folder, this.#rehearsed)) !== true) return;
-      this.#rehearsed += 1;
+    while (this.#warmUps < WARM_UP_ITERATIONS && !this.#isRunning) {
+      if ((await this.#thread.call("warmUp", folder, this.#warmUps)) !== true) return;
+      this.#warmUps += 1;
     }
   }
 
@@ -112,7 +112,8 @@ export class Publisher {
 
   #next(): string | undefined {
     const openFolders = new Set(this.#open.values());
-    for (const folder of this.#published.keys()) if (!openFolders.has(folder)) this.#publish({ folder, diagnostics: [] });
+    for (const folder of this.#published.keys())
+      if (!openFolders.has(folder)) this.#publish({ folder, diagnostics: [] });
     for (const folder of this.#stale) if (!openFolders.has(folder)) this.#stale.delete(folder);
     return [...this.#stale][0];
   }

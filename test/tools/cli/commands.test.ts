@@ -62,7 +62,7 @@ test("explain prints effects and the output of a pass", async () => {
   expect(json(await inFolder("explain", "--after", "readPlans", "--json"))).toMatchObject({
     result: {
       pass: "readPlans",
-      made: { plans: [{ role: "Server", span: "riven.plan.ts:4:16" }] },
+      output: { plans: [{ role: "Server", span: "riven.plan.ts:4:16" }] },
     },
   });
   const wrong = await inFolder("explain", "--after", "nothing");

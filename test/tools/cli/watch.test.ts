@@ -23,16 +23,16 @@ afterEach(() => {
 /** Buffers a command's output, so that a test can wait for it. */
 class Printed {
   #text = "";
-  #look = (): void => undefined;
+  #wake = (): void => undefined;
 
   readonly take = (text: string): void => {
     this.#text += text;
-    this.#look();
+    this.#wake();
   };
 
   /** Waits for `expected`, then consumes and returns the output up to and including it. */
   async until(expected: string): Promise<string> {
-    while (!this.#text.includes(expected)) await new Promise<void>((resolve) => (this.#look = resolve));
+    while (!this.#text.includes(expected)) await new Promise<void>((resolve) => (this.#wake = resolve));
     const end = this.#text.indexOf(expected) + expected.length;
     const text = this.#text.slice(0, end);
     this.#text = this.#text.slice(end);

@@ -31,8 +31,54 @@ export class Reporter {
     const same = ({ code: c, span: s }: Diagnostic): boolean =>
       c === code && s.file === span.file && s.start === span.start && s.end === span.end;
     if (this.diagnostics.some(same)) return;
-    const { related = [], ...rest } = more;
+    const { related = [], scenario = NOTES[code] ?? [], ...rest } = more;
     const places = related.map(({ message: text, at }) => ({ message: text, span: spanOf(at, this.#root) }));
-    this.diagnostics.push(createDiagnostic(code, message, span, { ...rest, related: places }));
+    this.diagnostics.push(createDiagnostic(code, message, span, { ...rest, scenario, related: places }));
   };
 }
+
+/** Words a TypeScript error for RVN100. A text that is too long for the headline becomes a note. */
+export function describeTypeError(text: string): { readonly message: string; readonly scenario: readonly string[] } {
+  const line = text.replace(/\s+/g, " ");
+  const message = `TypeScript: ${line.replace(/\.$/, "")}`;
+  return message.length <= 100
+    ? { message, scenario: [] }
+    : { message: "TypeScript reports an error", scenario: [line] };
+}
+
+/** The failure that each code prevents, for reports that give no scenario of their own. */
+const NOTES: Partial<Record<Code, readonly string[]>> = {
+  RVN101: ["another message could be handled in between and see a partial update."],
+  RVN102: ["the same message in the same state could give a different result, so runs cannot be replayed."],
+  RVN103: ["a replay would repeat the I/O, and a rollback could not undo it."],
+  RVN104: ["every replay and simulation repeats the output, and a rollback cannot undo it."],
+  RVN105: ["two nodes that handle the same messages could reach different states."],
+  RVN106: ["nodes in one process would share the state, and nodes in different processes would not."],
+  RVN107: ["a rewrite generates one class per component, and a static member belongs to a single class."],
+  RVN108: ["nodes in one process would share the variable, and nodes in different processes would not."],
+  RVN109: ["accesses to it would not be recorded, so verification could miss a bug."],
+  RVN110: ["another role could call it on a `Ref`, sending a message that has no handler."],
+  RVN111: ["a write from outside a handler would bypass the runtime and any rewrite."],
+  RVN112: ["a message carries exactly one payload, and the runtime adds the sender."],
+  RVN113: ["messages are routed by the named properties of their payload."],
+  RVN115: ["sends are one-way, so no caller receives the result."],
+  RVN116: ["routing and `Ref` types assume one payload type per message."],
+  RVN118: ["no message triggers this method, so it has no payload and no sender."],
+  RVN121: ["payloads are encoded and decoded on every transport, and this value would not survive that."],
+  RVN122: ["the runtime could not record changes to this value, or roll them back when a handler throws."],
+  RVN123: ["payloads are frozen, so this throws and the activation is rolled back."],
+  RVN124: ["two `Ref`s to the same node can be different objects, and would then compare as unequal."],
+  RVN125: ["a `Ref` cannot be restored, and two `Ref`s to the same node would count as different keys."],
+  RVN126: ["equal objects from two messages are different keys, so lookups miss and duplicates count twice."],
+  RVN127: ["insertions no longer commute, so most rewrites that involve this collection will be refused."],
+  RVN128: ["the analysis would miss the state that this code uses and the messages that it sends."],
+  RVN129: ["the analysis assumes that all members are accessed, which prevents rewriting the role."],
+  RVN131: ["an external role only lists the messages that it receives; the application implements it."],
+  RVN132: ["if the last message arrives twice, the handler sends its messages twice."],
+  RVN133: ["messages are addressed by role name."],
+  RVN136: ["payloads are frozen, so the modification throws and the activation is rolled back."],
+  RVN138: ["the base class may have unknown state and handlers, so the role cannot be rewritten."],
+  RVN141: ["a timer passes its handler only the key with which it was set."],
+  RVN142: ["the analysis cannot tell which journal or timer an alias uses, so the role may not be rewritten."],
+  RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
+};

@@ -3,6 +3,7 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { syntaxErrorsIn, typeErrorsIn } from "./incremental/cachedErrors.ts";
 import type { OpenProject } from "./project/project.ts";
+import { describeTypeError } from "./reporter.ts";
 import { relativePath } from "./syntax/source/relativePath.ts";
 import { placeIn } from "./syntax/source/spanOf.ts";
 import { modulesReached } from "./project/modulesReached.ts";
@@ -21,13 +22,11 @@ export function unreadableCode(open: OpenProject, language: readonly Diagnostic[
   const syntax = [...modulesReached(open, () => true).keys()].flatMap((file) =>
     syntaxErrorsIn(file, program)
       .slice(0, 1)
-      .map(({ start, end, text }) =>
-        createDiagnostic(
-          "RVN100",
-          `TypeScript: ${text}`,
-          placeIn(file, start, end, relativePath(open.root, file.fileName)),
-        ),
-      ),
+      .map(({ start, end, text }) => {
+        const { message, scenario } = describeTypeError(text);
+        const span = placeIn(file, start, end, relativePath(open.root, file.fileName));
+        return createDiagnostic("RVN100", message, span, { scenario });
+      }),
   );
   if (syntax.length > 0) return syntax;
   const typeErrors = language.filter(({ code }) => code === "RVN100");

@@ -73,9 +73,7 @@ function assignProperty(
         break;
       case "state":
         if (one.place.shape.kind === "opaque" || one.place.shape.kind === "set") {
-          return data(
-            context.giveUp(`a change inside ${one.place.field}, whose type the analysis does not take apart`, node),
-          );
+          return data(context.giveUp(`a write inside \`${one.place.field}\`, whose type is opaque`, node));
         }
         store(interpreter, pieceOf(one.place, key), value, operation, node);
         break;
@@ -125,6 +123,6 @@ function assignField(interpreter: Interpreter, key: Term, value: Value, operatio
     return;
   }
   if (facts.shape.kind === "opaque")
-    context.giveUp(`the field ${name}: its type is not one of those that state is made of`, node);
+    context.giveUp(`the field \`${name}\`, whose type is not supported as state`, node);
   store(interpreter, { field: name, keys: [], shape: facts.shape }, value, operation, node);
 }

@@ -29,8 +29,7 @@ export function callPerKey(
 ): Value {
   const { context } = interpreter;
   const [callback] = args;
-  if (callback?.kind !== "closure")
-    return data(context.giveUp("forEach with a function that is not written here", call));
+  if (callback?.kind !== "closure") return data(context.giveUp("`forEach` with a callback that is not inline", call));
   const turn = iterate(
     interpreter,
     { kind: "entries", place, what: place.shape.kind === "map" ? "entries" : "keys" },
@@ -71,7 +70,7 @@ export function callPerElement(
   if (!CALLBACK_METHODS.has(method)) return data(context.giveUp(`the method ${method}`, call));
   if (callback?.kind !== "closure") {
     if (method !== "sort" && method !== "toSorted" && method !== "from") {
-      return data(context.giveUp(`${method} with a function that is not written here`, call));
+      return data(context.giveUp(`\`${method}\` with a callback that is not inline`, call));
     }
     return freshArray(
       pure(`.${method}`, [iterate(interpreter, collection, "order", call).over]),
@@ -120,8 +119,10 @@ export function callPerElement(
   };
 
   if (isFold) {
-    if (!isScalar(call.getType())) context.mayThrow("what is accumulated may nest deeper than messages may", call);
-    if (others[0] === undefined) context.mayThrow(`${method} of nothing throws without a value to begin with`, call);
+    if (!isScalar(call.getType()))
+      context.mayThrow("the accumulated value may exceed the nesting limit of messages", call);
+    if (others[0] === undefined)
+      context.mayThrow(`\`${method}\` without an initial value throws on an empty collection`, call);
     const initial = others[0] === undefined ? data(turn.over) : others[0];
     const start = interpreter.observe(initial, call);
     const once = callForNothing(interpreter, () =>

@@ -38,9 +38,7 @@ export function evaluateCall(interpreter: Interpreter, call: CallExpression, fra
   if (Node.isPropertyAccessExpression(callee) && Node.isSuperExpression(callee.getExpression())) {
     argumentsOf(interpreter, call, frame);
     const name = callee.getText();
-    return data(
-      interpreter.context.giveUp(`${name}() (components extend nothing: give what it does a name of its own)`, call),
-    );
+    return data(interpreter.context.giveUp(`\`${name}()\`, because generated components have no base class`, call));
   }
   if (Node.isPropertyAccessExpression(callee)) {
     const name = nameInModule(callee);
@@ -51,7 +49,7 @@ export function evaluateCall(interpreter: Interpreter, call: CallExpression, fra
     const receiverNode = callee.getExpression();
     if (Node.isNonNullExpression(receiverNode)) {
       interpreter.context.mayThrow(
-        `${receiverNode.getText()} claims that there is a value; without one this throws`,
+        `\`${receiverNode.getText()}\` throws if the value is missing`,
         receiverNode,
         termOf(receiver),
       );
@@ -67,7 +65,7 @@ export function evaluateCall(interpreter: Interpreter, call: CallExpression, fra
   if (Node.isIdentifier(callee)) return callByName(interpreter, callee, call, frame);
   const value = interpreter.evaluate(callee, frame);
   if (value.kind === "closure") return callClosure(interpreter, value, callee.getText(), call, frame);
-  return data(interpreter.context.giveUp("a call of something that is not known", call));
+  return data(interpreter.context.giveUp("a call of an unknown function", call));
 }
 
 /** What has to be there so that this call is made, the last first: `a?.b.add(x)` asks for `a`, `a?.b?.add(x)` for both. */

@@ -123,7 +123,7 @@ function evaluateNode(interpreter: Interpreter, node: Expression, frame: Frame):
     noteRiskyReceiver(interpreter, node, receiver, node.hasQuestionDotToken());
     const value = readProperty(interpreter, receiver, node.getName(), node);
     return value.kind === "data" && value.term.kind !== "unknown" && isForeignFunction(node, context.ask)
-      ? data(context.giveUp(`${node.getText()}, a function that is kept as a value`, node))
+      ? data(context.giveUp(`\`${node.getText()}\`, a function that is used as a value`, node))
       : value;
   }
   if (Node.isElementAccessExpression(node)) {

@@ -92,9 +92,9 @@ function isOfModule({ node, outer, helper }: Callee): boolean {
 function calledAgain(interpreter: Interpreter, callee: Callee, args: readonly Value[], node: Node): Value {
   const { context } = interpreter;
   if (args.flatMap(alternatives).some(({ kind }) => kind !== "data")) {
-    return data(context.giveUp(`${callee.name}, which calls itself with an object that it has made`, node));
+    return data(context.giveUp(`${callee.name}, which calls itself with an object that it created`, node));
   }
-  context.mayThrow(`${callee.name} calls itself, perhaps too often`, node);
+  context.mayThrow(`${callee.name} is recursive and may overflow the stack`, node);
   const span = context.span(node);
   return data({ kind: "mixed", inputs: args.map(termOf), why: "computed by a function that calls itself", span });
 }

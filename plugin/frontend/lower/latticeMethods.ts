@@ -184,7 +184,7 @@ function callOnOnce(
       return data(context.read(done, "has", call));
     case "do": {
       const [, act] = args;
-      if (act?.kind !== "closure") return data(context.giveUp("do with a function that is not written here", call));
+      if (act?.kind !== "closure") return data(context.giveUp("`do` with a callback that is not inline", call));
       const isDone = context.read(done, "has", call);
       const before = act.frame.save();
       context.under({ term: isDone, negated: true, span: context.span(call) }, () => {

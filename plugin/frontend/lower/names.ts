@@ -95,14 +95,14 @@ function moduleVariable(
   }
   if (declaration.getType().getCallSignatures().length > 0) {
     if (promiseOf(declaration) !== undefined) return data(pure(declaredName(interpreter, declaration), []));
-    return data(context.giveUp(`${text}, a function that another one has made: it may remember its calls`, node));
+    return data(context.giveUp(`\`${text}\`, a closure that may hold state`, node));
   }
   if (
     !isStatelessPattern(initializer) &&
     !isOnlyRead(declaration.getNameNode(), context.sources) &&
     !isConstantRecord(declaration, context)
   ) {
-    return data(context.giveUp(`${text}, an object of the module that is changed, or handed on, somewhere`, node));
+    return data(context.giveUp(`\`${text}\`, a module object that is modified or escapes`, node));
   }
   return data(pure(declaredName(interpreter, declaration), []));
 }

@@ -109,7 +109,7 @@ export function readProperty(interpreter: Interpreter, receiver: Value, name: st
       );
     case "data":
       if (receiver.term.kind === "unknown") return receiver;
-      if (name === "stack") return data(context.giveUp("the trace of an error, which says where the code runs", node));
+      if (name === "stack") return data(context.giveUp("a stack trace, which depends on where the code runs", node));
       return data(projection(receiver.term, name));
     case "entries":
       return data(projection(interpreter.observe(receiver, node), name));
@@ -217,7 +217,7 @@ function readMember(interpreter: Interpreter, name: string, node: Node): Value {
       const place: Place = { field: name, keys: [], shape: facts.shape };
       if (isDataShape(facts.shape)) return data(context.read(place, "value", node));
       if (facts.shape.kind === "opaque") {
-        context.giveUp(`the field ${name}: its type is not one of those that state is made of`, node);
+        context.giveUp(`the field \`${name}\`, whose type is not supported as state`, node);
       } else if (facts.reassigned) {
         context.read(place, "value", node);
       }

@@ -10,11 +10,7 @@ export function noteRiskyReceiver(interpreter: Interpreter, node: Expression, va
   const receiver = node.getExpression();
   const asserted = Node.isNonNullExpression(receiver) || Node.isParenthesizedExpression(receiver);
   if (Node.isNonNullExpression(receiver)) {
-    interpreter.context.mayThrow(
-      `${receiver.getText()} claims that there is a value; without one this throws`,
-      receiver,
-      termOf(value),
-    );
+    interpreter.context.mayThrow(`\`${receiver.getText()}\` throws if the value is missing`, receiver, termOf(value));
   } else if (Node.isElementAccessExpression(receiver) && !receiver.getType().isNullable()) {
     interpreter.context.mayThrow(
       `${receiver.getText()} may be undefined, and then this throws`,
@@ -22,10 +18,7 @@ export function noteRiskyReceiver(interpreter: Interpreter, node: Expression, va
       termOf(value),
     );
   } else if (asserted && receiver.getText().includes(" as ")) {
-    interpreter.context.mayThrow(
-      `${receiver.getText()} claims a type; if the value has another one this may throw`,
-      receiver,
-    );
+    interpreter.context.mayThrow(`\`${receiver.getText()}\` may throw if the type assertion is wrong`, receiver);
   } else if (interpreter.context.ask(receiver, "is any", () => receiver.getType().isAny())) {
     interpreter.context.mayThrow(`${receiver.getText()} has type any, so this may throw`, receiver);
   }
@@ -35,7 +28,7 @@ export function noteRiskyReceiver(interpreter: Interpreter, node: Expression, va
 export function noteRiskyValue(interpreter: Interpreter, node: Expression, value: Value): void {
   if (!isClaimed(node) || !isUsedAsObject(node) || interpreter.context.isThere(termOf(value))) return;
   interpreter.context.mayThrow(
-    `${node.getText()} may be absent, whatever its type says, and then what follows throws`,
+    `\`${node.getText()}\` may be absent despite its type, and then the access throws`,
     node,
     termOf(value),
   );

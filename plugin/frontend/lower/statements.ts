@@ -185,7 +185,7 @@ function run(interpreter: Interpreter, statement: Statement, frame: Frame): Effe
     return plain;
   // What is inside is executed all the same, so that its sends have names.
   if (Node.isTryStatement(statement)) {
-    context.giveUp("a `try` statement (what is done before something is thrown depends on where)", statement);
+    context.giveUp("a `try` statement, whose effects depend on where it throws", statement);
     const blocks = [statement.getTryBlock(), statement.getCatchClause()?.getBlock(), statement.getFinallyBlock()];
     return {
       ...plain,

@@ -100,7 +100,7 @@ function containersIn(shape: Shape): readonly (string | undefined)[] {
 function joinFresh(interpreter: Interpreter, place: Place, object: Fresh, node: Node): void {
   if (object.storedAt.some((known) => samePlace(known, place))) return;
   if (object.storedAt.length > 0 && !stayTheSame(interpreter, [...object.storedAt, place])) {
-    interpreter.context.giveUp("one object that is put into the state at two places", node);
+    interpreter.context.giveUp("an object that is stored at two places in the state", node);
   }
   object.storedAt.push(place);
   for (const [name, part] of object.fields)

@@ -44,13 +44,13 @@ export function checkSenders(open: OpenProject, protocol: Protocol): readonly Di
     const from = receiver && findHandler(receiver, handler)?.from;
     // A `from` that names no role has a diagnostic of its own.
     if (from === undefined || from.roles.length === 0 || from.roles.includes(sender)) return [];
-    const message = `${sender} sends ${role}.${handler}, which accepts messages only from ${from.roles.join(" and ")}.`;
-    const related = [
-      { span: from.span, message: `To accept it, write Ref<${[...from.roles, sender].join(" | ")}> here.` },
-    ];
+    const message = `\`${role}.${handler}\` does not accept messages from \`${sender}\``;
+    const related = [{ span: from.span, message: `only ${from.roles.join(" and ")} can send this message` }];
+    const scenario = ["the receiver would reject the message at run time."];
+    const help = `change the type of the sender to \`Ref<${[...from.roles, sender].join(" | ")}>\`.`;
     // A helper that several handlers call is reported once.
     const key = JSON.stringify([span.file, span.line, message]);
-    return [[key, createDiagnostic("RVN170", message, span, { related })] as const];
+    return [[key, createDiagnostic("RVN170", message, span, { related, scenario, help })] as const];
   });
   return [...new Map(diagnostics.reverse()).values()].reverse();
 }

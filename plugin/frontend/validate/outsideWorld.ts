@@ -9,12 +9,12 @@ export interface Objection {
   readonly because: string;
 }
 
-const chance = "gives a different result at every call, so the handler cannot be replayed";
-const clock = "tells the time of the machine it runs on, so the handler cannot be replayed";
-const later = "runs code after the handler has returned, when its activation is over";
-const machine = "differs from process to process, so a node would behave differently after a rewrite";
-const outside = "is input or output that a replay of the handler would repeat";
-const code = "runs code that the compiler cannot see";
+const chance = "returns a random value";
+const clock = "depends on the clock";
+const later = "runs code after the handler has returned";
+const machine = "differs between processes";
+const outside = "performs I/O";
+const code = "runs code that the compiler cannot analyse";
 
 /** Globals, by the path that leads to them; a longer path wins. */
 const GLOBALS: { readonly [path: string]: Objection } = {
@@ -28,22 +28,22 @@ const GLOBALS: { readonly [path: string]: Objection } = {
   "process.stdout": { code: "RVN103", because: outside },
   "process.stderr": { code: "RVN103", because: outside },
   "process.stdin": { code: "RVN103", because: outside },
-  "process.exit": { code: "RVN103", because: "ends every node of the process" },
+  "process.exit": { code: "RVN103", because: "stops every node in the process" },
   "process.nextTick": { code: "RVN102", because: later },
   setTimeout: { code: "RVN102", because: later },
   setInterval: { code: "RVN102", because: later },
   setImmediate: { code: "RVN102", because: later },
   queueMicrotask: { code: "RVN102", because: later },
-  WeakRef: { code: "RVN102", because: "changes when the garbage collector runs" },
-  FinalizationRegistry: { code: "RVN102", because: "runs code when the garbage collector does" },
+  WeakRef: { code: "RVN102", because: "depends on garbage collection" },
+  FinalizationRegistry: { code: "RVN102", because: "depends on garbage collection" },
   fetch: { code: "RVN103", because: outside },
   WebSocket: { code: "RVN103", because: outside },
   EventSource: { code: "RVN103", because: outside },
   XMLHttpRequest: { code: "RVN103", because: outside },
   localStorage: { code: "RVN103", because: outside },
   sessionStorage: { code: "RVN103", because: outside },
-  console: { code: "RVN104", because: "is output that a replay of the handler would repeat" },
-  Intl: { code: "RVN105", because: "depends on the language data of the machine" },
+  console: { code: "RVN104", because: "writes to the console" },
+  Intl: { code: "RVN105", because: "depends on the machine's locale data" },
   eval: { code: "RVN128", because: code },
   Function: { code: "RVN128", because: code },
   require: { code: "RVN128", because: code },

@@ -1,5 +1,6 @@
 import { Node, type ElementAccessExpression } from "ts-morph";
 import { checkEach, type Check, type Validator } from "../check.ts";
+import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 /** RVN129: members and fields that are chosen at run time. */
 export const validateDynamicAccess: Validator = (check) => {

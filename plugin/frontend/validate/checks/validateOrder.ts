@@ -5,6 +5,7 @@ import { isOrdered, sendAt } from "../../syntax/riven/sends.ts";
 import { ownIn, someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import type { Origins } from "../origins.ts";
+import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 /**
  * RVN127: where the order in which entries arrived is observed. Legal, but insertions into that collection no longer

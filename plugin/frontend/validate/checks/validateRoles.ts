@@ -2,6 +2,7 @@ import { Node, SyntaxKind, type ClassDeclaration } from "ts-morph";
 import { addModifier, insertBefore } from "../../syntax/source/modifierEdits.ts";
 import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
+import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 /** RVN130 to RVN134: the class of a role as such. */
 export const validateRoles: Validator = (check) => {

@@ -4,6 +4,7 @@ import { sendAt } from "../../syntax/riven/sends.ts";
 import { someNode, walk } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import { functionBehind, type Origin, type Origins } from "../origins.ts";
+import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 /**
  * RVN132: `voters.add(from.id)` and then `if (voters.size === n) decide()`, with nothing that remembers the decision.

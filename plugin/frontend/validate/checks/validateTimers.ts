@@ -40,21 +40,19 @@ function checkNames(
   for (const field of timers) {
     const names = timerNames(field);
     if (names.length === 0)
-      report(
-        "RVN140",
-        `${field.getName()} has no names of timers: write them out, timers<"timeout" | "retry">().`,
-        field.getNameNode(),
-      );
+      report("RVN140", `\`${field.getName()}\` declares no timer names`, field.getNameNode(), {
+        label: "expected string literal types",
+        help: 'list the names, as in `timers<"timeout" | "retry">()`.',
+      });
     for (const name of names) {
       const other = owners.get(name);
       if (other !== undefined) {
-        const related = [{ message: "It is here too.", at: other.getNameNode() }];
-        report(
-          "RVN140",
-          `${role.name} has two timers called ${name}, and one handler for both could not tell which one fired.`,
-          field.getNameNode(),
-          { related },
-        );
+        const related = [{ message: "the first declaration", at: other.getNameNode() }];
+        report("RVN140", `\`${role.name}\` has two timers named \`${name}\``, field.getNameNode(), {
+          label: "the second declaration",
+          help: "give each timer a unique name.",
+          related,
+        });
       }
       owners.set(name, field);
     }
@@ -67,29 +65,27 @@ function checkNames(
     const earlier = handled.get(name);
     if (!owners.has(name)) {
       const known = [...owners.keys()];
-      const hint =
+      const help =
         known.length === 0
-          ? 'It has no timers: private readonly timers = timers<"name">().'
-          : `It has ${known.join(", ")}.`;
-      report("RVN140", `${role.name} has no timer called ${name}. ${hint}`, place);
+          ? `declare the timer: \`private readonly timers = timers<"${name}">()\`.`
+          : "use one of the declared timers: " + known.map((one) => `\`${one}\``).join(", ") + ".";
+      report("RVN140", `\`${role.name}\` has no timer named \`${name}\``, place, { label: "unknown timer", help });
     } else if (earlier !== undefined) {
-      const related = [{ message: "The other one is here.", at: earlier.trigger.node }];
+      const related = [{ message: "the first handler", at: earlier.trigger.node }];
       report(
         "RVN140",
-        `The timer ${name} has two handlers, ${earlier.method.getName()} and ${entry.method.getName()}.`,
+        `the timer \`${name}\` has two handlers, \`${earlier.method.getName()}\` and \`${entry.method.getName()}\``,
         place,
-        { related },
+        { label: "the second handler", help: "merge the two handlers.", related },
       );
     }
     handled.set(name, entry);
   }
   for (const [name, field] of owners) {
     if (!handled.has(name))
-      report(
-        "RVN140",
-        `Nothing happens when the timer ${name} fires: no method is marked with @After("${name}").`,
-        field.getNameNode(),
-      );
+      report("RVN140", `the timer \`${name}\` has no handler`, field.getNameNode(), {
+        help: `add a method marked with \`@After("${name}")\`.`,
+      });
   }
 }
 
@@ -108,16 +104,22 @@ function checkKey(
     const given = key.getTypeNode()?.getText() ?? key.getType().getText(key);
     report(
       "RVN141",
-      `${method.getName()} takes the key of the timer ${timer}, which is a string, not ${given}.`,
+      `\`${method.getName()}\` must take the key of the timer \`${timer}\` as a \`string\``,
       key.getTypeNode() ?? key,
+      { label: `this has type \`${given}\`` },
     );
     return;
   }
   if (key.hasQuestionToken() || key.hasInitializer() || key.getType().isNullable()) return;
   for (const call of callsOf(timer, timers, code)) {
     if (call.method !== "set" || call.node.getArguments().length > 1) continue;
-    const related = [{ message: "The handler takes the key here.", at: key }];
-    report("RVN141", `${timer} is armed without a key, and ${method.getName()} relies on one.`, call.node, { related });
+    const related = [{ message: "the handler requires a key", at: key }];
+    report(
+      "RVN141",
+      `the timer \`${timer}\` is set without a key, but \`${method.getName()}\` requires one`,
+      call.node,
+      { help: "pass a key to `set`, or make the parameter optional.", related },
+    );
   }
 }
 
@@ -150,11 +152,13 @@ function checkDurable(field: PropertyDeclaration, { report }: Check): void {
   if (durable === undefined || !NOT_DURABLE.has(offered)) return;
   const why =
     offered === "journal"
-      ? "a journal is durable by itself"
+      ? "a journal is always durable."
       : offered === "timers"
-        ? "pending timers do not survive a crash: arm them again in @OnRecover"
-        : "what the topology says is no state";
-  report("RVN143", `${field.getName()} is marked with @Durable and holds ${offered}(): ${why}.`, durable.node);
+        ? "pending timers do not survive a crash; set them again in an `@OnRecover()` handler."
+        : "this value comes from the topology, so there is nothing to store.";
+  report("RVN143", `\`${field.getName()}\` holds \`${offered}()\`, so it cannot be \`@Durable()\``, durable.node, {
+    scenario: [why],
+  });
 }
 
 /** Journals are appended to, timers are armed and disarmed; anything else the analysis could not follow. */
@@ -174,15 +178,10 @@ function checkUses(field: PropertyDeclaration, { classes }: RoleCode, { report }
         Node.isCallExpression(call) &&
         call.getExpression() === access;
       if (isUsedPlainly) continue;
-      const how =
-        offered === "journal"
-          ? `this.${field.getName()}.append(record)`
-          : `this.${field.getName()}.name.set(milliseconds, key) and .clear(key)`;
-      report(
-        "RVN142",
-        `${field.getName()} is handed on here. It is used as ${how}, so that it can be seen what happens to it.`,
-        node,
-      );
+      const how = offered === "journal" ? `\`this.${name}.append(record)\`` : `\`this.${name}.timeout.set(500, key)\``;
+      report("RVN142", `\`${name}\` is used as a value, which the analysis cannot follow`, node, {
+        help: `call its methods directly, as in ${how}.`,
+      });
     }
   }
 }

@@ -1,6 +1,7 @@
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Validator } from "../check.ts";
+import { describeTypeError } from "../../reporter.ts";
 
 /** More than these few are usually consequences of the first. */
 const SHOWN = 5;
@@ -13,8 +14,8 @@ export const validateTypes: Validator = ({ open, report }) => {
     return typeErrorsIn(file, program, open.kept?.errorsIn(file, program)).map((error) => ({ source, error }));
   });
   for (const { source, error } of errors.slice(0, SHOWN)) {
-    const more = errors.length > SHOWN ? ` (one of ${String(errors.length)} errors)` : "";
-    const text = error.text.replace(/\s+/g, " ");
-    report("RVN100", `TypeScript: ${text}${more}`, spanBetween(source, error.start, error.end, open.root));
+    const more = errors.length > SHOWN ? { label: `one of ${String(errors.length)} TypeScript errors` } : {};
+    const { message, scenario } = describeTypeError(error.text);
+    report("RVN100", message, spanBetween(source, error.start, error.end, open.root), { scenario, ...more });
   }
 };

@@ -29,7 +29,7 @@ function checkPayloadTypes({ role, classes, entries }: RoleCode, { ask, report }
     if (ask(payload, "is plain data", () => notPlain(payload.getType(), payload) === undefined)) continue;
     const problem = notPlain(payload.getType(), payload);
     if (problem === undefined) continue;
-    const path = ["the payload of " + method.getName(), ...problem.path];
+    const path = [`the payload of \`${method.getName()}\``, ...problem.path];
     complain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
   }
 }
@@ -66,7 +66,7 @@ function checkField(
   if (problem === undefined) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);
   const fix = isRefField ? keepIdsFix(field, open.sources, open.root) : undefined;
-  const path = [`${role}.${field.getName()}`, ...problem.path];
+  const path = [`\`${role}.${field.getName()}\``, ...problem.path];
   complain(problem, "RVN122", path, field.getNameNode(), report, fix === undefined ? [] : [fix]);
 }
 
@@ -85,7 +85,7 @@ function checkSend(call: CallExpression, { ask, report }: Check): void {
   if (ask(argument, "is plain data", () => notPlain(argument.getType(), argument) === undefined)) return;
   const problem = notPlain(argument.getType(), argument);
   if (problem !== undefined)
-    complain(problem, "RVN121", [`what ${callee.getName()} is sent`, ...problem.path], argument, report);
+    complain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
 }
 
 /** Collections that are neither state nor payload still compare their keys. */
@@ -94,7 +94,7 @@ function checkCollection(node: Node, { ask, report }: Check): void {
   const problem = keyedByObjects(node);
   const name = node.getType().getSymbol()?.getName() ?? "";
   if (problem !== undefined)
-    complain(problem, problem.kind === "ref" ? "RVN125" : "RVN126", [`this ${name}`], node, report);
+    complain(problem, problem.kind === "ref" ? "RVN125" : "RVN126", [`this \`${name}\``], node, report);
 }
 
 function keyedByObjects(node: Node): NotPlain | undefined {
@@ -123,16 +123,15 @@ function complain(
           ? "RVN125"
           : otherwise;
   const [root = "", ...steps] = path;
-  const where = steps.length === 0 ? "" : ` (${steps.join(".").replaceAll(".[]", "[]")})`;
+  const where = steps.length === 0 ? "" : ` at \`${steps.join(".").replaceAll(".[]", "[]")}\``;
   const verb =
     problem.kind !== "other" && problem.kind !== "lattice" && problem.what.includes(" as ")
       ? "has"
       : steps.length === 0
         ? "is"
         : "contains";
-  const related =
-    problem.declaration === undefined ? [] : [{ message: "It is declared here.", at: problem.declaration }];
-  report(code, `${root.charAt(0).toUpperCase()}${root.slice(1)} ${verb} ${problem.what}${where}.`, place, {
+  const related = problem.declaration === undefined ? [] : [{ message: "declared here", at: problem.declaration }];
+  report(code, `${root} ${verb} ${problem.what}${where}`, place, {
     related,
     fixes,
   });

@@ -82,7 +82,7 @@ test("a call by super says what to do instead", () => {
   protected override answer(id: string, n: number, from: Ref<Client>): void { super.answer(id, n, from); }
 }`);
   expect(effectsOf(role, "count").at(-1)).toBe(
-    "not understood: super.answer() (components extend nothing: give what it does a name of its own)",
+    "not understood: `super.answer()`, because generated components have no base class",
   );
 });
 

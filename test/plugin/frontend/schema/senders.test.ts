@@ -34,7 +34,7 @@ test.each(SENDS)("a send from a role that from does not name is an error: %s", (
     compileGateway(body, `, from: ${from}`).diagnostics.flatMap(({ severity, message }) =>
       severity === "error" ? [message] : [],
     );
-  expect(errors("Ref<Monitor>")).toEqual(["Gateway sends Server.put, which accepts messages only from Monitor."]);
+  expect(errors("Ref<Monitor>")).toEqual(["`Server.put` does not accept messages from `Gateway`"]);
   expect(errors("Ref<Monitor | Gateway>")).toEqual([]);
   expect(errors("Ref<Monitor> | Ref<Gateway>")).toEqual([]);
 });

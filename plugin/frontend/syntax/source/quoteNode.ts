@@ -1,0 +1,9 @@
+import type { Node } from "ts-morph";
+
+const MAX_LENGTH = 28;
+
+/** Quotes the source of `node` for a headline, or returns `fallback` if the source is too long to quote in full. */
+export function quoteNode(node: Node, fallback: string): string {
+  const text = node.getText();
+  return text.length <= MAX_LENGTH && !/[\n`]/.test(text) ? `\`${text}\`` : fallback;
+}

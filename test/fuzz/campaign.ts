@@ -1,4 +1,4 @@
-/** One protocol after another, each with some of the plans that the compiler says are legal, until the time is up. */
+/** Generates protocols from consecutive seeds and verifies a sample of each one's legal plans. */
 import {
   examineOriginal,
   examinePlan,
@@ -20,24 +20,24 @@ import { Tally } from "./tally.ts";
 
 export interface CampaignOptions {
   readonly firstSeed: number;
-  /** Whether to go on with another protocol, or another attempt to make one smaller. */
+  /** Called before each protocol. The campaign ends when it returns false. */
   readonly mayGoOn: () => boolean;
   readonly plans: number;
   readonly effort: Effort;
-  /** Every how many protocols those checks are made that compile a protocol again and again. */
+  /** Metamorphic checks compile a protocol many times, so they run only for seeds that are multiples of this number. */
   readonly metamorphicEvery: number;
-  /** How many refused rewrites of each protocol are forced. */
+  /** The number of refused rewrites to force for each protocol. */
   readonly forced: number;
   readonly shrinkMilliseconds: number;
-  /** For tests of the fuzzer: a compiler with a mistake. */
+  /** Replaces the compiler with a mutant, to test the fuzzer. */
   readonly planted?: Compile;
-  /** Called after each protocol; whether it has shown a failure. */
+  /** Called after each protocol. */
   readonly onProtocol?: (tally: Tally, seed: number, failed: boolean) => void;
 }
 
 export interface FoundFailure extends Failure {
   readonly seed: number;
-  /** Made smaller, where there is a plan to blame. */
+  /** The shrunk case, if the failure involves a plan. */
   readonly failing: Failing | undefined;
 }
 
@@ -76,10 +76,10 @@ function examineSeed(seed: number, options: CampaignOptions, tally: Tally): read
     forceRefused(tree, bench, sampleRefused(possible, dice, options.forced), options, tally, seed);
     const dependences = isVaried ? findDependences(tree, exploration) : [];
     if (isVaried) tally.varied(findLostInHelpers(tree, exploration).map((one) => `seed ${seed}: ${one}`));
-    // What comes last opens so many protocols that the workbench is forgotten.
+    // Shrink last, because it opens so many projects that the workbench's project is evicted.
     const [wrong] = tried.flatMap((failed) => failed ?? []);
     return [
-      ...dependences.map((summary) => alone({ kind: "not robust", summary })),
+      ...dependences.map((summary) => alone({ kind: "unstable verdict", summary })),
       ...(wrong === undefined ? [] : [{ ...wrong.failure, seed, failing: makeSmaller(wrong, options) }]),
     ];
   } catch (error) {
@@ -106,11 +106,11 @@ function tryPlan(
   tally.answers(answers);
   if (failure !== undefined) return { start, failure };
   if (!isBuiltTwice || compiled === undefined || isBuiltAgain(tree, plan, compiled)) return undefined;
-  return { start, failure: { kind: "two builds", summary: "Building twice gives two things." } };
+  return { start, failure: { kind: "nondeterministic build", summary: "Two builds produced different output." } };
 }
 
 function makeSmaller({ start, failure }: Failed, options: CampaignOptions): Failing {
-  if (failure.kind === "two builds") return start;
+  if (failure.kind === "nondeterministic build") return start;
   const needsFaults = failure.kind === "violation" && !failsAgain(start, failure, options);
   const simulation = { ...start.tree.simulation, faults: needsFaults };
   const deadline = performance.now() + options.shrinkMilliseconds;
@@ -121,7 +121,7 @@ function makeSmaller({ start, failure }: Failed, options: CampaignOptions): Fail
   );
 }
 
-/** Whether something fails in the same way, while nothing is wrong with what it is made of. */
+/** Tests whether a candidate fails in the same way while its original still refines itself. */
 function failsAgain(
   { tree, plan }: Failing,
   { kind, violation }: Failure,
@@ -134,7 +134,7 @@ function failsAgain(
   return kind !== "violation" || examineOriginal(tree, 5) === undefined;
 }
 
-/** What the compiler refuses is built all the same: does a schedule show why it is refused? */
+/** Builds refused plans anyway, and records whether the verifier confirms each refusal. */
 function forceRefused(
   tree: ProtocolTree,
   bench: Workbench,

@@ -1,4 +1,4 @@
-/** Everything that is asked about one protocol and one plan. */
+/** Compiles and verifies one protocol with one plan. */
 import { createDiagnostic } from "../../plugin/diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { checkEmitted } from "../../plugin/emit/checkEmitted.ts";
@@ -28,22 +28,22 @@ import { printProtocol } from "./printProtocol.ts";
 import type { ProtocolTree } from "./protocolTree.ts";
 
 export type FailureKind =
-  /** The rules accept a rewrite that some schedule tells from the original: one of the two judges is wrong. */
+  /** The static checker accepts a rewrite that the verifier refutes, so one of them is wrong. */
   | "violation"
-  /** The original is not a rewrite of itself: the verifier is wrong. */
-  | "not itself"
-  /** The compiler, or what verifies, throws. */
+  /** The original does not refine itself, so the verifier is wrong. */
+  | "self-refinement"
+  /** The compiler or the verifier throws. */
   | "exception"
-  /** What was proved cannot be written out, or does not type-check. */
+  /** An accepted rewrite cannot be emitted, or does not type-check. */
   | "emission"
-  /** Building twice gives two things. */
-  | "two builds"
-  /** Acceptance depends on names, on the order of members, or on comments. */
-  | "not robust";
+  /** Two builds produce different output. */
+  | "nondeterministic build"
+  /** A verdict depends on names, member order or comments. */
+  | "unstable verdict";
 
 export interface Failure {
   readonly kind: FailureKind;
-  /** Of a violation: which one. */
+  /** The kind of violation, if the failure is one. */
   readonly violation?: string;
   readonly summary: string;
 }
@@ -51,16 +51,15 @@ export interface Failure {
 export interface Compiled {
   readonly errors: readonly Diagnostic[];
   readonly files: readonly EmittedFile[];
-  /** The rules that were used. */
   readonly rules: readonly string[];
 }
 
-/** The compiler, on one protocol: what does not depend on the plan is found out once. */
+/** Compiles one protocol with many plans, doing the plan-independent work once. */
 export class Workbench {
   readonly #open: OpenProject;
   readonly #columns: readonly string[];
   readonly #protocol: Protocol;
-  /** What the language and TypeScript have against it. */
+  /** The errors from language validation and type checking. */
   readonly errors: readonly Diagnostic[];
 
   constructor(tree: ProtocolTree) {
@@ -70,12 +69,12 @@ export class Workbench {
     this.errors = validateLanguage(this.#open).filter(isError);
   }
 
-  /** What could be rewritten, plan or no plan. */
+  /** Lists the possible rewrites, regardless of any plan. */
   explore(): readonly RoleRewrites[] {
     return inferRewrites(this.#protocol);
   }
 
-  /** As the pipeline does, whose result {@link compilePlan} gives. */
+  /** Produces the same result as {@link compilePlan}, without reading the protocol again. */
   compile(plan: FuzzedPlan, force = false): Compiled {
     const open = this.#open;
     open.plan?.replaceWithText(printPlan(plan, this.#columns));
@@ -110,7 +109,7 @@ function emit(
   }
 }
 
-/** What a user gets: protocol and plan through the whole pipeline. */
+/** Runs the whole pipeline, as `riven build` does. */
 export function compilePlan(tree: ProtocolTree, plan: FuzzedPlan): Compiled {
   const result = compileProject(
     openInMemory({
@@ -130,7 +129,7 @@ function isError({ severity }: Diagnostic): boolean {
   return severity === "error";
 }
 
-/** What the compiler says is possible with a protocol of other text. */
+/** Lists the possible rewrites of a protocol that is given as source text. */
 export function exploreText(text: string): {
   readonly errors: readonly Diagnostic[];
   readonly exploration: readonly RoleRewrites[];
@@ -141,7 +140,7 @@ export function exploreText(text: string): {
 
 export interface VerifyRequest {
   readonly tree: ProtocolTree;
-  /** Left out: the original is verified as its own rewrite. */
+  /** @defaultValue The original, which is then verified against itself. */
   readonly compiled?: Compiled;
   readonly seeds: number;
   readonly faults: boolean;
@@ -168,24 +167,23 @@ function loadTree(tree: ProtocolTree, compiled: Compiled | undefined): Loaded {
 }
 
 export interface Effort {
-  /** Runs without and with faults. */
+  /** The number of runs without faults. */
   readonly seeds: number;
   readonly faultySeeds: number;
 }
 
 export interface Examined {
   readonly compiled: Compiled | undefined;
-  /** Of all runs, calm and faulty ones; empty when nothing was run. */
+  /** The coverage of each verification. Empty if nothing ran. */
   readonly coverage: readonly Coverage[];
   readonly failure: Failure | undefined;
-  /** Whether clients are told the same by one, two and three partitions. */
+  /** The result of comparing the replies with one, two and three partitions. */
   readonly answers?: ReplyComparison["kind"] | undefined;
 }
 
-/** Compiles a plan; by the way of the pipeline unless said. */
 export type Compile = (tree: ProtocolTree, plan: FuzzedPlan) => Compiled;
 
-/** Compiles a plan, and runs what comes of it. A plan that is refused is no failure. */
+/** Compiles a plan and verifies the result. A refusal is not a failure. */
 export function examinePlan(
   tree: ProtocolTree,
   plan: FuzzedPlan,
@@ -216,16 +214,16 @@ export function examinePlan(
 function explainAnswers(answers: ReplyComparison | undefined): Failure | undefined {
   if (answers?.kind !== "different") return undefined;
   const { partitions, expected, actual } = answers;
-  const summary = `With ${String(partitions)} partitions clients are told\n${actual}\nand not\n${expected}`;
-  return { kind: "violation", violation: "other answers", summary };
+  const summary = `With ${String(partitions)} partitions, the replies are\n${actual}\ninstead of\n${expected}`;
+  return { kind: "violation", violation: "different replies", summary };
 }
 
-/** Whether another build of the same, from the text, gives the same bytes. */
+/** Tests whether a fresh build from source produces the same bytes. */
 export function isBuiltAgain(tree: ProtocolTree, plan: FuzzedPlan, { files }: Compiled): boolean {
   return isSame(files, compilePlan(tree, plan).files);
 }
 
-/** As many partitions as the plan says; where it says any, another number too. */
+/** Lists the verifications of a plan. A partitioned plan also runs with a single partition. */
 function runsOf(
   { roles }: FuzzedPlan,
   { simulation }: ProtocolTree,
@@ -240,10 +238,10 @@ function runsOf(
   ].filter((run) => run.seeds > 0);
 }
 
-/** The original, verified against itself. */
+/** Verifies the original against itself. */
 export function examineOriginal(tree: ProtocolTree, seeds: number): Failure | undefined {
   try {
-    return violationOf(verifyTree({ tree, seeds, faults: tree.simulation.faults }), "not itself");
+    return violationOf(verifyTree({ tree, seeds, faults: tree.simulation.faults }), "self-refinement");
   } catch (error) {
     return exceptionOf(error);
   }

@@ -1,4 +1,4 @@
-/** What the fuzzer has found once: the compiler refuses it, or builds what no run tells from the original. */
+/** Regression tests for fuzzer failures. The compiler must refuse each case or rewrite it correctly. */
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
@@ -10,7 +10,7 @@ const SEEDS = 60;
 
 const fixtures = readFuzzFixtures(FIXTURES);
 
-it("has fixtures in folders of their own", () => {
+it("stores a protocol, a plan and a system in each fixture", () => {
   for (const { files } of fixtures)
     expect(Object.keys(files).sort()).toEqual(["protocol.ts", "riven.plan.ts", "run.ts"]);
 });

@@ -1,4 +1,4 @@
-/** Protocols that the fuzzer has found a mistake with. They stay, and the suite judges them for ever. */
+/** Saves failing cases as regression fixtures, and reads them back. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Failure } from "./examine.ts";
@@ -9,7 +9,7 @@ import type { Failing } from "./shrink/shrink.ts";
 
 export const FIXTURES = "test/fixtures/fuzz";
 
-/** @returns The folder that was written. */
+/** Writes a failing case as a fixture and returns its folder. */
 export function writeFixture(
   root: string,
   name: string,
@@ -29,7 +29,7 @@ export function writeFixture(
 
 export interface FuzzFixture {
   readonly name: string;
-  /** By path in the fixture's folder. */
+  /** File contents by path within the fixture's folder. */
   readonly files: { readonly [path: string]: string };
 }
 

@@ -1,4 +1,3 @@
-/** The fuzzer itself: what it makes up is worth compiling, and it finds what there is to be found. */
 import { typeErrorsOf } from "../../plugin/frontend/project/withEdits.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { runCampaign, type CampaignOptions } from "./campaign.ts";
@@ -21,13 +20,13 @@ function small(protocols: number): CampaignOptions {
   };
 }
 
-it("makes the same protocol of the same seed, and others of others", () => {
+it("generates the same protocol for a seed, and different ones for different seeds", () => {
   const printed = SEEDS.map((seed) => JSON.stringify(printProtocol(generateProtocol(seed))));
   expect(SEEDS.map((seed) => JSON.stringify(printProtocol(generateProtocol(seed))))).toEqual(printed);
   expect(new Set(printed).size).toBe(SEEDS.length);
 });
 
-it("makes protocols that type-check", () => {
+it("generates protocols that type-check", () => {
   const errors = SEEDS.flatMap((seed) => {
     const open = openInMemory({ "protocol.ts": printProtocol(generateProtocol(seed))["protocol.ts"] });
     return typeErrorsOf(open).map((error) => `seed ${String(seed)}: ${error}`);
@@ -35,7 +34,7 @@ it("makes protocols that type-check", () => {
   expect(errors).toEqual([]);
 });
 
-it("finds nothing wrong with a handful of protocols, and has tried something", () => {
+it("exercises a few protocols without a failure", () => {
   const { tally, failures } = runCampaign(small(3));
   expect(failures).toEqual([]);
   expect(tally.protocols).toBe(3);
@@ -46,7 +45,7 @@ it("finds nothing wrong with a handful of protocols, and has tried something", (
   expect(tally.sameAnswers).toBeGreaterThan(0);
 });
 
-it("finds a compiler that takes any key, and a small protocol that shows it", () => {
+it("detects a compiler that accepts any key, and shrinks the protocol", () => {
   const takesAnyKey: Compile = (tree) => {
     const [role] = tree.roles;
     const components = [{ name: "main", by: "op", into: 3 }];
@@ -71,5 +70,5 @@ it("finds a compiler that takes any key, and a small protocol that shows it", ()
   const lines = printProtocol(found.failing.tree)["protocol.ts"].split("\n").length;
   const before = printProtocol(generateProtocol(found.seed))["protocol.ts"].split("\n").length;
   expect(lines).toBeLessThan(before);
-  expect(lines).toBeLessThan(60); // how small it gets depends on the time that there is
+  expect(lines).toBeLessThan(60); // the final size depends on the time available
 });

@@ -4,23 +4,24 @@ import { runCampaign, type Campaign } from "./campaign.ts";
 import { FIXTURES, writeFixture } from "./fixtures.ts";
 import type { Tally } from "./tally.ts";
 
-const HELP = `Makes up protocols, has them compiled, and runs what the compiler accepts.
+const HELP = `Generates protocols, compiles them, and verifies the rewrites that the compiler accepts.
 
-    npm run test:long -- fuzz --seconds 120 --seed 7
+  npm run test:long -- fuzz --seconds 120 --seed 7
 
-  --seconds <n>    how long to go on; 60 unless said
-  --seed <n>       of the first protocol; the next ones have the next seeds; a random one unless said
-  --protocols <n>  stop after so many protocols, whatever the time
-  --plans <n>      plans tried on each protocol; 3 unless said
-  --runs <n>       simulated runs of each plan without faults, and a third of that with faults; 24 unless said
-  --shrink <n>     seconds spent on making a failing protocol smaller; 60 unless said
-  --json           print what was found as JSON
-  --help           print this
+  --seconds <n>    time limit (default: 60)
+  --seed <n>       seed of the first protocol; later protocols use consecutive seeds (default: random)
+  --protocols <n>  maximum number of protocols
+  --plans <n>      plans per protocol (default: 3)
+  --runs <n>       runs per plan without faults; a third as many run with faults (default: 24)
+  --shrink <n>     seconds spent shrinking each failure (default: 60)
+  --json           print the results as JSON
+  --help           print this help
 
-A failure is a mistake of the compiler or of the verifier: a rewrite that the rules accept and that some run tells from the
-original, an exception, output that does not type-check or differs between two builds, or acceptance that depends on names. What
-fails is made smaller, and kept in ${FIXTURES}, where the tests judge it from then on.
-Exit code: 0 when nothing failed, 1 when something did, 2 when it was asked for in a wrong way.
+A failure is a bug in the compiler or the verifier: an accepted rewrite that the verifier refutes, an exception, output that
+does not type-check or differs between builds, or a verdict that depends on names. Failures that involve a plan are shrunk
+and saved in ${FIXTURES} as regression tests.
+
+Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
 `;
 
 const FLAGS = {
@@ -87,28 +88,28 @@ function asData({ tally, failures }: Campaign, firstSeed: number, seconds: numbe
 }
 
 function render({ tally, failures }: Campaign, firstSeed: number, seconds: number, folders: readonly string[]): string {
-  const told = failures.map(({ kind, violation, seed, summary }) =>
+  const reports = failures.map(({ kind, violation, seed, summary }) =>
     [`FAILED seed ${seed}: ${kind}${violation === undefined ? "" : ` (${violation})`}`, indent(summary)].join("\n"),
   );
   const result =
-    failures.length === 0 ? "Nothing failed." : `${failures.length} failed. Kept: ${folders.join(", ") || "nothing"}.`;
-  return [...told, renderTally(tally, firstSeed, seconds), result, ""].join("\n");
+    failures.length === 0 ? "Nothing failed." : `${failures.length} failed. Saved: ${folders.join(", ") || "nothing"}.`;
+  return [...reports, renderTally(tally, firstSeed, seconds), result, ""].join("\n");
 }
 
 function renderTally(tally: Tally, firstSeed: number, seconds: number): string {
   const refused = [...tally.refusedPlans].sort(([, a], [, b]) => b - a).slice(0, 8);
   const forced = [...tally.forcedByCode].sort(([, a], [, b]) => b.caught + b.quiet - a.caught - a.quiet);
   return [
-    `${tally.protocols} protocols from seed ${firstSeed} in ${seconds.toFixed(0)} s; ${tally.invalid.length} not valid`,
+    `${tally.protocols} protocols from seed ${firstSeed} in ${seconds.toFixed(0)} s; ${tally.invalid.length} invalid`,
     ...tally.invalid.slice(0, 3).map(indent),
     `${percent(tally.withLegalRewrite, tally.protocols)} have a legal rewrite; ${tally.legalOptions} options legal, ${tally.refusedOptions} refused`,
     `${tally.accepted} plans accepted: ${list(tally.acceptedByRule)}`,
     `${tally.acceptedCompositions} of ${tally.compositions} compositions accepted; refused for ${list(new Map(refused))}`,
     `${tally.runs} runs, ${percent(tally.idleRuns, tally.runs)} idle; ${tally.completed} of ${tally.issued} operations completed, ${tally.conflicts} conflicts, ${tally.forwards} forwards, ${tally.partialRounds} coordinated rounds, ${tally.faults} faults`,
-    `${tally.sameAnswers} plans tell clients the same with one, two and three partitions; ${tally.openAnswers} leave open what they are told`,
-    `${tally.variedProtocols} protocols varied; with all bodies in helpers ${tally.lostInHelpers.length} options are refused`,
+    `${tally.sameAnswers} plans reply identically with one, two and three partitions; ${tally.openAnswers} have nondeterministic replies`,
+    `${tally.variedProtocols} protocols varied; moving bodies to helpers refuses ${tally.lostInHelpers.length} more options`,
     ...tally.lostInHelpers.slice(0, 5).map(indent),
-    `refused rewrites that were forced, by code: shown wrong / never shown wrong`,
+    `forced rewrites by diagnostic code: refuted / not refuted`,
     ...forced.flatMap(([code, { caught, quiet, examples }]) => [
       `  ${code}: ${caught} / ${quiet}`,
       ...examples.slice(0, 1).map((one) => `    ${one}`),
@@ -128,18 +129,18 @@ function indent(text: string): string {
   return text.replace(/^/gm, "  ");
 }
 
-class Mistake extends Error {}
+class UsageError extends Error {}
 
 function wholeNumber(flag: string, text: string): number {
   const number = Number(text);
   if (text !== "" && Number.isSafeInteger(number) && number >= 0) return number;
-  throw new Mistake(`--${flag} takes a whole number, not ${JSON.stringify(text)}.`);
+  throw new UsageError(`--${flag} takes a whole number, not ${JSON.stringify(text)}.`);
 }
 
 try {
   process.exitCode = main();
 } catch (error) {
-  const isUsageError = error instanceof Mistake || (error instanceof TypeError && "code" in error);
+  const isUsageError = error instanceof UsageError || (error instanceof TypeError && "code" in error);
   if (!isUsageError) throw error;
   process.stderr.write(`${error.message}\n`);
   process.exitCode = 2;

@@ -1,22 +1,25 @@
 /**
- * Loads TypeScript modules from their texts: nothing is written, nothing stays in a module cache, and thousands of systems can
- * be loaded and forgotten in one process.
+ * Loads TypeScript modules from strings. It uses neither files nor Node's module cache, so one process can load and
+ * discard thousands of systems.
  */
 import { transformSync } from "@swc/core";
 import * as riven from "riven";
 import * as runtime from "riven/runtime";
 
-/** @throws Error when a module imports what is not there, or fails while it is evaluated. */
 export class ModulesInMemory {
   readonly #files: ReadonlyMap<string, string>;
   readonly #loaded = new Map<string, object>();
 
-  /** By path, with forward slashes: `protocol.ts`, `rewritten/index.ts`. */
+  /** @param files Source text by path, with forward slashes: `protocol.ts`, `rewritten/index.ts`. */
   constructor(files: Iterable<readonly [string, string]>) {
     this.#files = new Map(files);
   }
 
-  /** What a module exports; each is evaluated once. */
+  /**
+   * Returns a module's exports, evaluating it on first use.
+   *
+   * @throws Error if the module or one of its imports is missing or throws.
+   */
   load(path: string): object {
     const before = this.#loaded.get(path);
     if (before !== undefined) return before;
@@ -25,7 +28,7 @@ export class ModulesInMemory {
     const exported = {};
     this.#loaded.set(path, exported);
     const require = (name: string): object => this.#resolve(path, name);
-    // What is evaluated is what the fuzzer has made up, and what the compiler has made of it.
+    // The text is a protocol under test or the compiler's output for it.
     // oxlint-disable-next-line typescript/no-implied-eval
     const evaluate = new Function("exports", "require", "__filename", transpile(text)) as (
       exports: object,
@@ -36,7 +39,6 @@ export class ModulesInMemory {
     return exported;
   }
 
-  /** The default export of a module. */
   loadDefault(path: string): unknown {
     return "default" in this.load(path) ? (this.load(path) as { readonly default: unknown }).default : undefined;
   }
@@ -53,11 +55,11 @@ export class ModulesInMemory {
 
 const transpiled = new Map<string, string>();
 
-/** Routing tables and protocols come again and again while a protocol is tried with one plan after another. */
+/** Caches its results, because the same protocols and routing tables recur across plans. */
 function transpile(text: string): string {
   const before = transpiled.get(text);
   if (before !== undefined) return before;
-  // Where a system is described does not matter here: it is never executed as a program.
+  // The system never runs as a program, so its URL does not matter.
   const { code } = transformSync(text.replaceAll("import.meta.url", `""`), {
     module: { type: "commonjs" },
     jsc: {

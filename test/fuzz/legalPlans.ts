@@ -11,21 +11,22 @@ import { Dice } from "./generate/dice.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";
 
-const HELP = `Takes protocols that somebody has written, and runs what the compiler says may be done with them, whatever their plans ask for.
+const HELP = `Verifies random legal rewrites of existing protocols, ignoring their own plans.
 
-    npm run test:long -- fuzz-plans samples/voting samples/twopc --plans 20
+  npm run test:long -- fuzz-plans samples/voting samples/twopc --plans 20
 
-  --plans <n>  plans made up for each protocol, of one legal step or several; 10 unless said
-  --runs <n>   simulated runs of each without faults, and as many with faults; 20 unless said
-  --seed <n>   of the choice of plans; 1 unless said
+  --plans <n>  plans per protocol, each with one or more legal steps (default: 10)
+  --runs <n>   runs per plan without faults, and as many with faults (default: 20)
+  --seed <n>   seed for choosing plans (default: 1)
 
-A folder holds protocol.ts, what it imports from beside it, and run.ts. Exit code: 0 when each run could have been one of the
-original, 1 when one could not, or a protocol does not compile, 2 when it was asked for in a wrong way.
+Each folder must contain protocol.ts, its local imports, and run.ts.
+
+Exit code: 0 if every run refines the original, 1 after a violation or a compile error, 2 after a usage error.
 `;
 
 type Sources = { readonly [path: string]: string };
 
-/** @returns whether all is well */
+/** Returns true if the protocol compiles and no sampled plan has a violation. */
 function tryFolder(folder: string, plans: number, runs: number, seed: number): boolean {
   const files = Object.fromEntries(
     readdirSync(folder)
@@ -50,7 +51,7 @@ function tryPlan(files: Sources, sources: Sources, plan: string, runs: number): 
   const shown = plan.slice(plan.indexOf("export default")).replace(/\s+/g, " ").trim();
   const [refusal] = errorsOf(compiled);
   if (refusal !== undefined) {
-    print(`  refused   ${shown}\n            ${refusal}`); // steps that are legal by themselves need not go together
+    print(`  refused   ${shown}\n            ${refusal}`); // individually legal steps may be incompatible
     return true;
   }
   for (const faults of [false, true]) {

@@ -1,4 +1,4 @@
-/** Changes to a protocol that change nothing: what is legal must not depend on them. */
+/** Metamorphic tests: edits that preserve a protocol's behaviour must not change which rewrites are legal. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
@@ -9,35 +9,35 @@ import type { Handler, ProtocolTree, Role } from "./protocolTree.ts";
 
 interface Variation {
   readonly name: string;
-  /** What was legal is legal still, but more may be. */
+  /** The edit may make additional rewrites legal. */
   readonly adds: boolean;
   readonly vary: (tree: ProtocolTree) => ProtocolFiles;
 }
 
-/** Names get this behind them. */
+/** The suffix of renamed members. */
 const RENAMED = "Anew";
 
 const VARIATIONS: readonly Variation[] = [
-  { name: "other names", adds: false, vary: (tree) => renamed(tree) },
+  { name: "renamed members", adds: false, vary: (tree) => renamed(tree) },
   {
-    name: "members in another order",
+    name: "reordered members",
     adds: false,
     vary: (tree) => printProtocol({ ...tree, roles: tree.roles.map(reversed).toReversed() }),
   },
   { name: "comments", adds: false, vary: commented },
   {
-    name: "a field that nobody uses",
+    name: "an unused field",
     adds: false,
     vary: (tree) => printProtocol({ ...tree, roles: tree.roles.map(withUnusedField) }),
   },
   {
-    name: "a handler that has nothing to do with it",
+    name: "an unrelated handler",
     adds: true,
     vary: (tree) => printProtocol({ ...tree, roles: tree.roles.map(withUnrelatedHandler) }),
   },
 ];
 
-/** What is legal only without such a change, or only with it; one line each. */
+/** Returns one line for each option whose verdict an edit changes. */
 export function findDependences(tree: ProtocolTree, exploration: readonly RoleRewrites[]): readonly string[] {
   const before = legalIn(exploration);
   return VARIATIONS.flatMap(({ name, adds, vary }) => {
@@ -45,7 +45,7 @@ export function findDependences(tree: ProtocolTree, exploration: readonly RoleRe
     if (errors.length > 0) return [`${name}: ${errors.map(({ message }) => message).join("; ")}`];
     const after = legalIn(varied);
     const isGone = (one: Listed): boolean => !after.some(({ line }) => line === one.line);
-    // What is listed under another head, now that there is more to tell it apart from, can be asked for all the same.
+    // An added handler may change how an option is listed, so check whether a plan can still request it.
     const lost = before.filter((one) => isGone(one) && !(adds && isAccepted(vary(tree), one, columnsOf(tree))));
     const won = adds ? [] : after.filter((one) => !before.some(({ line }) => line === one.line));
     return [
@@ -55,7 +55,10 @@ export function findDependences(tree: ProtocolTree, exploration: readonly RoleRe
   });
 }
 
-/** With every handler's body in a method of its own: what is no longer legal then. An over-refusal, not a mistake. */
+/**
+ * Lists the options that become illegal when handler bodies move to private methods. These are unnecessary refusals,
+ * not failures.
+ */
 export function findLostInHelpers(tree: ProtocolTree, exploration: readonly RoleRewrites[]): readonly string[] {
   const text = printProtocol(tree)["protocol.ts"].replace(
     /^ {2}@On\(\) (\w+)\((m: \{[^}]*\})(?:, from: ([^)]*))?\): void (\{\n[\s\S]*?\n {2}\})/gm,
@@ -72,7 +75,7 @@ export function findLostInHelpers(tree: ProtocolTree, exploration: readonly Role
 
 interface Listed {
   readonly option: Option;
-  /** Does not say what the members are called, nor in what order they are. */
+  /** A description that is independent of renaming and member order. */
   readonly line: string;
 }
 
@@ -108,7 +111,7 @@ function renamed(tree: ProtocolTree): ProtocolFiles {
   return { ...files, "protocol.ts": files["protocol.ts"].replace(word, `$1${RENAMED}`) };
 }
 
-/** Members that have the name of something of the language too. */
+/** Names that are also used by built-in members or the library, and so cannot be renamed textually. */
 const KEPT: ReadonlySet<string> = new Set(["timers", "count", "open", "last", "record", "values"]);
 
 function reversed(role: Role): Role {

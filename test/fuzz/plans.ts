@@ -1,23 +1,25 @@
-/** Which plans to try on a protocol: what the compiler says is possible, and combinations of it; and what it says is not. */
+/** Samples plans from the options that the compiler reports as legal or refused. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import type { Dice } from "./generate/dice.ts";
 
-/** A component as a plan file names it. */
 export interface PlannedComponent {
   readonly name: string;
   readonly moves?: readonly string[];
-  /** As `riven explain` prints keys: `id`, `hash(id)`, `get: id, put: key`; left out, the compiler chooses. */
+  /**
+   * A key as `riven explain` prints it: `id`, `hash(id)`, `get: id, put: key`.
+   *
+   * @defaultValue The compiler's choice.
+   */
   readonly by?: string;
   readonly into?: number;
   readonly hold?: boolean;
 }
 
-/** The components of each role that is rewritten. */
 export interface FuzzedPlan {
   readonly roles: readonly { readonly role: string; readonly components: readonly PlannedComponent[] }[];
 }
 
-/** One thing that could be done with a role. */
+/** One possible rewrite of a role. */
 export interface Option {
   readonly role: string;
   readonly component: PlannedComponent;
@@ -53,11 +55,11 @@ export function optionsOf(exploration: readonly RoleRewrites[]): Options {
   return { legal, refused };
 }
 
-/** Plans that take one legal option each, and plans that take several; what is put together need not be legal. */
+/** Samples plans of one or several legal options. A combination may be illegal. */
 export function samplePlans({ legal }: Options, dice: Dice, count: number): readonly FuzzedPlan[] {
   if (legal.length === 0) return [];
   const plans = new Map<string, FuzzedPlan>();
-  // Options of one kind are many where there are many sends: what is rare gets its turn too.
+  // Pick the kind first, so that numerous options such as sends do not crowd out rare ones.
   const kinds = [...new Set(legal.map(kindOf))];
   for (let tries = 0; plans.size < count && tries < count * 4; tries++) {
     const kind = dice.pick(kinds);
@@ -76,7 +78,7 @@ export function samplePlans({ legal }: Options, dice: Dice, count: number): read
   return [...plans.values()];
 }
 
-/** Options that the compiler says are wrong, one each. */
+/** Samples plans of one refused option each. */
 export function sampleRefused({ refused }: Options, dice: Dice, count: number): readonly FuzzedPlan[] {
   return dice.some(refused, count).map((option) => combine([option], dice));
 }
@@ -103,7 +105,7 @@ function combine(options: readonly Option[], dice: Dice): FuzzedPlan {
   return { roles: [...roles].map(([role, components]) => ({ role, components })) };
 }
 
-/** The text of riven.plan.ts. */
+/** Returns the text of riven.plan.ts. */
 export function printPlan({ roles }: FuzzedPlan, columns: readonly string[]): string {
   const names = roles.map(({ role }) => role);
   const plans = roles.map(({ role, components }) => {
@@ -138,7 +140,7 @@ function printBy(by: string, columns: readonly string[]): string {
   return `{ ${entries.join(", ")} }`;
 }
 
-/** A column by its name, or a function of the message. */
+/** Prints a key as a column name or as a function of the message. */
 function printKey(key: string, columns: readonly string[]): string {
   if (columns.includes(key) || key === "from.id") return JSON.stringify(key);
   return `(m, from) => ${key.replace(/(?<![.\w])([a-z]\w*)(?![\w(])/g, (word) => (columns.includes(word) ? `m.${word}` : word))}`;

@@ -1,4 +1,4 @@
-/** A protocol tree as the files of a protocol's folder. */
+/** Prints a protocol tree as source files. */
 import type { Column, Field, Handler, Helper, ProtocolTree, Role, Statement, Term, Type } from "./protocolTree.ts";
 
 export interface ProtocolFiles {
@@ -10,7 +10,7 @@ export function printProtocol(tree: ProtocolTree): ProtocolFiles {
   return { "protocol.ts": printRoles(tree), "run.ts": printRun(tree) };
 }
 
-/** Functions of modules that protocols may use; those that a protocol uses are declared in it. */
+/** Module-level functions, each declared only in the protocols that use it. */
 const FUNCTIONS = {
   hash: `export function hash(text: string): number {
   let total = 7;

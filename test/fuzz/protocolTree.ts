@@ -1,8 +1,9 @@
 /**
- * A protocol as plain data: what is generated, printed as TypeScript, and made smaller when it shows a bug.
+ * A protocol as plain data, which the fuzzer generates, prints and shrinks.
  *
- * Terms and statements are TypeScript with holes: `#0`, `#1`, … stand for `args`, `{{0}}`, `{{1}}`, … for `blocks`. A generator
- * can say any idiom in a line, and a reducer needs to know nothing of what it says: TypeScript tells it what still makes sense.
+ * Terms and statements are TypeScript with holes: `#0`, `#1`, … stand for `args`, and `{{0}}`, `{{1}}`, … for `blocks`.
+ * The generator can therefore express any idiom in one line. The shrinker need not understand the code, because the
+ * type checker rejects invalid candidates.
  */
 export type Type = "string" | "number" | "boolean" | "strings";
 
@@ -25,15 +26,15 @@ export interface Column {
 
 export interface Field {
   readonly name: string;
-  /** What is between the name and the semicolon: `= new Map<string, number>()`, `: string = ""`. */
+  /** The text between the name and the semicolon: `= new Map<string, number>()`, `: string = ""`. */
   readonly code: string;
   readonly readonly: boolean;
   readonly durable: boolean;
-  /** The condition under which its entries are forgotten. */
+  /** The predicate of its `@Forget` decorator. */
   readonly forget?: string | undefined;
 }
 
-/** Equal values of the one column come with equal values of the other. */
+/** A `@Determines` assumption: messages that agree on `from` also agree on `to`. */
 export interface Promised {
   readonly from: string;
   readonly to: string;
@@ -45,7 +46,6 @@ export type Trigger =
       readonly columns: readonly Column[];
       readonly senders: readonly string[];
       readonly promise?: Promised | undefined;
-      /** Whether it relies on the order of each sender's messages. */
       readonly fifo?: boolean | undefined;
     }
   | { readonly kind: "every" | "start" | "recover" }
@@ -74,19 +74,19 @@ export interface Role {
   readonly helpers: readonly Helper[];
 }
 
-/** A message to clients, and what a client does about it before the operation counts as completed. */
+/** A reply, and the client's reaction to it. */
 export interface Answer {
   readonly name: string;
   readonly columns: readonly Column[];
   readonly then: readonly Statement[];
-  /** Whether it completes the operation that it names. */
+  /** The reply completes the operation that it names. */
   readonly completes: boolean;
 }
 
 export interface ProtocolTree {
   readonly roles: readonly Role[];
   readonly answers: readonly Answer[];
-  /** What a client sends for its n-th operation: these in turn. */
+  /** The requests that a client cycles through, one per operation. */
   readonly requests: readonly (readonly Statement[])[];
   readonly simulation: Simulation;
 }
@@ -94,7 +94,7 @@ export interface ProtocolTree {
 /** The size of simulated runs. */
 export interface Simulation {
   readonly clients: number;
-  /** Of each client. */
+  /** The number of operations per client. */
   readonly operations: number;
   readonly faults: boolean;
 }

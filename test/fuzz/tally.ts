@@ -1,4 +1,4 @@
-/** What a campaign has tried, so that one sees that it was worth something. */
+/** Coverage statistics, which show whether a campaign tested anything. */
 import type { Coverage } from "../../tools/verify/index.ts";
 import type { Compiled, Examined } from "./examine.ts";
 import type { FuzzedPlan } from "./plans.ts";
@@ -6,7 +6,7 @@ import type { FuzzedPlan } from "./plans.ts";
 interface Forced {
   caught: number;
   quiet: number;
-  /** Of those that no schedule shows anything against. */
+  /** Refusals for which the verifier found no violation. */
   readonly examples: string[];
 }
 
@@ -14,7 +14,7 @@ const EXAMPLES = 3;
 
 export class Tally {
   protocols = 0;
-  /** Protocols that the language or TypeScript forbids: mistakes of the generator. */
+  /** Protocols that fail validation or type checking, which indicates a bug in the generator. */
   readonly invalid: string[] = [];
   withLegalRewrite = 0;
   legalOptions = 0;
@@ -22,7 +22,7 @@ export class Tally {
   accepted = 0;
   readonly refusedPlans = new Map<string, number>();
   readonly acceptedByRule = new Map<string, number>();
-  /** Plans that take several legal things at once, and how many of these were accepted. */
+  /** The number of plans that combine several options. */
   compositions = 0;
   acceptedCompositions = 0;
   runs = 0;
@@ -35,7 +35,7 @@ export class Tally {
   forwards = 0;
   variedProtocols = 0;
   readonly lostInHelpers: string[] = [];
-  /** Plans whose clients are told the same by one, two and three partitions, and others that leave open what they are told. */
+  /** The number of plans whose replies are equal with one, two and three partitions. */
   sameAnswers = 0;
   openAnswers = 0;
   readonly forcedByCode = new Map<string, Forced>();

@@ -21,7 +21,7 @@ export function describeSensitivity(
     const update = describeUpdate(kinds, hasNested);
     if (update !== undefined) byUpdate.set(update, [...(byUpdate.get(update) ?? []), name]);
   }
-  const growth = [...byUpdate].map(([update, locations]) => `Writes to ${names(locations)} ${update}`);
+  const updates = [...byUpdate].map(([update, locations]) => `Writes to ${names(locations)} ${update}`);
   const once = rules.flatMap(({ effect, steering }) => {
     if (effect.kind !== "send" || steering.once === undefined) return [];
     const { mark, keys } = steering.once;
@@ -38,7 +38,7 @@ export function describeSensitivity(
           `\`${handler.name}\` has no effect without \`${parking.field}[${printTerm(parking.key)}]\`, which is never deleted, so its message is parked until that entry exists`,
         ],
   );
-  return [...new Set([...growth, ...once, ...waiting])];
+  return [...new Set([...updates, ...once, ...waiting])];
 }
 
 function describeUpdate(kinds: ReadonlySet<string>, hasNested: boolean): string | undefined {

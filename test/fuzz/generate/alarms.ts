@@ -1,4 +1,4 @@
-/** What happens without a message: timers, and what runs when a node starts or comes back. */
+/** Generates the handlers that run without a message: timers, start and recovery. */
 import type { Handler, Statement, Term, Trigger } from "../protocolTree.ts";
 import type { Dice } from "./dice.ts";
 import { freshIn, type MessageDraft, type RoleDraft } from "./drafts.ts";
@@ -28,7 +28,7 @@ function isAbout({ key }: RoleDraft, { trigger }: Handler): boolean {
   return trigger.kind === "message" && trigger.columns.includes(key);
 }
 
-/** Puts a statement about a timer, with the key of the message, at the beginning of a handler. */
+/** Inserts a timer statement, keyed by the message, at the start of a handler. */
 function setTimer(role: RoleDraft, handler: Handler, code: string): void {
   const isDestructured = handler.body.some((statement) => statement.code.startsWith("const {"));
   const key: Term = { type: "string", code: isDestructured ? role.key.name : `m.${role.key.name}` };

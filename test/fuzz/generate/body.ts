@@ -1,16 +1,16 @@
-/** What is in reach while the body of a handler is made up. */
+/** The scope in which a handler's body is generated. */
 import type { Column, Statement, Term, Type } from "../protocolTree.ts";
 import type { Dice } from "./dice.ts";
 
-/** How careful a role is: what decides whether the rules can accept anything about it. */
+/** The pattern that a role's state follows, which decides which rules can apply. */
 export type Mood =
-  /** Everything is about one key. */
+  /** All state has the same key. */
   | "keyed"
-  /** Anything goes: counters, whole collections, several keys. */
+  /** Unrestricted: counters, scans of whole collections, several keys. */
   | "loose"
-  /** State only grows, and is seen by thresholds. */
+  /** State is monotone and is read through thresholds. */
   | "growing"
-  /** A number that concerns everything, and entries that are compared with it. */
+  /** Entries are compared with one global epoch. */
   | "epochs";
 
 export type KeyForm = "column" | "sender" | "hash" | "initial" | "half" | "pair" | "joined" | "tagged";
@@ -20,7 +20,7 @@ export interface StateField {
   readonly name: string;
   readonly form: KeyForm;
   readonly durable: boolean;
-  /** The condition under which its entries are forgotten. */
+  /** The predicate of its `@Forget` decorator. */
   readonly forget?: string | undefined;
 }
 
@@ -34,16 +34,16 @@ const CONSTANTS: { readonly [T in Type]: readonly string[] } = {
 export interface BodyOptions {
   readonly dice: Dice;
   readonly mood: Mood;
-  /** What the role keeps most of its state by. */
+  /** The column that keys most of the role's state. */
   readonly key: Column;
-  /** What the message brings, by the name of its columns. */
+  /** The terms for the message's columns, by name. */
   readonly given: ReadonlyMap<string, Term>;
   readonly sender: Term | undefined;
-  /** Statements that answer or pass on, and so may end a handler; none when there is nobody to tell. */
+  /** Generates a reply or another send, or nothing if no recipient is available. */
   readonly respond: (body: Body) => readonly Statement[];
-  /** Statements with which some of the fields are used. */
+  /** Generates statements that access fields. */
   readonly touch: (body: Body) => readonly Statement[];
-  /** In helpers that return something nothing may be sent and no path may end early. */
+  /** False in helpers that return a value, which must not send or return early. */
   readonly mayEnd: boolean;
 }
 
@@ -62,7 +62,7 @@ export class Body {
     this.#names = names;
   }
 
-  /** What is declared in a block is not known after it, but no name is used twice. */
+  /** Creates an inner scope. Its values are invisible outside, but names stay unique across scopes. */
   nested(): Body {
     const inner = new Body(this.options, this.#names);
     inner.#learnt.push(...this.#learnt);
@@ -82,7 +82,7 @@ export class Body {
     this.#learnt.push({ type, code, args });
   }
 
-  /** Anything of the type: what was read, what the message brings, or a constant. */
+  /** Picks a value of the type: one read from state, a column or a constant. */
   value(type: Type): Term {
     const { dice } = this;
     const learnt = this.#learnt.filter((term) => term.type === type);
@@ -97,13 +97,13 @@ export class Body {
     return { type, code: dice.pick(CONSTANTS[type]) };
   }
 
-  /** What an answer says: what was found out, if anything was. */
+  /** Picks a value for a reply, preferring one that was read from state. */
   diagnostic(type: Type): Term {
     const learnt = this.#learnt.filter((term) => term.type === type);
     return learnt.length > 0 && this.dice.chance(0.8) ? this.dice.pick(learnt) : this.value(type);
   }
 
-  /** The key of a field's entry that this handler is about. */
+  /** Picks the key under which this handler accesses a field. */
   key({ form }: StateField): Term {
     const { dice, options } = this;
     const usual = options.given.get(options.key.name) ?? this.value(options.key.type);
@@ -129,7 +129,7 @@ export class Body {
     }
   }
 
-  /** A block with something in it. */
+  /** Generates a block that may access state and send. */
   block(): readonly Statement[] {
     const inner = this.nested();
     const touched = inner.dice.chance(0.4) ? inner.options.touch(inner) : [];
@@ -138,7 +138,7 @@ export class Body {
     return [...touched, ...said];
   }
 
-  /** A block that ends the handler. */
+  /** Generates a block that returns from the handler. */
   ending(): readonly Statement[] {
     const inner = this.nested();
     return [...(inner.dice.chance(0.8) ? inner.options.respond(inner) : []), { code: "return;" }];

@@ -1,4 +1,4 @@
-/** What clients send. */
+/** Generates the messages that clients send. */
 import { lower } from "../printProtocol.ts";
 import type { Column, Promised, Statement, Term } from "../protocolTree.ts";
 import type { Dice } from "./dice.ts";
@@ -12,7 +12,7 @@ interface Entry {
   readonly promise?: Promised | undefined;
 }
 
-/** What state is kept by. */
+/** The columns that may key state. */
 export const KEYS: readonly Column[] = [
   { name: "room", type: "string" },
   { name: "account", type: "string" },
@@ -20,9 +20,9 @@ export const KEYS: readonly Column[] = [
   { name: "slot", type: "number" },
 ];
 /**
- * A message of a client to all nodes of a role, or to one.
+ * Generates a client's send to one node or all nodes of a role.
  *
- * @param told What the client has just been told; undefined: it begins an operation.
+ * @param reply The columns of the reply being handled, or undefined at the start of an operation.
  */
 export function clientSend(
   dice: Dice,
@@ -45,7 +45,7 @@ export function clientSend(
   return { code: `this.${one}s.at(\`${one}-${node}\`).${name}(#0);`, args: [record([], payload)] };
 }
 
-/** Few values, so that operations meet. */
+/** Picks from a small set of values, so that operations conflict. */
 function clientValue(dice: Dice, { name, type }: Column, told: ReadonlyMap<string, Column> | undefined): Term {
   const isKey = KEYS.some((one) => one.name === name);
   switch (type) {

@@ -1,8 +1,8 @@
 import { streamsOf } from "../../../tools/simulator/index.ts";
 
-/** Chance, as a function of a seed. */
+/** A seeded source of random choices. */
 export class Dice {
-  /** A number from 0 to `n - 1`. */
+  /** Returns an integer from 0 to `n - 1`. */
   readonly below: (n: number) => number;
 
   constructor(seed: number) {
@@ -17,14 +17,14 @@ export class Dice {
     return this.below(10_000) < probability * 10_000;
   }
 
-  /** @throws RangeError when there is nothing to pick from. */
+  /** @throws RangeError if `from` is empty. */
   pick<T>(from: readonly T[]): T {
     const picked = from[from.length === 0 ? 0 : this.below(from.length)];
     if (picked === undefined) throw new RangeError("There is nothing to pick from.");
     return picked;
   }
 
-  /** One of the values, as often as their weights say. */
+  /** Picks a value with probability proportional to its weight. */
   weighted<T>(from: readonly (readonly [weight: number, value: T])[]): T {
     const total = from.reduce((sum, [weight]) => sum + weight, 0);
     let left = this.below(total);
@@ -35,7 +35,7 @@ export class Dice {
     return this.pick(from)[1];
   }
 
-  /** Some of them, in their order. */
+  /** Picks up to `count` elements, preserving their order. */
   some<T>(from: readonly T[], count: number): readonly T[] {
     const left = from.map((_, i) => i);
     const taken: number[] = [];

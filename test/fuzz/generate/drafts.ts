@@ -1,4 +1,4 @@
-/** Roles and messages while a protocol is being made up: who there is, what is kept, and what is said to whom. */
+/** Chooses a protocol's roles, fields and messages before any handler is generated. */
 import type { Column, Handler, Helper, Promised, Type } from "../protocolTree.ts";
 import type { Mood, StateField } from "./body.ts";
 import { KEYS } from "./clients.ts";
@@ -7,7 +7,6 @@ import { FIELD_KINDS } from "./idioms/fieldKinds.ts";
 import { formsFor } from "./keyForms.ts";
 import { promiseBetween } from "./promises.ts";
 
-/** A role while its handlers are being made up. */
 export interface RoleDraft {
   readonly name: string;
   readonly nodes: number;
@@ -20,15 +19,13 @@ export interface RoleDraft {
   readonly taken: Set<string>;
 }
 
-/** A message, before there is anything that handles it. */
 export interface MessageDraft {
   readonly name: string;
   readonly columns: readonly Column[];
-  /** One column that follows from another one, whoever sends it. */
+  /** A dependency between two columns, which every sender must satisfy. */
   readonly promise?: Promised | undefined;
-  /** Whether its handler relies on the order of each sender's messages. */
   readonly fifo?: boolean;
-  /** Undefined: it goes to a client. */
+  /** The receiver, or undefined for a client. */
   readonly role: RoleDraft | undefined;
   /** Clients may send it. */
   readonly isEntry: boolean;
@@ -67,7 +64,7 @@ export function draftRole(dice: Dice, name: string, key: Column): RoleDraft {
   if (mood === "epochs") kinds.push(...FIELD_KINDS.filter(({ kind }) => kind === "epoch"));
   const taken = new Set<string>();
   const form = dice.weighted(formsFor(mood, key.type === "number" ? "number" : "string"));
-  // All of a role's state survives crashes, as a rule, or none of it.
+  // Usually either all of a role's state is durable or none of it is.
   const durability = dice.weighted([
     [15, 0],
     [4, 1],
@@ -88,7 +85,7 @@ export function draftRole(dice: Dice, name: string, key: Column): RoleDraft {
   return { name, nodes, mood, key, fields, handlers: [], helpers: [], timers: [], taken };
 }
 
-/** By number: a message leads to later ones only. */
+/** Returns the messages in causal order: a message can cause only later ones. */
 export function draftMessages(dice: Dice, roles: readonly RoleDraft[]): readonly MessageDraft[] {
   const count = dice.between(roles.length, roles.length + 4);
   const messages = MESSAGES.slice(0, count).map((name, i): MessageDraft => {

@@ -1,6 +1,6 @@
 /**
- * Random protocols, well typed, such as an engineer might write: roles with state, messages that lead to further messages, and
- * clients that use them. Executions end, because every message is numbered and only ever leads to messages with higher numbers.
+ * Generates well-typed protocols in the style of handwritten ones, with stateful roles and clients. Every run
+ * terminates, because messages are numbered and each causes only messages with higher numbers.
  */
 import { lower } from "../printProtocol.ts";
 import type { Answer, Field, Handler, ProtocolTree, Role, Statement, Term } from "../protocolTree.ts";
@@ -59,7 +59,7 @@ function messageHandler(dice: Dice, messages: readonly MessageDraft[], role: Rol
   return { name, trigger, body: [...first, ...statements] };
 }
 
-/** What a client does when it is told something: nothing, or a message that comes later in the protocol. */
+/** Generates a client's reaction to a reply: nothing, or a message with a higher number. */
 function answer(dice: Dice, messages: readonly MessageDraft[], number: number): Answer {
   const { name = "", columns = [] } = messages[number] ?? {};
   const next = messages.slice(number + 1).filter(({ isEntry }) => isEntry);
@@ -69,7 +69,7 @@ function answer(dice: Dice, messages: readonly MessageDraft[], number: number): 
   return { name, columns, then: entry === undefined ? [] : [clientSend(dice, entry, told)], completes };
 }
 
-/** With the memberships that it uses. */
+/** Completes a role by declaring the peers and timers that its handlers use. */
 function finishRole({ name, nodes, key, fields, handlers, helpers, timers }: RoleDraft): Role {
   const keyType = key.type === "number" ? "number" : "string";
   const state = fields.map((field): Field => {

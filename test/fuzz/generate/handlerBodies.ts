@@ -1,4 +1,4 @@
-/** What handlers do with the state of their role. */
+/** Generates the bodies of handlers. */
 import { printTerm } from "../printProtocol.ts";
 import type { Column, Statement, Term } from "../protocolTree.ts";
 import { Body, type StateField } from "./body.ts";
@@ -10,10 +10,10 @@ import { WHOLE_USES } from "./idioms/wholeUses.ts";
 
 export interface BodyRequest {
   readonly role: RoleDraft;
-  /** What the message brings, by the name of its columns. */
+  /** The terms for the message's columns, by name. */
   readonly given: ReadonlyMap<string, Term>;
   readonly sender?: Term | undefined;
-  /** Answers, or passes something on. */
+  /** Generates a reply or another send. */
   readonly respond: (body: Body) => readonly Statement[];
 }
 
@@ -39,7 +39,7 @@ export function bodyOf(dice: Dice, { role, given, sender, respond }: BodyRequest
   return [...touches, ...responses];
 }
 
-/** In a role with epochs, a handler is about the epoch or about an entry, as a rule. */
+/** Lists the fields that a handler may use. In a role with epochs, some handlers use only the epoch. */
 function usable(dice: Dice, role: RoleDraft, isGlobal: boolean): readonly StateField[] {
   if (role.mood !== "epochs" || dice.chance(0.1)) return role.fields;
   return isGlobal ? role.fields.filter(({ kind }) => kind === "epoch") : role.fields;
@@ -61,7 +61,7 @@ function touchField(body: Body, role: RoleDraft, used: readonly StateField[]): r
   return use(body, body.key(field), field);
 }
 
-/** The same in a private method, which takes the key and returns what it has found out. */
+/** Wraps a use of a field in a private method that takes the key and returns a value. */
 function inHelper(
   body: Body,
   role: RoleDraft,

@@ -1,7 +1,6 @@
-/** What state is kept under. */
 import type { KeyForm, Mood } from "./body.ts";
 
-/** Which functions of a column a field may be kept under. */
+/** Lists the functions of a column that may key a field, with their weights. */
 export function formsFor(mood: Mood, keyType: "string" | "number"): readonly (readonly [number, KeyForm])[] {
   const careful = mood !== "loose";
   const common: readonly (readonly [number, KeyForm])[] = [
@@ -14,7 +13,6 @@ export function formsFor(mood: Mood, keyType: "string" | "number"): readonly (re
     : [...common, [2, "hash"], [2, "initial"], [1, "tagged"], [1, "joined"]];
 }
 
-/** The type of the keys that a form makes. */
 export function keyTypeOf(form: KeyForm, column: "string" | "number"): "string" | "number" {
   if (form === "column") return column;
   return form === "hash" || form === "half" ? "number" : "string";

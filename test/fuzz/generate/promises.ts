@@ -1,17 +1,17 @@
 /**
- * Columns that determine others. A promise has to be true, or the protocol is at fault and not the compiler: so whoever sends such a
- * message makes the one column of the other, in the same way.
+ * Generates `@Determines` assumptions. A false assumption would be the protocol's fault, not the compiler's, so every
+ * sender computes the dependent column with the same function.
  */
 import type { Column, Promised, Term, Type } from "../protocolTree.ts";
 import type { Dice } from "./dice.ts";
 
-/** Which column of a message may follow from its key; undefined when there is none. */
+/** Sometimes picks a column that the key determines. */
 export function promiseBetween(dice: Dice, key: Column, others: readonly Column[]): Promised | undefined {
   const [to] = others.filter(({ type }) => type === "string" || type === "number");
   return to !== undefined && dice.chance(0.15) ? { from: key.name, to: to.name } : undefined;
 }
 
-/** A payload in which the promise is kept. */
+/** Rewrites a payload so that it satisfies the assumption. */
 export function keepPromise(
   promise: Promised | undefined,
   payload: readonly (readonly [column: string, Term])[],

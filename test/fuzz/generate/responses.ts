@@ -1,4 +1,4 @@
-/** What handlers say: answers to clients, and messages to other nodes; only such as come later in the protocol, so that runs end. */
+/** Generates the sends of handlers. A handler sends only messages with higher numbers, so that runs terminate. */
 import { lower } from "../printProtocol.ts";
 import type { Statement, Term } from "../protocolTree.ts";
 import type { Body } from "./body.ts";
@@ -6,16 +6,15 @@ import { CLIENT, type MessageDraft, type RoleDraft } from "./drafts.ts";
 import { keepPromise } from "./promises.ts";
 import { record } from "./record.ts";
 
-/** Who says something, and on what occasion. */
 export interface Speaker {
   readonly role: RoleDraft;
-  /** What is being handled; undefined when nobody has said anything. */
+  /** The message being handled, or undefined in a timer, start or recovery handler. */
   readonly current: MessageDraft | undefined;
-  /** Its number: what is said comes later in the protocol. */
+  /** The number of that message, or -1. */
   readonly number: number;
 }
 
-/** An answer to the client, or a message to another node; what comes later in the protocol. */
+/** Generates a reply to a client or a message to another node. */
 export function respond(
   body: Body,
   messages: readonly MessageDraft[],
@@ -25,7 +24,7 @@ export function respond(
   const later = messages.slice(number + 1).filter((one) => one.role !== role || dice.chance(0.05));
   const mayReach = (one: MessageDraft): boolean =>
     one.role === undefined || one.columns.includes(CLIENT) || !one.isEntry;
-  // What timers lead to has been made up already, with its senders.
+  // Timers are generated after the message handlers, whose sender types are fixed by then.
   const isKnown = (one: MessageDraft): boolean =>
     current !== undefined || one.role === undefined || one.senders.has(role.name);
   const reachable = later.filter((one) => mayReach(one) && isKnown(one));
@@ -93,7 +92,7 @@ function payloadOf(body: Body, target: MessageDraft, current: MessageDraft | und
   return record([], kept);
 }
 
-/** Whether the columns of a promise are those of a message that was sent with the same promise. */
+/** Tests whether the assumption's columns are copied from a message with the same assumption. */
 function isPassedOn(
   columns: readonly (readonly [string, Term])[],
   { promise }: MessageDraft,
@@ -104,7 +103,7 @@ function isPassedOn(
   return columns.every(([name, term]) => (name !== promise?.from && name !== promise?.to) || term === given.get(name));
 }
 
-/** Makes the first hole of a text that takes further arguments before it. */
+/** Renumbers the last `#0` hole to follow `by` other arguments. */
 function shift(code: string, by: number): string {
   const last = code.lastIndexOf("#0");
   return by === 0 ? code : `${code.slice(0, last)}#${String(by)}${code.slice(last + 2)}`;

@@ -1,4 +1,4 @@
-/** What is asked of the state, and of a message: conditions that stay true, and others that look like them. */
+/** Conditions on state and messages: monotone ones, and similar ones that are not. */
 
 export const CONDITIONS: readonly string[] = [
   "(this.opt !== undefined && this.opt >= 2)",
@@ -176,7 +176,7 @@ export const CONDITIONS: readonly string[] = [
   "this.text",
 ];
 
-/** How a handler sees to it that something happens once for a key K: what it asks, and what it sets. */
+/** Ways to fire once per key `K`: the test, and the statement that sets the mark. */
 export const ONCE: readonly (readonly [test: string, set: string])[] = [
   ["!this.done.has(K)", "this.done.add(K);"],
   ["!this.over.has(K)", "this.over.add(K);"],

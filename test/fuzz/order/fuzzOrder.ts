@@ -2,17 +2,18 @@
 import { parseArgs } from "node:util";
 import { judgeOrders } from "./judgeOrders.ts";
 
-const HELP = `Makes up components, and runs those that the analysis takes for insensitive to the order of their inputs.
+const HELP = `Generates components, and runs those that the monotonicity analysis accepts on reordered inputs.
 
-    npm run test:long -- fuzz-order --seconds 120 --seed 7
+  npm run test:long -- fuzz-order --seconds 120 --seed 7
 
-  --seconds <n>    how long to go on; 60 unless said
-  --seed <n>       of the first components; the next ones have the next seeds; a random one unless said
-  --runs <n>       pairs of orders that each is run on; 250 unless said
-  --help           print this
+  --seconds <n>    time limit (default: 60)
+  --seed <n>       seed of the first batch; later batches use consecutive seeds (default: random)
+  --runs <n>       pairs of orders per component (default: 250)
+  --help           print this help
 
-Each failure is printed with the two orders in which it sends something different: a wrong acceptance, the shortest first.
-Exit code: 0 when nothing failed, 1 when something did, 2 when it was asked for in a wrong way.
+Wrongly accepted components are printed shortest first, each with two orders that send different messages.
+
+Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
 `;
 
 function main(): number {
@@ -38,12 +39,12 @@ function main(): number {
   const wrong: string[] = [];
   let [components, accepted] = [0, 0];
   for (let seed = first; performance.now() < until; seed++) {
-    const judged = judgeOrders(seed, runs);
-    components += judged.components;
-    accepted += judged.accepted;
-    wrong.push(...judged.wrong.map((text) => `seed ${String(seed)}\n${text}`));
+    const result = judgeOrders(seed, runs);
+    components += result.components;
+    accepted += result.accepted;
+    wrong.push(...result.wrong.map((text) => `seed ${String(seed)}\n${text}`));
     process.stderr.write(
-      `\r${String(components)} components, ${String(accepted)} accepted, ${String(wrong.length)} by mistake`,
+      `\r${String(components)} components, ${String(accepted)} accepted, ${String(wrong.length)} wrongly`,
     );
   }
   process.stderr.write("\n");

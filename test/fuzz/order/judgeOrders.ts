@@ -1,6 +1,6 @@
 /**
- * Holds the order analysis against the code itself: of made-up components that it takes for insensitive to the order of
- * their inputs, each is run on the same inputs in different orders, and must send the same.
+ * Checks the monotonicity analysis by execution. Each generated component that it accepts runs on the same inputs in
+ * different orders, and must send the same messages.
  */
 import fc from "fast-check";
 import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
@@ -8,24 +8,24 @@ import { readSource, roleOf } from "../../support/protocolInMemory.ts";
 import { handlerName, madeUpComponent, printRoles, roleName, type MadeUp } from "./madeUp.ts";
 import { sendingsOf, twoOrders, type Input } from "./replay.ts";
 
-/** How many are read at a time. */
+/** The number of components per seed. */
 export const BATCH = 60;
 
 export interface Judged {
   readonly components: number;
   readonly accepted: number;
-  /** Of those that were accepted and run: how many sent something at all. */
+  /** The number of accepted components that sent at least one message. */
   readonly sending: number;
-  /** Accepted by mistake, as people read it. */
+  /** A description of each wrongly accepted component. */
   readonly wrong: readonly string[];
 }
 
-/** @param runs Of each accepted component. */
+/** @param runs The number of pairs of orders for each accepted component. */
 export function judgeOrders(seed: number, runs: number): Judged {
   return judgeComponents(fc.sample(madeUpComponent(), { seed, numRuns: BATCH }), seed, runs);
 }
 
-/** @param seed Of the inputs that they get. */
+/** @param seed The seed for the inputs. */
 export function judgeComponents(components: readonly MadeUp[], seed: number, runs: number): Judged {
   const { protocol } = readSource(printRoles(components));
   const wrong: string[] = [];

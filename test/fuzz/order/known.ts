@@ -1,11 +1,11 @@
 /**
- * Components between which a detail decides. Each is here because some condition of the analysis could be dropped otherwise, and no
- * test would notice: `npm run test:long -- mutation` asks them all. What is accepted is run in different orders, too.
+ * Regression cases, each of which kills a mutant of the analysis that no other test detects (`npm run test:long --
+ * mutation`). The accepted ones also run in different orders.
  */
 import type { MadeUp } from "./madeUp.ts";
 
 export interface Known extends MadeUp {
-  /** Why it depends on the order of what comes in, or on repetition; and what has to wait. */
+  /** The expected blockers and parked handlers. */
   readonly found: readonly string[];
 }
 
@@ -48,7 +48,7 @@ export const KNOWN: readonly Known[] = [
     forwarded: [false],
     found: [
       "edge-triggered in h0: this.ready.has(m.id) / this.ready.add(m.id)",
-      "not-up-closed in h0: !this.over.has(m.id) / this.ready.add(m.id)",
+      "not-monotone in h0: !this.over.has(m.id) / this.ready.add(m.id)",
     ],
   },
   {
@@ -64,8 +64,8 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false],
     found: [
-      "not-up-closed in h0: this.flags.get(m.id) !== true / this.off = false",
-      "not-up-closed in h0: this.flags.get(m.id) !== true / this.only.take({ id: 'x' })",
+      "not-monotone in h0: this.flags.get(m.id) !== true / this.off = false",
+      "not-monotone in h0: this.flags.get(m.id) !== true / this.only.take({ id: 'x' })",
     ],
   },
   {
@@ -109,8 +109,8 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false, false],
     found: [
-      "not-up-closed in h1: return; / this.only.take({ id: m.id })",
-      "not-up-closed in h1: return; / this.done.add(m.id)",
+      "not-monotone in h1: return; / this.only.take({ id: m.id })",
+      "not-monotone in h1: return; / this.done.add(m.id)",
     ],
   },
   {
@@ -152,8 +152,8 @@ export const KNOWN: readonly Known[] = [
     forwarded: [true, false],
     found: [
       "deletes in h1: this.ready.delete(m.id) / this.ready.add(m.id)",
-      "not-up-closed in h1: return; / this.only.take({ id: 'x' })",
-      "not-up-closed in h1: return; / this.over.add(m.id)",
+      "not-monotone in h1: return; / this.only.take({ id: 'x' })",
+      "not-monotone in h1: return; / this.over.add(m.id)",
     ],
   },
   {
@@ -161,7 +161,7 @@ export const KNOWN: readonly Known[] = [
       "if (m.n > 1) this.flag = true; if (!(this.flag === false) || !(!this.ready.has(m.id))) return; this.only.take({ id: String(this.names.get(m.id)) }); this.ready.add(m.id);",
     ],
     forwarded: [false],
-    found: ["not-up-closed in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })"],
+    found: ["not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })"],
   },
   {
     bodies: [
@@ -170,8 +170,8 @@ export const KNOWN: readonly Known[] = [
     forwarded: [false],
     found: [
       "not-a-join in h0: this.pair = [m.n, m.id]",
-      "not-up-closed in h0: this.opt === undefined / this.opt = 1",
-      "not-up-closed in h0: this.opt === undefined / this.only.take({ id: m.id })",
+      "not-monotone in h0: this.opt === undefined / this.opt = 1",
+      "not-monotone in h0: this.opt === undefined / this.only.take({ id: m.id })",
     ],
   },
   {
@@ -180,9 +180,9 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [true],
     found: [
-      "not-up-closed in h0: this.state !== 'gone' / this.state = 'gone'",
-      "not-up-closed in h0: this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy' / this.state = 'busy'",
-      "not-up-closed in h0: this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy' / this.only.take({ id: 'x' })",
+      "not-monotone in h0: this.state !== 'gone' / this.state = 'gone'",
+      "not-monotone in h0: this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy' / this.state = 'busy'",
+      "not-monotone in h0: this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy' / this.only.take({ id: 'x' })",
       "not-a-join in h0: this.state = 'busy' / this.state = 'gone'",
     ],
   },
@@ -204,7 +204,7 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false, true],
     found: [
-      "not-up-closed in h0: this.counts.get(m.id)! >= 2 / this.only.take({ id: 'x' })",
+      "not-monotone in h0: this.counts.get(m.id)! >= 2 / this.only.take({ id: 'x' })",
       "counts in h1: this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1)",
     ],
   },
@@ -231,7 +231,7 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [true],
     found: [
-      "not-up-closed in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })",
+      "not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })",
       "edge-triggered in h0: return; / this.names.set(m.id, 'x')",
       "not-a-join in h0: this.names.set(m.id, 'x') / this.names.set(m.id, 'x')",
     ],
@@ -242,7 +242,7 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false],
     found: [
-      "not-up-closed in h0: this.entries.get(m.id)?.st === 'a' / z.st = 'b'",
+      "not-monotone in h0: this.entries.get(m.id)?.st === 'a' / z.st = 'b'",
       "state-in-output in h0: this.only.take({ id: String(this.entries.get(m.id)?.n) }) / this.entries.get(m.id)?.n",
     ],
   },
@@ -263,7 +263,7 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false],
     found: [
-      "not-up-closed in h0: e?.open / e.votes.add(from.id)",
+      "not-monotone in h0: e?.open / e.votes.add(from.id)",
       "not-of-key in h0: e.votes.add(from.id) / e",
       "edge-triggered in h0: this.entries.get(m.id)?.open === false && this.entries.get(m.id)?.open / z.open = false",
       "edge-triggered in h0: this.entries.get(m.id)?.open === false && this.entries.get(m.id)?.open / z.open = false",
@@ -286,8 +286,8 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false, true],
     found: [
-      "not-up-closed in h1: return; / this.only.take({ id: 'x' })",
-      "not-up-closed in h1: return; / this.flags.set('all', true)",
+      "not-monotone in h1: return; / this.only.take({ id: 'x' })",
+      "not-monotone in h1: return; / this.flags.set('all', true)",
     ],
   },
   {
@@ -297,8 +297,8 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [false, false],
     found: [
-      "not-up-closed in h0: return; / this.only.take({ id: 'x' })",
-      "not-up-closed in h0: return; / this.names.set('all', 'x')",
+      "not-monotone in h0: return; / this.only.take({ id: 'x' })",
+      "not-monotone in h0: return; / this.names.set('all', 'x')",
       "not-of-key in h1: this.names.set(m.id, 'x') / this.state === 'gone' && this.state === 'gone' && this.names.get(m.id) === undefined",
       "not-of-key in h1: this.only.take({ id: 'x' }) / this.state === 'gone' && this.state === 'gone' && this.names.get(m.id) === undefined",
     ],
@@ -310,9 +310,9 @@ export const KNOWN: readonly Known[] = [
     ],
     forwarded: [true, false],
     found: [
-      "not-up-closed in h0: this.state === 'idle' / this.state = 'busy'",
-      "not-up-closed in h0: this.entries.get(m.id)?.open !== false && this.entries.get(m.id)?.open / this.off = false",
-      "not-up-closed in h0: this.entries.get(m.id)?.open !== false && this.entries.get(m.id)?.open / this.only.take({ id: m.id })",
+      "not-monotone in h0: this.state === 'idle' / this.state = 'busy'",
+      "not-monotone in h0: this.entries.get(m.id)?.open !== false && this.entries.get(m.id)?.open / this.off = false",
+      "not-monotone in h0: this.entries.get(m.id)?.open !== false && this.entries.get(m.id)?.open / this.only.take({ id: m.id })",
       "h1 waits",
     ],
   },

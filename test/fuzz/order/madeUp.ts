@@ -1,4 +1,4 @@
-/** Made-up components of a node, whose handlers change state and send something because of it. */
+/** Generates components whose handlers update state and send messages that depend on it. */
 import fc from "fast-check";
 import { CONDITIONS, ONCE } from "./conditions.ts";
 import { FIELDS } from "./state.ts";
@@ -7,11 +7,11 @@ import { WRITES } from "./writes.ts";
 export interface MadeUp {
   /** The body of each handler. */
   readonly bodies: readonly string[];
-  /** Whether its inputs are forwards, which may come twice. */
+  /** For each handler, true if its messages are at-least-once forwards. */
   readonly forwarded: readonly boolean[];
 }
 
-/** Statements are seldom about the same field by chance: each component has one or two that most of them are about. */
+/** Generates a component that focuses on one or two fields, because independent statements would rarely interact. */
 export function madeUpComponent(): fc.Arbitrary<MadeUp> {
   return fc
     .shuffledSubarray(Object.keys(FIELDS), { minLength: 1, maxLength: 2 })
@@ -65,7 +65,7 @@ function send(sent: string): string {
   return `this.only.take({ id: ${sent} });`;
 }
 
-/** The same in three ways of writing it. */
+/** Generates a fire-once send in one of three equivalent styles. */
 function sendOnce(condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
   return fc
     .tuple(
@@ -89,7 +89,7 @@ function sendOnce(condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
     });
 }
 
-/** All of them in one file, each a role: to read a file costs more than to analyse what is in it. */
+/** Prints all components as roles of one file, because reading a file costs more than analysing it. */
 export function printRoles(components: readonly MadeUp[]): string {
   const classes = components.map(({ bodies }, i) =>
     [
@@ -114,7 +114,7 @@ function fieldsIn(code: string): readonly string[] {
 const MESSAGE = "{ id: string; client: string; n: number; ok: boolean; q?: number }";
 
 export function roleName(index: number): string {
-  return `MadeUp${String(index)}`;
+  return `Generated${String(index)}`;
 }
 
 export function handlerName(index: number): string {

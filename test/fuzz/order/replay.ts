@@ -1,4 +1,4 @@
-/** Runs the handlers of a made-up component as the plain code that they are, on inputs in two orders. */
+/** Runs the handlers of a generated component as plain code, on the same inputs in two orders. */
 import { compileFunction } from "node:vm";
 import fc from "fast-check";
 import ts from "typescript";
@@ -13,7 +13,7 @@ export interface Input {
   readonly from: string;
 }
 
-/** The same inputs twice: the second time in another order, and forwards perhaps more often. */
+/** A list of inputs, and a permutation of it in which forwards may be duplicated. */
 export interface Orders {
   readonly one: readonly Input[];
   readonly other: readonly Input[];
@@ -46,13 +46,14 @@ export function twoOrders({ bodies, forwarded }: MadeUp): fc.Arbitrary<Orders> {
 type Handler = (this: State, m: Input["m"], from: unknown) => void;
 type State = { [name: string]: unknown };
 
-/** The instances of the role that the component knows. */
+/** The ids of the component's peers. */
 const MEMBERS = ["p", "q"];
 
 /**
- * What a component sends, by the inputs that it gets: sorted, since nobody sees the order. Where a handler throws, that alone.
+ * Returns a function from inputs to the messages sent, sorted because their order is unobservable. If a handler throws,
+ * the function returns only the error.
  *
- * @param parks What has to wait until there is an entry, as the analysis says.
+ * @param parks The parking that the analysis requires.
  */
 export function sendingsOf({ bodies }: MadeUp, parks: OrderSensitivity["parks"]): (inputs: readonly Input[]) => string {
   const handlers = bodies.map((body) => {
@@ -94,7 +95,7 @@ function hasEntry(collection: unknown, key: unknown): boolean {
   return typeof collection === "object" && collection !== null && String(key) in collection;
 }
 
-/** Those of the handlers are of another realm than the tests, so `instanceof` does not know them. */
+/** Avoids `instanceof`, because the handlers' collections belong to another realm. */
 function isMapOrSet(value: unknown): value is { has(key: unknown): boolean } {
   return typeof value === "object" && value !== null && "has" in value && typeof value.has === "function";
 }
@@ -103,7 +104,6 @@ function valueOf(term: Term, { m, from }: Input): unknown {
   if (term.kind === "sender") return from;
   if (term.kind === "literal") return term.value;
   const [column] = term.kind === "payload" ? term.path : [];
-  if (column === undefined)
-    throw new Error(`An input waits for an entry under a key that is a term of kind ${term.kind}.`);
+  if (column === undefined) throw new Error(`Unsupported kind of parking key: ${term.kind}.`);
   return m[column];
 }

@@ -1,8 +1,8 @@
-/** The state of made-up components: each form that the order analysis knows something about. */
+/** The fields of generated components, covering each form that the monotonicity analysis recognises. */
 
 export interface Field {
   readonly type: string;
-  /** An expression. */
+  /** The source text of the initializer. */
   readonly initial: string;
 }
 

@@ -1,4 +1,4 @@
-/** Statements that change the state: joins, and what looks like one. */
+/** Writes to state: joins, and similar statements that are not joins. */
 
 export const WRITES: readonly string[] = [
   "{ const e = this.entries.get(m.id); if (e?.open) e.votes.add(from.id); }",

@@ -1,4 +1,4 @@
-/** Makes what fails smaller, program, plan and schedule together, as long as it fails in the same way. */
+/** Shrinks the program, plan and workload of a failure together. */
 import type { FuzzedPlan } from "../plans.ts";
 import type { ProtocolTree } from "../protocolTree.ts";
 import { smallerPlans } from "./smallerPlans.ts";
@@ -10,13 +10,15 @@ export interface Failing {
 }
 
 /**
- * @param fails Whether something smaller still fails in the same way.
- * @param mayGoOn Asked before each attempt.
+ * Returns the smallest failing case that a greedy search finds.
+ *
+ * @param fails Tests whether a candidate still fails in the same way.
+ * @param shouldContinue Called before each attempt.
  */
 export function shrink(failing: Failing, fails: (smaller: Failing) => boolean, mayGoOn: () => boolean): Failing {
   let smallest = failing;
-  // After a success the candidates are made anew from what is left, but begin where the last one was found: what was tried
-  // in vain before is most often in vain still.
+  // After a success, regenerate the candidates but resume at the same position, because earlier candidates will
+  // probably be rejected again.
   for (let isSmaller = true, from = 0; isSmaller && mayGoOn();) {
     isSmaller = false;
     let position = 0;

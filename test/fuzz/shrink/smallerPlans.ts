@@ -1,6 +1,6 @@
 import type { FuzzedPlan, PlannedComponent } from "../plans.ts";
 
-/** Plans that ask for one thing less. */
+/** Yields the plans that are one step simpler. */
 export function* smallerPlans({ roles }: FuzzedPlan): Generator<FuzzedPlan> {
   for (const i of roles.keys()) if (roles.length > 1) yield { roles: roles.toSpliced(i, 1) };
   for (const [i, { role, components }] of roles.entries()) {

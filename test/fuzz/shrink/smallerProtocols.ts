@@ -1,9 +1,8 @@
-/** Protocols with one thing less in them. Many do not type-check; who tries them finds out. */
 import { lower } from "../printProtocol.ts";
 import type { Answer, Handler, ProtocolTree, Role, Statement, Trigger } from "../protocolTree.ts";
 import { smallerStatements, withoutColumn, withoutStatements } from "./smallerTerms.ts";
 
-/** What leaves most out comes first. */
+/** Yields the protocols that are one step simpler, largest reductions first. Many do not type-check. */
 export function* smallerProtocols(tree: ProtocolTree): Generator<ProtocolTree> {
   for (const role of tree.roles) if (tree.roles.length > 1) yield withoutRole(tree, role);
   for (const role of tree.roles) {

@@ -1,9 +1,11 @@
-/** Statements and terms with one thing less in them. */
+/** Shrinks statements and terms. */
 import type { Statement, Term, Type } from "../protocolTree.ts";
 
 const SIMPLEST: { readonly [T in Type]: string } = { string: `"a"`, number: "1", boolean: "true", strings: "[]" };
 
-/** Lists with one statement left out, replaced by what is in its blocks, or simplified; what leaves most out comes first. */
+/**
+ * Yields lists in which one statement is removed, replaced by one of its blocks, or simplified. Removals come first.
+ */
 export function* smallerStatements(statements: readonly Statement[]): Generator<readonly Statement[]> {
   for (let i = statements.length - 1; i >= 0; i--) yield statements.toSpliced(i, 1);
   for (const [i, statement] of statements.entries()) {
@@ -34,7 +36,7 @@ function* smallerTerms(term: Term): Generator<Term> {
   }
 }
 
-/** Without the statements whose text says something, at any depth. */
+/** Removes the statements that match a pattern, at any depth. */
 export function withoutStatements(statements: readonly Statement[], says: RegExp): readonly Statement[] {
   return statements.flatMap((statement) => {
     const { code, args = [], blocks = [] } = statement;
@@ -47,7 +49,7 @@ function mentions({ code, args = [] }: Term, says: RegExp): boolean {
   return says.test(code) || args.some((arg) => mentions(arg, says));
 }
 
-/** Payloads without one of their columns. */
+/** Removes a column from the payloads of matching sends. */
 export function withoutColumn(statements: readonly Statement[], message: RegExp, column: string): readonly Statement[] {
   return statements.map((statement): Statement => {
     const { code, args = [], blocks = [] } = statement;

@@ -1,4 +1,4 @@
-/** Maps and sets. */
+/** Idioms for maps and sets. */
 import { local, say, unless, when, type FieldKind } from "./fieldKind.ts";
 
 export const COLLECTIONS: readonly FieldKind[] = [

@@ -1,4 +1,4 @@
-/** How engineers keep state: a kind of field, and what is written about it in handlers. */
+/** An idiom for state: a kind of field, and the statements that typically use it. */
 import type { Statement, Term } from "../../protocolTree.ts";
 import type { Body, Mood, StateField } from "../body.ts";
 
@@ -7,21 +7,21 @@ export type Use = (body: Body, key: Term, field: StateField) => readonly Stateme
 export interface FieldKind {
   readonly kind: string;
   readonly names: readonly string[];
-  /** With `KEY` for the type of the keys. */
+  /** The declaration after the name, with `KEY` for the key type. */
   readonly code: string;
   readonly readonly: boolean;
-  /** How often a role of each mood has such a field. */
+  /** The relative frequency of the field in roles of each style. */
   readonly weight: { readonly [M in Mood]: number };
-  /** Keys that its entries may have; none: it exists once. */
+  /** True for collections, false for scalars. */
   readonly keyed: boolean;
-  /** When an entry may be of no use any more. */
+  /** A predicate for `@Forget`. */
   readonly forget?: string;
   readonly uses: readonly { readonly weight: number; readonly growing?: boolean; readonly use: Use }[];
 }
 
 export const say = (code: string, ...args: Term[]): Statement => ({ code, args });
 
-/** Statements around a local name. */
+/** Generates statements that use a fresh local name. */
 export function local(body: Body, hint: string, make: (name: string) => readonly Statement[]): readonly Statement[] {
   return make(body.fresh(hint));
 }
@@ -30,10 +30,10 @@ export function when(code: string, args: readonly Term[], ...blocks: (readonly S
   return blocks.every((block) => block.length === 0) ? [] : [{ code, args, blocks }];
 }
 
-/** An early end, where one is possible. */
+/** Generates an early return under the condition `code`, where returning is allowed. */
 export function unless(body: Body, code: string, ...args: Term[]): readonly Statement[] {
   return body.options.mayEnd ? [{ code: `if (${code}) {{0}}`, args, blocks: [body.ending()] }] : [];
 }
 
-/** A scalar is there once, however many keys there are. */
+/** The default weights of fields that have no key. */
 export const WHOLE = { keyed: 0, loose: 4, growing: 1, epochs: 0 } as const;

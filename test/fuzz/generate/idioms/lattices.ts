@@ -1,4 +1,4 @@
-/** The lattices of the library. */
+/** Idioms for the library's lattices. */
 import type { Statement } from "../../protocolTree.ts";
 import { say, when, WHOLE, type FieldKind } from "./fieldKind.ts";
 

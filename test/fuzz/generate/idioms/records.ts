@@ -1,4 +1,4 @@
-/** Entries with something inside: records, maps, lists. */
+/** Idioms for entries that contain records, maps or lists. */
 import { local, say, unless, type FieldKind } from "./fieldKind.ts";
 
 export const RECORDS: readonly FieldKind[] = [

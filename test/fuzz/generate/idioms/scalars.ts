@@ -1,4 +1,4 @@
-/** What is there once. */
+/** Idioms for fields that have no key. */
 import { say, unless, when, WHOLE, type FieldKind } from "./fieldKind.ts";
 
 export const SCALARS: readonly FieldKind[] = [

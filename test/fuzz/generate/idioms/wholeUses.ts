@@ -1,6 +1,6 @@
 import { local, say, type Use } from "./fieldKind.ts";
 
-/** What looks at all entries of a collection: rarely right. */
+/** Uses of a whole collection, which usually prevent a rewrite. */
 export const WHOLE_USES: { readonly [kind: string]: readonly Use[] } = {
   counts: [
     (body, _, { name }) => (body.learn("number", `this.${name}.size`), []),

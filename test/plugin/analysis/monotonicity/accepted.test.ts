@@ -1,4 +1,3 @@
-/** Spellings that do not depend on order or repetition. */
 import { componentOf, linesOf, sensitivityOf } from "./component.ts";
 
 const VOTES = `private readonly votes = new Map<string, Set<string>>(); private readonly done = new Set<string>();`;
@@ -12,7 +11,7 @@ interface Case {
 }
 
 const ACCEPTED: { readonly [name: string]: Case } = {
-  "a set that grows": { body: `private readonly seen = new Set<string>(); @On() h(${M}) { this.seen.add(m.id); }` },
+  "a grow-only set": { body: `private readonly seen = new Set<string>(); @On() h(${M}) { this.seen.add(m.id); }` },
   "get or create with ??": {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (v.size >= this.others.size && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
@@ -39,11 +38,11 @@ const ACCEPTED: { readonly [name: string]: Case } = {
       @On() h(${M}) { let e = this.entries.get(m.id); if (e === undefined) { e = { votes: new Set(), done: false }; this.entries.set(m.id, e); } e.votes.add(from.id); if (!e.done && this.quorum(e.votes)) { e.done = true; this.only.take({ id: m.id }); } }
       private quorum(s: ReadonlySet<string>): boolean { return s.size * 2 > this.others.size; }`,
   },
-  "a flag that goes down": {
+  "a flag that is cleared": {
     body: `private readonly entries = new Map<string, { votes: Set<string>; open: boolean }>();
       @On() h(${M}) { const e = this.entries.get(m.id) ?? { votes: new Set<string>(), open: true }; this.entries.set(m.id, e); e.votes.add(from.id); if (e.open && e.votes.size >= 2) { e.open = false; this.only.take({ id: m.id }); } }`,
   },
-  "a state by name": {
+  "a state named by a string": {
     body: `private readonly entries = new Map<string, { votes: Set<string>; state: "open" | "closed" }>();
       @On() h(${M}) { let e = this.entries.get(m.id); if (!e) { e = { votes: new Set(), state: "open" }; this.entries.set(m.id, e); } if (e.state === "closed") return; e.votes.add(from.id); if (e.votes.size >= 2) { e.state = "closed"; this.only.take({ id: m.id }); } }`,
   },
@@ -54,7 +53,7 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   "a map of constants": {
     body: `private readonly done = new Map<string, boolean>(); @On() h(${M}) { if (this.done.get(m.id)) return; this.done.set(m.id, true); this.only.take({ id: m.id }); }`,
   },
-  "an early return at the mark": {
+  "an early return if the mark is set": {
     body: `${VOTES} @On() h(${M}) { if (this.done.has(m.id)) return; const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (v.size !== this.others.size) return; ${DECIDE} }`,
   },
   "a new element, then the size": {
@@ -63,33 +62,35 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   everyone: {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if ([...this.others].every((p) => v.has(p.id)) && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
-  "everyone but by ids": {
+  "every peer, listed by id": {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (!this.others.ids.some((id) => !v.has(id)) && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
-  "how many of the members": {
+  "a count of matching peers": {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (this.others.ids.filter((id) => v.has(id)).length > this.others.size / 2 && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
   "De Morgan": {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (v.size < 2 || this.done.has(m.id)) return; ${DECIDE} }`,
   },
-  "truth values that are made of conditions": {
+  "booleans built from conditions": {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (Boolean(v.size >= 2) && Boolean(!this.done.has(m.id))) { ${DECIDE} } }`,
   },
-  "a number that a maximum was made of": {
+  "a value that was merged into a maximum": {
     body: `private readonly high = new MaxReg<number>(0); @On() h(m: { n: number }, from: Ref<Other>) { const n = m.n + 1; this.high.merge(n); if (n < 3) from.take({ id: "x" }); }`,
     direct: ["h"],
   },
   "two lists that are counted": {
     body: `private readonly a = new Set<string>(); private readonly b = new Set<string>(); private told = false; @On() g(${M}) { this.b.add(m.id); } @On() h(${M}) { const few = [...this.b].length; this.a.add(m.id); if ([...this.a].length >= 2 && !this.told) { this.told = true; this.only.take({ id: "x" }); } if (few < 0) return; }`,
   },
-  "the smaller side first": {
+  "a threshold on the left of the comparison": {
     body: `${VOTES} private readonly quorum = 2; @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (!(this.quorum > v.size) && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
   "a getter for the quorum": {
     body: `${VOTES} private get quorum(): number { return Math.floor(this.others.size / 2) + 1; } @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (v.size >= this.quorum && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
   "a maximum": { body: `private b = 0; @On() h(m: { b: number }) { if (m.b > this.b) this.b = m.b; }` },
-  "a maximum by function": { body: `private b = 0; @On() h(m: { b: number }) { this.b = Math.max(m.b, this.b); }` },
+  "a maximum through Math.max": {
+    body: `private b = 0; @On() h(m: { b: number }) { this.b = Math.max(m.b, this.b); }`,
+  },
   "a maximum by ?:": { body: `private b = 0; @On() h(m: { b: number }) { this.b = m.b > this.b ? m.b : this.b; }` },
   "a maximum after an early return": {
     body: `private b = 0; @On() h(m: { b: number }) { if (m.b <= this.b) return; this.b = m.b; }`,
@@ -97,14 +98,14 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   "a maximum for each key": {
     body: `private readonly b = new Map<string, number>(); @On() h(m: { id: string; b: number }) { if (m.b > (this.b.get(m.id) ?? -1)) this.b.set(m.id, m.b); }`,
   },
-  "a maximum where there may be none": {
+  "an optional maximum": {
     body: `private readonly b = new Map<string, number>(); @On() h(m: { id: string; b: number }) { const old = this.b.get(m.id); if (old === undefined || old < m.b) this.b.set(m.id, m.b); }`,
   },
   "the largest ballot as an object": {
     body: `private ballot: Ballot = { n: 0, id: "" }; @On() h(m: { ballot: Ballot }) { if (lt(this.ballot, m.ballot)) this.ballot = m.ballot; }`,
     top: `export interface Ballot { n: number; id: string } function lt(a: Ballot, b: Ballot): boolean { return a.n < b.n || (a.n === b.n && a.id < b.id); }`,
   },
-  "the largest ballot as an object, part by part": {
+  "the largest ballot as an object, property by property": {
     body: `private ballot = { n: 0, id: "" }; @On() h(m: { n: number; id: string }) { if (m.n < this.ballot.n) return; if (m.n === this.ballot.n && m.id <= this.ballot.id) return; this.ballot.n = m.n; this.ballot.id = m.id; }`,
   },
   "the largest ballot as a tuple": {
@@ -125,16 +126,16 @@ const ACCEPTED: { readonly [name: string]: Case } = {
       @On() right(m: { key: string }) { this.b.add(m.key); this.check(m.key); }
       private check(id: string) { if (this.a.has(id) && this.b.has(id) && !this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,
   },
-  "two handlers that test the same in two spellings": {
+  "two handlers with equivalent tests": {
     body: `private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly done = new Set<string>();
       @On() left(${M}) { this.a.add(m.id); if (!this.b.has(m.id) || this.done.has(m.id)) return; this.done.add(m.id); this.only.take({ id: m.id }); }
       @On() right(m: { key: string }) { this.b.add(m.key); if (this.a.has(m.key) && !this.done.has(m.key)) { this.only.take({ id: m.key }); this.done.add(m.key); } }`,
   },
-  "a direct handler that waits": {
+  "a parked direct handler": {
     body: `private readonly known = new Set<string>(); @On() learn(${M}) { this.known.add(m.id); } @On() ask(${M}) { if (!this.known.has(m.id)) return; from.take({ id: m.id }); }`,
     direct: ["ask"],
   },
-  "a direct handler that waits for an entry with a value of the key": {
+  "a direct handler parked on an entry that its key determines": {
     body: `private readonly known = new Map<string, { name: string }>(); @On() learn(${M}) { if (!this.known.has(m.id)) this.known.set(m.id, { name: m.id + "!" }); } @On() ask(${M}) { const e = this.known.get(m.id); if (!e) return; from.take({ id: e.name }); }`,
     direct: ["ask"],
   },
@@ -147,7 +148,7 @@ const ACCEPTED: { readonly [name: string]: Case } = {
     body: `private readonly entries: Record<string, { acks: number }> = {}; @On() h(${M}) { const x = (this.entries[m.id] ??= { acks: 0 }); if (++x.acks === this.others.size) this.only.take({ id: m.id }); }`,
     direct: ["h"],
   },
-  "a whole message that the key tells": {
+  "a whole message that the key determines": {
     body: `private readonly done = new Set<string>(); @On() h(m: { id: string }) { if (!this.done.has(m.id)) { this.done.add(m.id); this.only.take(m); } }`,
   },
   "a condition on the message": {
@@ -177,12 +178,12 @@ const ACCEPTED: { readonly [name: string]: Case } = {
     body: `private readonly weight = new Counter(); private readonly told = new Once();
       @On() h(m: { n: number }, from: Ref<Other>) { this.weight.add(from.id, m.n); if (this.weight.value >= 10) this.told.do("ten", () => this.only.take({ id: "ten" })); }`,
   },
-  "a broadcast once": {
+  "a fire-once broadcast": {
     body: `private readonly seen = new Set<string>(); @On() h(${M}) { if (this.seen.has(m.id)) return; this.seen.add(m.id); for (const p of this.others) p.take({ id: m.id }); }`,
   },
 };
 
-describe("code that depends neither on order nor on repetition", () => {
+describe("accepts code that is insensitive to order and repetition", () => {
   test.each(Object.entries(ACCEPTED))("%s", (_, { body, top, direct }) => {
     const component = componentOf(body, top);
     expect(linesOf(component, sensitivityOf(component, direct))).toEqual([]);

@@ -1,4 +1,4 @@
-/** Components in real TypeScript, for tests of the order analysis. */
+/** Builds components from TypeScript source for tests of the monotonicity analysis. */
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { OrderSensitivity } from "../../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
@@ -16,13 +16,13 @@ export interface Component {
   readonly role: Role;
 }
 
-/** The role `Node` with this class body; `top` goes above the class. */
+/** Reads the role `Node` with this class body. `top` is placed above the class. */
 export function componentOf(body: string, top = ""): Component {
   const { protocol } = readSource(`${AROUND}${top}${printNode("Node", body)}`);
   return { protocol, role: roleOf(protocol, "Node") };
 }
 
-/** A role for each class body. They are read together, which takes hardly longer than one of them. */
+/** Reads one role per class body from a single file, which is much faster than reading each separately. */
 export function componentsOf(bodies: readonly string[]): readonly Component[] {
   const name = (i: number): string => `Node${String(i)}`;
   const classes = bodies.map((body, i) => printNode(name(i), body.replaceAll(/\bNode\b/g, name(i))));
@@ -42,13 +42,13 @@ ${body}
 `;
 }
 
-/** What is found when all handlers arrive as repeatable forwards, but for those whose names are given. */
+/** Analyses a component in which every handler not named in `direct` receives at-least-once forwards. */
 export function sensitivityOf({ role }: Component, direct: readonly string[] = []): OrderSensitivity {
   const forwarded = role.handlers.map(({ name }) => name).filter((name) => !direct.includes(name));
   return inferOrderSensitivity(role, { forwarded });
 }
 
-/** The blockers as lines: kind, text of the place, text of the other place. */
+/** Formats each blocker as its kind, its handler and the source text of its spans. */
 export function linesOf({ protocol }: Component, { blockers }: OrderSensitivity): readonly string[] {
   return blockers.map((one) => {
     const other = one.other === undefined ? "" : ` / ${textAt(protocol, one.other)}`;
@@ -59,11 +59,11 @@ export function linesOf({ protocol }: Component, { blockers }: OrderSensitivity)
 export interface Case {
   readonly body: string;
   readonly direct?: readonly string[];
-  /** Left out: it depends neither on order nor on repetition. */
+  /** @defaultValue No blockers. */
   readonly expected?: readonly string[];
 }
 
-/** One test for each component. */
+/** Declares one test per case. */
 export function testEach(cases: { readonly [name: string]: Case }): void {
   const components = componentsOf(Object.values(cases).map(({ body }) => body));
   const rows = Object.entries(cases).flatMap(([name, one], i) =>

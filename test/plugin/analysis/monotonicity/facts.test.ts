@@ -1,4 +1,3 @@
-/** What is said where nothing stands in the way, and what waits. */
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import { printTerm } from "../../../../plugin/model/term.ts";
 import { componentOf, linesOf, sensitivityOf } from "./component.ts";
@@ -9,14 +8,14 @@ const COLLECT = `private readonly votes = new Map<string, Set<string>>(); privat
     if (v.size >= this.others.size && !this.decided.has(m.id)) { this.decided.add(m.id); this.clients.at(m.client).done({ id: m.id }); }
   }`;
 
-/** The role with a promise on one of its handlers. */
+/** Adds a `@Determines` assumption to one handler of the role. */
 function promising(role: Role, handler: string, from: string, to: string): Role {
   const handlers = role.handlers.map((one) => (one.name === handler ? { ...one, determines: [{ from, to }] } : one));
   return { ...role, handlers };
 }
 
-describe("what is said", () => {
-  it("names what grows and what happens once", () => {
+describe("proof facts and parking", () => {
+  it("names the monotone state and the fire-once sends", () => {
     const component = componentOf(COLLECT.replace("m.client", "m.id"));
     expect(sensitivityOf(component).facts).toEqual([
       "Writes to `votes[…][…]` and `decided[…]` only add elements",
@@ -24,7 +23,7 @@ describe("what is said", () => {
     ]);
   });
 
-  it("relies on what senders promise about columns, and on nothing else", () => {
+  it("relies only on declared assumptions about columns", () => {
     const component = componentOf(COLLECT);
     expect(linesOf(component, sensitivityOf(component))).toEqual([
       "not-of-key in voted: this.clients.at(m.client).done({ id: m.id }) / this.decided.add(m.id)",
@@ -35,7 +34,7 @@ describe("what is said", () => {
     expect(sensitivityOf(other).blockers).toHaveLength(1);
   });
 
-  it("lets a message wait only when it has no effect without the entry, and the entry stays", () => {
+  it("parks a message only if it has no effect without an entry that is never deleted", () => {
     const learn = `private readonly known = new Map<string, Set<string>>(); private readonly asked = new Set<string>();
       @On() learn(m: { id: string }, from: Ref<Other>) { if (!this.known.has(m.id)) this.known.set(m.id, new Set()); this.known.get(m.id)!.add(from.id); }`;
     const waits = componentOf(
@@ -73,11 +72,11 @@ describe("what is said", () => {
       'private told = false; @On() h(m: { id: string }) { if (!this.told) { this.told = true; this.only.take({ id: "x" }); } }',
       ["Writes to `told` always store the same value", "`told` ensures that `Other.take` is sent once"],
     ],
-  ])("says of %s", (body, facts) => {
+  ])("describes %s", (body, facts) => {
     expect(sensitivityOf(componentOf(body), ["h"]).facts).toEqual(facts);
   });
 
-  it("lets only those messages wait that have to, and only for what another one makes", () => {
+  it("parks a message only when necessary, and only for an entry that another handler creates", () => {
     const LEARN = `private readonly known = new Set<string>(); private readonly noted = new Set<string>(); @On() learn(m: { id: string }) { this.known.add(m.id); this.write(m.id); }
       @On() note(m: { id: string }) { this.write(m.id); } private write(id: string) { if (this.known.has(id)) this.noted.add(id); }`;
     const asks = componentOf(
@@ -93,7 +92,7 @@ describe("what is said", () => {
     expect(sensitivityOf(componentOf(itself), ["h"])).toMatchObject({ blockers: [{}, {}], parks: {} });
   });
 
-  it("says the same each time", () => {
+  it("is deterministic", () => {
     const component = componentOf(COLLECT);
     expect(sensitivityOf(component)).toEqual(sensitivityOf(component));
   });

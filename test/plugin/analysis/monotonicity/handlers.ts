@@ -1,10 +1,10 @@
-/** Random handler bodies, written as people write them: joins, thresholds and marks, right ones and slightly wrong ones. */
+/** Generates idiomatic handler bodies with joins, thresholds and marks, both correct and subtly wrong. */
 import fc from "fast-check";
 
 export interface Program {
-  /** Statements of each handler; they are valid as JavaScript too. */
+  /** The body of each handler, which is also valid JavaScript. */
   readonly handlers: readonly string[];
-  /** Whether each arrives as a forward that may be repeated. */
+  /** For each handler, true if its messages are at-least-once forwards. */
   readonly forwarded: readonly boolean[];
 }
 
@@ -137,13 +137,13 @@ const statement = fc.oneof(
   { weight: 1, arbitrary: stopping },
 );
 
-/** A body in which each statement has names of its own. */
+/** Joins statements into a body, keeping their local names distinct. */
 const body = fc
   .array(statement, { minLength: 1, maxLength: 3 })
   .map((statements) => statements.map((one, i) => one.replace(/\b(v|e|f|k)\b(?!')/g, `$1${String(i)}`)).join("\n"));
 
 const different = fc.array(body, { minLength: 1, maxLength: 2 });
-/** Handlers that grow different things and end with the same. */
+/** Generates handlers that update different state and end with the same statement. */
 const alike = fc
   .tuple(fc.array(growth, { minLength: 2, maxLength: 3 }), once)
   .map(([ways, last]) =>
@@ -159,7 +159,7 @@ export const programs: fc.Arbitrary<Program> = fc
     }),
   );
 
-/** The class of a program, as TypeScript. */
+/** Prints a program as TypeScript. */
 export function classOf({ handlers }: Program, name: string): string {
   const fields = Object.entries(FIELDS).map(([field, { type, initial }]) => `private ${field}: ${type} = ${initial};`);
   const methods = handlers.map(

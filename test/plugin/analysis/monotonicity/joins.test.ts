@@ -1,4 +1,3 @@
-/** What single writes do to the state: how they can be joined with others, or why they cannot. */
 import { viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
 import { findConflicts, type ClassifiedWrite } from "../../../../plugin/analysis/monotonicity/joins.ts";
 import { nameTerm } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
@@ -23,7 +22,7 @@ function writesOf({ role }: Component): readonly ClassifiedWrite[] {
 
 const plain = (name: string): string => name.replaceAll(/payload\["(\w+)"\]/g, "m.$1").replaceAll(/this\.\w+:/g, "");
 
-/** The kind of growth, and the conditions that are left. */
+/** Describes a write's classification and its remaining guards. */
 function printWrite({ growth, guards }: ClassifiedWrite): string {
   const about = (): string => {
     switch (growth.kind) {
@@ -44,7 +43,7 @@ function printWrite({ growth, guards }: ClassifiedWrite): string {
 }
 
 const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
-  // The largest, by a function.
+  // Maxima through `Math.max`.
   ["this.high = Math.max(this.high, m.n);", "max high"],
   ["this.high = Math.max(1, m.n, this.high);", "max high"],
   ["this.highs.set(m.id, Math.max(m.n, this.highs.get(m.id) ?? 0));", "max highs*,0"],
@@ -61,7 +60,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ],
   ["this.high = Math.max(this.high, m.maybe ?? (m.both as number));", "blocker: state-in-output"],
   ["this.last = Math.max(this.last as never, m.n) as never;", "blocker: state-in-output"],
-  // The largest, by a test.
+  // Maxima through a comparison.
   ["if (m.n > this.high) this.high = m.n;", "max high"],
   ["if (!(this.high >= m.n)) this.high = m.n;", "max high"],
   ["if (m.n >= this.high) this.high = m.n;", "max high"],
@@ -78,7 +77,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     "max high",
     "blocker: overwrites if value of high<m.n",
   ],
-  // What may be missing, or has no order with others, is the largest of nothing.
+  // Values that may be missing or incomparable have no maximum.
   ["if (m.maybe! > this.high) this.high = m.maybe!;", "blocker: overwrites if value of high<m.maybe"],
   ["if (m.maybe !== undefined && m.maybe > this.high) this.high = m.maybe;", "max high if m.maybe!==undefined"],
   [
@@ -123,7 +122,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ["if (m.maybe! + 1 > this.high) this.high = m.maybe! + 1;", "blocker: overwrites if value of high<+(m.maybe,1)"],
   ["if (m.n > this.any) this.any = m.n;", "blocker: overwrites if value of any<m.n"],
   ["if ((m.both as number) > this.high) this.high = m.both as number;", "blocker: overwrites if value of high<m.both"],
-  // Where there may be nothing yet.
+  // Cells that may have no value yet.
   ["if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n);", "max highs*,0"],
   ["if (m.n > (this.highs.get(m.id) ?? -Infinity)) this.highs.set(m.id, m.n);", "max highs*,-(Infinity())"],
   ["if (m.n > (this.highs.get(m.id) ?? this.limit)) this.highs.set(m.id, m.n);", "max highs*,this.limit"],
@@ -157,7 +156,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ],
   ["if (this.last === undefined || m.s > this.last) this.last = m.s;", "max last,or the first"],
   ["if (m.s > (this.last ?? '')) this.last = m.s;", 'max last,""'],
-  // Null is below some texts, and neither below nor above others.
+  // Null is below some strings and incomparable with others.
   ["if (m.s > this.last!) this.last = m.s;", "blocker: overwrites if value of last<m.s"],
   [
     "const old = this.highs.get(m.id); if (old === undefined || m.n > old) this.highs.set(m.id, m.n);",
@@ -213,7 +212,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
     'blocker: overwrites if or(and(value of ballot["n"]===m.n,value of high<1),value of ballot["n"]<m.n)',
     'count by 1 from the start if or(and(value of ballot["n"]===m.n,value of high<1),value of ballot["n"]<m.n)',
   ],
-  // The second part is of another entry each time.
+  // The second component belongs to a different entry each time.
   [
     "if (m.n > this.high || (m.n === this.high && m.k > (this.highs.get(m.id) ?? 0))) { this.high = m.n; this.highs.set(m.id, m.k); }",
     "blocker: overwrites if or(and(??(value of highs[m.id],0)<m.k,value of high===m.n),value of high<m.n)",
@@ -273,7 +272,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ["if (m.ok) this.busy = true;", "value true if m.ok"],
   ["this.busy = m.ok ? true : this.busy;", "value true if m.ok"],
   ["this.flags.set(m.id, m.ok ? true : this.flags.get(m.id)!);", "blocker: state-in-output"],
-  // Without an entry it would put nothing there, which is an entry.
+  // If the entry is absent, this write creates one whose value is undefined.
   ["this.flags.set(m.id, m.ok && !this.flags.has(m.id) ? true : this.flags.get(m.id)!);", "blocker: state-in-output"],
   [
     "this.flags.set(m.id, (!this.flags.has(m.id) && m.ok) || m.n > 3 ? true : this.flags.get(m.id)!);",
@@ -300,14 +299,14 @@ test.each(writing.map((component, i) => [WRITES[i]?.[0], component, WRITES[i]?.s
   },
 );
 
-/** Pairs of writes that are joins each for itself. */
+/** Pairs of writes that are joins individually. */
 const PAIRS: readonly (readonly [conflict: boolean, one: string, other: string])[] = [
   [false, "if (m.n > this.high) this.high = m.n;", "this.high = Math.max(this.high, m.n);"],
   [true, "if (m.n > this.high) this.high = m.n;", "this.high = 3;"],
   [true, "if (m.n > this.high) this.high = m.n;", "this.high += 1;"],
   [true, "this.busy = true;", "this.busy = false;"],
   [false, "this.busy = true;", "if (m.ok) this.busy = true;"],
-  // Nine comes before ten where nothing counts as five, and not at all where it counts as twelve.
+  // Nine is accepted before ten with a default of five, but never with a default of twelve.
   [
     true,
     "if (m.n > (this.highs.get(m.id) ?? 5)) this.highs.set(m.id, m.n);",
@@ -343,7 +342,7 @@ const PAIRS: readonly (readonly [conflict: boolean, one: string, other: string])
       `const r = this.rows.get(m.id) ?? { a: ${String(a)}, b: ${String(b)} }; if (m.n > r.a || (m.n === r.a && m.k > r.b)) this.rows.set(m.id, { a: m.n, b: m.k });`;
     return [conflict, raise(0, 5), conflict ? raise(5, 0) : raise(0, 5)] as const;
   }),
-  // All parts of a maximum come from one message.
+  // All properties of a maximum must come from one message.
   [
     true,
     "if (m.n > this.pair[0] || (m.n === this.pair[0] && m.s > this.pair[1])) this.pair = [m.n, m.s];",
@@ -365,7 +364,7 @@ const PAIRS: readonly (readonly [conflict: boolean, one: string, other: string])
     "this.ballot.n = this.ballot.n;",
     "if (m.n > this.ballot.n || (m.n === this.ballot.n && m.s > this.ballot.id)) this.ballot = { n: m.n, id: m.s };",
   ],
-  // The same function of the key, whatever the key is called.
+  // The same function of the key, under different column names.
   [false, "this.names.set(m.id, m.id);", "this.names.set(m.s, m.s);"],
   [true, "this.names.set(m.id, m.id);", 'this.names.set(m.s, "x");'],
   [true, 'this.names.set("x", "x");', 'this.names.set("y", "x" + "y");'],

@@ -1,4 +1,3 @@
-/** What activations with the same key have in common. */
 import { isOfKey } from "../../../../plugin/analysis/monotonicity/keyDetermined.ts";
 import type { Column } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
@@ -51,37 +50,37 @@ const SAME: { readonly [name: string]: readonly [Term, ...(readonly Term[])] } =
   "the key": [column("id"), column("id")],
   "one of several keys": [column("region"), column("id"), column("region")],
   "a function of the key": [call("hash", false, column("id")), column("id")],
-  "a part of a key that has its parts in it": [column("id"), call("pair", true, column("region"), column("id"))],
-  "a part of a part of such a key": [column("id"), call("pair", true, call("wrap", true, column("id")))],
-  "what the senders say follows from the key": [column("client"), column("id")],
-  "what follows from a part": [column("item", "id"), column("order", "id")],
-  "an object of which all is known": [column("item"), column("item", "id")],
+  "an argument of an injective key": [column("id"), call("pair", true, column("region"), column("id"))],
+  "a nested argument of an injective key": [column("id"), call("pair", true, call("wrap", true, column("id")))],
+  "a column assumed to depend on the key": [column("client"), column("id")],
+  "a column that depends on a key segment": [column("item", "id"), column("order", "id")],
+  "an object whose columns are all determined": [column("item"), column("item", "id")],
   "an object inside an object": [column("order", "sku"), column("order", "sku", "size")],
-  "an object whose only part follows": [column("item"), column("order", "id")],
-  "one of several that are known": [{ kind: "choice", of: [literal, column("id")] }, column("id")],
-  "a member of something known": [each(column("id")), column("id")],
+  "an object whose only column is determined": [column("item"), column("order", "id")],
+  "a choice between determined values": [{ kind: "choice", of: [literal, column("id")] }, column("id")],
+  "an element of a determined collection": [each(column("id")), column("id")],
 };
 
 const DIFFERENT: typeof SAME = {
   "another column": [column("order", "id"), column("id")],
-  "what follows from another column": [column("client"), column("region")],
-  "two that follow from each other": [column("region"), column("id")],
-  "what decides the key": [column("id"), column("client")],
-  "a part of a key that may be the same for others": [column("id"), call("hash", false, column("id"))],
-  "an object of which a part is known": [column("order"), column("order", "id")],
-  "an object that may have other parts": [column("note"), column("note", "id")],
+  "a column that depends on another column": [column("client"), column("region")],
+  "two columns that determine each other": [column("region"), column("id")],
+  "a column that determines the key": [column("id"), column("client")],
+  "an argument of a non-injective key": [column("id"), call("hash", false, column("id"))],
+  "a partly determined object": [column("order"), column("order", "id")],
+  "an object that may have other properties": [column("note"), column("note", "id")],
   "an object without columns": [column("id"), column("other", "id")],
   "the whole message": [{ kind: "payload", path: [] }, column("id")],
   "the sender": [sender, column("id")],
   "the key of a timer": [{ kind: "timerKey" }, column("id")],
   "the state": [entry, column("id")],
   "a function of more than the key": [call("pair", true, column("id"), column("region")), column("id")],
-  "a value that is not followed": [{ kind: "mixed", inputs: [], why: "", span: freshSpan() }, column("id")],
-  "what was forwarded": [call("the names that was forwarded", false, column("id")), column("id")],
+  "an opaque value": [{ kind: "mixed", inputs: [], why: "", span: freshSpan() }, column("id")],
+  "a forwarded value": [call("the names that was forwarded", false, column("id")), column("id")],
 };
 
 describe("activations with the same key", () => {
-  test.each(Object.entries(SAME))("have in common: %s", (_, [term, ...keys]) => {
+  test.each(Object.entries(SAME))("agree on: %s", (_, [term, ...keys]) => {
     expect(isOfKey(ask, term, keys)).toBe(true);
   });
 

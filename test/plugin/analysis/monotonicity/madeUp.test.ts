@@ -1,4 +1,4 @@
-/** What is found in made-up components that differ from others in one detail; see `known.ts`. */
+/** Checks the blockers of the regression cases in test/fuzz/order. */
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import { KNOWN } from "../../../fuzz/order/known.ts";
 import { handlerName, printRoles, roleName } from "../../../fuzz/order/madeUp.ts";

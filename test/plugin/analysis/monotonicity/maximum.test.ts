@@ -1,4 +1,3 @@
-/** Which tests, put before a write, make it keep the largest of what comes. */
 import type { Comparison, Formula } from "../../../../plugin/analysis/monotonicity/terms/formula.ts";
 import { findMaximum, isKept, type Maximum } from "../../../../plugin/analysis/monotonicity/maximum.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
@@ -13,7 +12,7 @@ const compare = (left: Term, is: Comparison, right: Term): Formula => ({
   kind: "test",
   test: { kind: "compare", left, is, right },
 });
-/** `!(left … right)`, which holds of nothing as well. */
+/** Builds `!(left … right)`, which also holds for a missing value. */
 const unless = (left: Term, is: Comparison, right: Term): Formula => ({
   kind: "test",
   test: { kind: "compare", left, is, right, orMissing: true },
@@ -25,14 +24,14 @@ const has = (field: string, negated = false, at: Term = key): Formula => ({
 const and = (...of: readonly Formula[]): Formula => ({ kind: "and", of });
 const or = (...of: readonly Formula[]): Formula => ({ kind: "or", of });
 
-/** The first part that differs is larger. */
+/** Builds a lexicographic comparison. */
 function isLarger([first = "", ...others]: readonly string[]): Formula {
   const larger = compare(kept(first), "<", next(first));
   return others.length === 0 ? larger : or(larger, and(compare(kept(first), "===", next(first)), isLarger(others)));
 }
 
 const larger = isLarger(["a"]);
-/** What is kept, if there is something around it. */
+/** Reads the stored value through an optional chain. */
 const inside = pure(
   "?:",
   { kind: "read", cell: { field: "a", keys: [], aspect: "value" } },
@@ -42,44 +41,44 @@ const inside = pure(
 const differs = compare(kept("a"), "!==", next("a"));
 
 const FOUND: readonly (readonly [name: string, parts: string, test: Formula, expected: Maximum])[] = [
-  ["smaller before", "a", larger, { order: [0], first: "nothing" }],
-  ["not larger before", "a", compare(kept("a"), "<=", next("a")), { order: [0], first: "nothing" }],
-  ["larger, the new one first", "a", compare(next("a"), ">", kept("a")), { order: [0], first: "nothing" }],
+  ["the stored value is smaller", "a", larger, { order: [0], first: "nothing" }],
+  ["the stored value is not larger", "a", compare(kept("a"), "<=", next("a")), { order: [0], first: "nothing" }],
+  ["larger, with the candidate on the left", "a", compare(next("a"), ">", kept("a")), { order: [0], first: "nothing" }],
   ["unless it is smaller", "a", unless(kept("a"), "<", next("a")), { order: [0], first: "anything" }],
   [
-    "unless it is smaller than nothing counts",
+    "unless it is smaller than the default",
     "a",
     unless(pure("??", kept("a"), literal(0)), "<", next("a")),
     { order: [0], first: "larger" },
   ],
   [
-    "larger, or the first",
+    "larger, or the first value",
     "a",
     or(compare(kept("a"), "===", literal(undefined)), larger),
     { order: [0], first: "anything" },
   ],
   [
-    "unless it is smaller, in what may not be there",
+    "unless it is smaller than an optional value",
     "a",
     unless(inside, "<", next("a")),
     { order: [0], first: "anything" },
   ],
   ["larger, or no entry yet", "a", or(has("a", true), larger), { order: [0], first: "anything" }],
-  ["unless what came is smaller", "a", unless(next("a"), ">", kept("a")), { order: [0], first: "anything" }],
+  ["unless the candidate is smaller", "a", unless(next("a"), ">", kept("a")), { order: [0], first: "anything" }],
   [
-    "at least as large, by a beginning",
+    "at least as large, with a default",
     "a",
     compare(pure("??", kept("a"), literal(0)), "<=", next("a")),
     { order: [0], first: "larger" },
   ],
   [
-    "another one, and not smaller",
+    "different and not smaller",
     "a",
     and(differs, unless(kept("a"), "<=", next("a"))),
     { order: [0], first: "anything" },
   ],
   ["pairs", "a b", isLarger(["a", "b"]), { order: [0, 1], first: "nothing" }],
-  ["pairs, the second part first", "a b", isLarger(["b", "a"]), { order: [1, 0], first: "nothing" }],
+  ["pairs, second component first", "a b", isLarger(["b", "a"]), { order: [1, 0], first: "nothing" }],
   [
     "pairs, by >",
     "a b",
@@ -99,15 +98,15 @@ const FOUND: readonly (readonly [name: string, parts: string, test: Formula, exp
     { order: [0, 1], first: "nothing" },
   ],
   [
-    "pairs, one of which is not there",
+    "pairs, one of which is absent",
     "a b",
     or(has("a", true), isLarger(["a", "b"])),
     { order: [0, 1], first: "anything" },
   ],
-  ["three parts", "a b c", isLarger(["a", "b", "c"]), { order: [0, 1, 2], first: "nothing" }],
+  ["three components", "a b c", isLarger(["a", "b", "c"]), { order: [0, 1, 2], first: "nothing" }],
 ];
 
-test.each(FOUND)("a maximum: %s", (_, parts, formula, expected) => {
+test.each(FOUND)("recognises a maximum: %s", (_, parts, formula, expected) => {
   expect(findMaximum(componentsOf(parts), [formula])).toEqual(expected);
 });
 
@@ -116,30 +115,30 @@ const NONE: readonly (readonly [name: string, parts: string, test: Formula])[] =
   ["larger by two", "a", compare(pure("+", kept("a"), literal(1)), "<", next("a"))],
   ["larger than a function of it", "a", compare(pure("f", key, kept("a"), literal(undefined)), "<", next("a"))],
   ["larger, or after three", "a", or(compare(kept("a"), "===", literal(3)), larger)],
-  ["larger, or smaller than something else", "a", or(larger, compare(kept("a"), "<", next("x")))],
-  ["larger, or somewhere else there is nothing", "a", or(has("x", true), larger)],
-  ["larger, or there is nothing at another key", "a", or(has("a", true, next("x")), larger)],
-  ["a pair by its first part only", "a b", larger],
-  // One of the two begins, and it is not said which.
+  ["larger, or smaller than another value", "a", or(larger, compare(kept("a"), "<", next("x")))],
+  ["larger, or another field is absent", "a", or(has("x", true), larger)],
+  ["larger, or another key is absent", "a", or(has("a", true, next("x")), larger)],
+  ["a pair by its first component only", "a b", larger],
+  // The starting value is ambiguous.
   [
-    "pairs, of which one part has a beginning",
+    "pairs with a default for one component",
     "a b",
     or(
       compare(pure("??", kept("a"), literal(0)), "<", next("a")),
       and(compare(pure("??", kept("a"), literal(0)), "===", next("a")), unless(kept("b"), "<", next("b"))),
     ),
   ],
-  ["a pair by either part", "a b", or(larger, isLarger(["b"]))],
-  // It is the first one that decides whether anything comes after it.
+  ["a pair by either component", "a b", or(larger, isLarger(["b"]))],
+  // The first value decides whether any later one is accepted.
   [
-    "pairs, the first of which is in order",
+    "pairs whose first component is ordered",
     "a b",
     or(and(has("a", true), compare(next("a"), ">", next("b"))), isLarger(["a", "b"])),
   ],
-  ["four parts, which are too many to try", "a b c d", isLarger(["a", "b", "c", "d"])],
+  ["four components, which exceeds the limit", "a b c d", isLarger(["a", "b", "c", "d"])],
 ];
 
-test.each(NONE)("no maximum: %s", (_, parts, formula) => {
+test.each(NONE)("rejects: %s", (_, parts, formula) => {
   expect(findMaximum(componentsOf(parts), [formula])).toBeUndefined();
 });
 
@@ -147,7 +146,7 @@ function componentsOf(parts: string): Parameters<typeof findMaximum>[0] {
   return parts.split(" ").map((field) => ({ kept: { field, keys: [key] }, next: next(field) }));
 }
 
-test("what may be null is a maximum only where no comparison is made with that", () => {
+test("accepts an optional value only if no comparison observes it while missing", () => {
   const [part] = componentsOf("a");
   const find = (formula: Formula): Maximum | undefined =>
     part === undefined ? undefined : findMaximum([{ ...part, isOptional: true }], [formula]);
@@ -162,7 +161,7 @@ test("what may be null is a maximum only where no comparison is made with that",
   expect(findMaximum(parts, [isLarger(["a", "b"])])).toBeUndefined();
 });
 
-test("what may be null is no maximum where somebody asks for undefined", () => {
+test("rejects a nullable value that is tested for undefined", () => {
   const [first, second] = componentsOf("a b");
   if (first === undefined || second === undefined) throw new Error("There are two.");
   const begins = compare(kept("a"), "===", literal(undefined));
@@ -172,7 +171,7 @@ test("what may be null is no maximum where somebody asks for undefined", () => {
   ).toBeUndefined();
 });
 
-describe("what is kept in an entry", () => {
+describe("a read of a stored property", () => {
   const name: Term = { kind: "literal", value: "n" };
   const at = (field: string, ...keys: readonly Term[]): Term => ({
     kind: "read",
@@ -183,31 +182,31 @@ describe("what is kept in an entry", () => {
 
   test.each<[string, Term]>([
     ["it", value],
-    ["it, if there is the entry", pure("?:", entry, value, nothing)],
-    ["it, or zero", pure("??", value, literal(0))],
-    ["it, or what is configured", pure("??", value, { kind: "configuration", field: "limit", path: "this.limit" })],
-    ["it, or less than anything", pure("??", value, pure("-", pure("Infinity")))],
-  ])("is %s", (_, term) => {
+    ["a read guarded by its entry", pure("?:", entry, value, nothing)],
+    ["a default of zero", pure("??", value, literal(0))],
+    ["a configured default", pure("??", value, { kind: "configuration", field: "limit", path: "this.limit" })],
+    ["a default of minus infinity", pure("??", value, pure("-", pure("Infinity")))],
+  ])("matches %s", (_, term) => {
     expect(isKept(term, place)).toBe(true);
   });
 
   test.each<[string, Term]>([
-    ["it, if it is not zero", pure("?:", value, value, nothing)],
-    ["it, if there is something inside", pure("?:", at("rows", key, name, name), value, nothing)],
-    ["it, if there is another entry", pure("?:", at("rows", next("x")), value, nothing)],
-    ["it, if there is an entry elsewhere", pure("?:", at("others", key), value, nothing)],
-    ["it, if the message says so", pure("?:", key, value, nothing)],
-    ["it or zero, by the entry", pure("?:", entry, value, literal(0))],
-    ["another part, if there is the entry", pure("?:", entry, at("rows", key, key), nothing)],
-    ["what a function makes of it", pure("f", entry, value, nothing)],
-    ["it, or nothing", pure("??", value, nothing)],
-    ["it, or no number", pure("??", value, pure(".NaN", pure("Number")))],
-    ["it, or a quotient", pure("??", value, pure("/", literal(0), literal(0)))],
-    ["it, or a difference", pure("??", value, pure("-", pure("Infinity"), pure("Infinity")))],
-    ["it, or a root", pure("??", value, pure("Math.sqrt", literal(-1)))],
-    ["it, or null", pure("??", value, { kind: "literal", value: null })],
-    ["it, or what came", pure("??", value, key)],
-  ])("is not %s", (_, term) => {
+    ["a read guarded by itself", pure("?:", value, value, nothing)],
+    ["a read guarded by a nested cell", pure("?:", at("rows", key, name, name), value, nothing)],
+    ["a read guarded by another entry", pure("?:", at("rows", next("x")), value, nothing)],
+    ["a read guarded by another field", pure("?:", at("others", key), value, nothing)],
+    ["a read guarded by the message", pure("?:", key, value, nothing)],
+    ["a conditional whose alternative is zero", pure("?:", entry, value, literal(0))],
+    ["another property of the entry", pure("?:", entry, at("rows", key, key), nothing)],
+    ["a function of the value", pure("f", entry, value, nothing)],
+    ["a default of undefined", pure("??", value, nothing)],
+    ["a default of NaN", pure("??", value, pure(".NaN", pure("Number")))],
+    ["a quotient as the default", pure("??", value, pure("/", literal(0), literal(0)))],
+    ["a difference as the default", pure("??", value, pure("-", pure("Infinity"), pure("Infinity")))],
+    ["a root as the default", pure("??", value, pure("Math.sqrt", literal(-1)))],
+    ["a default of null", pure("??", value, { kind: "literal", value: null })],
+    ["a default from the message", pure("??", value, key)],
+  ])("does not match %s", (_, term) => {
     expect(isKept(term, place)).toBe(false);
   });
 });

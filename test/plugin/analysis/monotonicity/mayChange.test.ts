@@ -1,4 +1,3 @@
-/** Whether a write may change what is asked, by the places of both and by what is written. */
 import { isAskedAt, mayChange, viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
 import type { Growth } from "../../../../plugin/analysis/monotonicity/joins.ts";
 import type { Field, Handler, Role, Shape } from "../../../../plugin/model/protocol.ts";
@@ -70,21 +69,21 @@ const value = (of: Term): Growth => ({ kind: "value", replacesInitial: false, va
 const ELEMENT: Growth = { kind: "element" };
 
 it.each<[what: string, growth: Growth, written: Cell, asked: Cell, expected: boolean]>([
-  ["what puts back what is there", { kind: "nothing" }, at("votes", ID), cell("has", "votes", ID), false],
+  ["a write-back", { kind: "nothing" }, at("votes", ID), cell("has", "votes", ID), false],
   ["a deletion", { kind: "delete" }, at("votes", ID), cell("has", "votes", ID), false],
 
   ["the same key", value(A), at("grid", A, B), cell("has", "grid", A, B), true],
-  ["another key, written out", value(A), at("grid", A, B), cell("has", "grid", A, A), false],
-  ["a key that may be the one asked about", value(A), at("grid", A, B), cell("has", "grid", A, ID), true],
-  ["a key that may be the one written", value(A), at("grid", A, ID), cell("has", "grid", A, B), true],
+  ["a different literal key", value(A), at("grid", A, B), cell("has", "grid", A, A), false],
+  ["a written key that may alias", value(A), at("grid", A, B), cell("has", "grid", A, ID), true],
+  ["a tested key that may alias", value(A), at("grid", A, ID), cell("has", "grid", A, B), true],
 
   ["an element, the size", ELEMENT, at("votes", ID, X), cell("size", "votes", ID), true],
-  ["an element, whether there is its set", ELEMENT, at("votes", ID, X), cell("has", "votes", ID), false],
-  ["an element, whether there is its tally", ELEMENT, at("tally", ID, X), cell("has", "tally", ID), true],
+  ["an element, the presence of its set", ELEMENT, at("votes", ID, X), cell("has", "votes", ID), false],
+  ["an element, the presence of its tally", ELEMENT, at("tally", ID, X), cell("has", "tally", ID), true],
 
   ["a set with elements, its size", value(set(X)), at("votes", ID), cell("size", "votes", ID), true],
   ["an empty set, its size", value(set()), at("votes", ID), cell("size", "votes", ID), false],
-  ["a set inside", value(record({ votes: set() })), at("rows", ID), cell("has", "rows", ID, VOTES), true],
+  ["a nested set", value(record({ votes: set() })), at("rows", ID), cell("has", "rows", ID, VOTES), true],
   ["its size", value(record({ votes: set(X) })), at("rows", ID), cell("size", "rows", ID, VOTES), true],
   ["its size, when empty", value(record({ votes: set() })), at("rows", ID), cell("size", "rows", ID, VOTES), false],
   [
@@ -95,25 +94,31 @@ it.each<[what: string, growth: Growth, written: Cell, asked: Cell, expected: boo
     false,
   ],
   [
-    "its size, when a function makes it",
+    "its size, when a function creates it",
     value(record({ votes: pure("f") })),
     at("rows", ID),
     cell("size", "rows", ID, VOTES),
     true,
   ],
   ["its size, when given", value(record({ votes: X })), at("rows", ID), cell("size", "rows", ID, VOTES), true],
-  ["a part that is left out", value(record({ n: A })), at("rows", ID), cell("has", "rows", ID, VOTES), false],
-  ["a part that may be spread", value(record({ n: A }, X)), at("rows", ID), cell("has", "rows", ID, VOTES), true],
+  ["an omitted property", value(record({ n: A })), at("rows", ID), cell("has", "rows", ID, VOTES), false],
+  [
+    "a property that a spread may supply",
+    value(record({ n: A }, X)),
+    at("rows", ID),
+    cell("has", "rows", ID, VOTES),
+    true,
+  ],
   ["the entries of an object", value(record({ a: A })), at("grid", ID), cell("size", "grid", ID), true],
 
-  ["the value there", value(A), at("rows", ID, N), at("rows", ID, N), true],
-  ["what the value is a part of", value(record({ n: A })), at("rows", ID), at("rows", ID, N), true],
-  ["a part of the value", value(A), at("rows", ID, N), at("rows", ID), false],
-  ["the value elsewhere", value(A), at("grid", ID), at("rows", ID), false],
+  ["the same value", value(A), at("rows", ID, N), at("rows", ID, N), true],
+  ["an enclosing object", value(record({ n: A })), at("rows", ID), at("rows", ID, N), true],
+  ["a property of the value", value(A), at("rows", ID, N), at("rows", ID), false],
+  ["another value", value(A), at("grid", ID), at("rows", ID), false],
 
-  ["a part of an entry, all entries", value(A), at("rows", ID, N), cell("entries", "rows"), true],
-  ["all that the entries are in", value(A), at("votes"), cell("order", "votes", ID), true],
-  ["the entries elsewhere", value(A), at("grid", ID), cell("entries", "votes"), false],
+  ["a property of an entry, all entries", value(A), at("rows", ID, N), cell("entries", "rows"), true],
+  ["the object that encloses the entries", value(A), at("votes"), cell("order", "votes", ID), true],
+  ["other entries", value(A), at("grid", ID), cell("entries", "votes"), false],
 ])("mayChange: %s", (_what, growth, written, asked, expected) => {
   const component = viewComponent(ROLE, [], {});
   const [handler] = component.handlers;
@@ -129,10 +134,10 @@ const each = (of: Term): Term => ({ kind: "element", loop: 1, of });
 it.each<[what: string, asked: readonly Term[], written: readonly Term[], expected: boolean]>([
   ["the same key", [ID], [ID], true],
   ["another key", [X], [ID], false],
-  ["a piece of what is written", [ID, X], [ID], true],
+  ["a cell inside the written one", [ID, X], [ID], true],
   ["each member", [each(MEMBERS)], [ID], true],
-  ["each of a list that was sent", [each(X)], [ID], false],
-  ["one key that is written out", [A], [ID], false],
-])("isAskedAt: %s", (_what, asked, written, expected) => {
+  ["each element of a list in the message", [each(X)], [ID], false],
+  ["one literal key", [A], [ID], false],
+])("isTestedAt: %s", (_what, asked, written, expected) => {
   expect(isAskedAt(asked, written)).toBe(expected);
 });

@@ -1,4 +1,3 @@
-/** Which conditions stay true once they are, whatever else comes. */
 import { viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
 import { nameCell } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
 import { cellsAsked, exactSize, isMonotoneGuard } from "../../../../plugin/analysis/monotonicity/monotoneGuards.ts";
@@ -40,7 +39,7 @@ const STAY = [
   "this.counts.get(m.id)! > 1",
   "this.weight.value > 3",
   "this.a.has(m.id) || m.n > 3",
-  // With a default that nothing is below.
+  // Defaults that are lower bounds.
   "(this.counts.get(m.id) ?? 0) > 1",
   "(this.votes.get(m.id)?.size ?? 0) > 1",
   "(this.votes.has(m.id) ? this.a.size : 0) > 1",
@@ -53,7 +52,7 @@ const STAY = [
   "(this.entries.get(m.id)?.acks ?? 0) > 1",
   "(this.levels.get(m.id) ? this.a.size : 0) > 1",
   "!((this.counts.get(m.id)! > 1 ? this.a.size : 0) < 2)",
-  // Arithmetic that keeps the order.
+  // Order-preserving arithmetic.
   "(this.votes.has(m.id) ? this.a.size : 0) + 1 > 2",
   "this.a.size + this.b.size > 3",
   "this.a.size + 1 > 3",
@@ -70,7 +69,7 @@ const STAY = [
   "Math.max(this.a.size, 2) > 2",
   "Math.min(this.a.size, this.b.size) > 1",
   "Math.ceil(this.a.size / 2) > 1",
-  // Of the members of something fixed.
+  // Quantifiers over fixed collections.
   "this.others.ids.every((id) => this.a.has(id))",
   "this.others.ids.some((id) => this.a.has(id))",
   "this.others.ids.filter((id) => this.a.has(id)).length > 1",
@@ -78,7 +77,7 @@ const STAY = [
   "!(this.others.ids.filter((id) => this.counts.get(id)! > 1).length < 2)",
 ];
 
-/** True for a while only: as long as there are so many. */
+/** Exact thresholds, which hold only temporarily. */
 const EXACT = ["this.a.size === 2", "this.counts.get(m.id) === 2", "this.a.size === m.n"];
 
 const MAY_END = [
@@ -95,12 +94,12 @@ const MAY_END = [
   "this.last > m.id",
   "this.last === m.id",
   "this.ages.get(m.id)! > 1",
-  // Of another entry whenever the key changes.
+  // The tested entry changes with its key.
   "this.a.has(this.text)",
   "(this.votes.get(this.text)?.size ?? 0) > 1",
   "this.counts.get(this.text)! > 1",
   "this.votes.get(this.text)!.has(m.id)",
-  // With a default that something may be below, or before there is anything.
+  // Defaults that are not lower bounds, and tests that hold for a missing value.
   "(this.votes.has(m.id) ? this.high : null)! >= 0",
   "(this.votes.has(m.id) ? NaN : 0) >= 0",
   "(this.votes.has(m.id) ? -1 : 0) >= 0",
@@ -123,7 +122,7 @@ const MAY_END = [
   "!((this.votes.has(m.id) ? this.high : undefined)! < 2)",
   "this.maybe! >= 0",
   "this.maybe! * 2 >= 0",
-  // Arithmetic that turns the order round, or may.
+  // Arithmetic that may reverse the order.
   "this.text + this.a.size > m.id",
   "m.id + this.a.size > m.id",
   "1 + m.id + this.a.size > m.id",
@@ -144,7 +143,7 @@ const MAY_END = [
   "Math.max(this.a.size, 3 - this.b.size) > 1",
   "Math.floor(3 - this.a.size) > 1",
   "this.text.length > 1",
-  // Of members that are not there, or not the same for everybody.
+  // Quantifiers over absence, or over collections that are not fixed.
   "this.others.ids.filter((id) => !this.a.has(id)).length > 1",
   "m.ids.filter((id) => this.a.has(id)).length > 1",
   "m.ids.some((id) => this.a.has(id))",
@@ -153,7 +152,7 @@ const MAY_END = [
 
 const ALL = [...STAY, ...EXACT, ...MAY_END];
 
-describe("conditions on what grows", () => {
+describe("conditions on monotone state", () => {
   const asking = ALL.map(
     (condition, i) =>
       `@On() ask${i}(m: { id: string; n: number; ok: boolean; ids: readonly string[] }) { if (${condition}) this.only.take({ id: m.id }); }`,
@@ -177,13 +176,13 @@ describe("conditions on what grows", () => {
     ["this.levels.get(m.id)! + 1 > 3", "value of levels[m.id]"],
     ["m.ids.filter((id) => this.a.has(id)).length > 1", "has of a[each0(m.ids)]"],
     ["this.a.has(this.text)", "has of a[value of text]"],
-  ])("%s asks about cells", (condition, ...expected) => {
+  ])("lists the cells that %s tests", (condition, ...expected) => {
     const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
     const cells = view?.effects.at(-1)?.guards.flatMap(({ formula }) => cellsAsked(formula, growing.meaning)) ?? [];
     expect(cells.map((cell) => nameCell(cell).replaceAll(/payload\["(\w+)"\]/g, "m.$1"))).toEqual(expected);
   });
 
-  test("cells are asked about in every part of a value", () => {
+  test("finds tested cells in every subterm", () => {
     const read = (field: string): Term => ({ kind: "read", cell: { field, keys: [], aspect: "value" } });
     const term: Term = { kind: "record", spreads: [read("a")], fields: { b: read("b") } };
     const asked = cellsAsked({ kind: "test", test: { kind: "truth", term, negated: false } }, growing.meaning);

@@ -1,11 +1,11 @@
-/** Counters, maxima and sizes: where they begin, what is asked of them, and whether each number on the way is seen. */
+/** Starting values and thresholds of counters, maxima and sizes. */
 import { testEach, type Case } from "./component.ts";
 
 const ONCE = `this.done.add(m.id); this.only.take({ id: m.id });`;
 const M = `m: { id: string; client: string; n: number }, from: Ref<Other>`;
 
 const NUMBERS: { readonly [name: string]: Case } = {
-  // where they begin
+  // Starting values.
   "counters that begin at different numbers": {
     body: `private readonly acks = new Map<string, number>(); @On() h(${M}) { this.acks.set(m.id, (this.acks.get(m.id) ?? 0) + 1); } @On() g(${M}) { this.acks.set(m.id, (this.acks.get(m.id) ?? 5) + 1); }`,
     direct: ["h", "g"],
@@ -17,11 +17,11 @@ const NUMBERS: { readonly [name: string]: Case } = {
     body: `private readonly high = new Map<string, number>(); @On() h(${M}) { if (m.n > (this.high.get(m.id) ?? 0)) this.high.set(m.id, m.n); } @On() g(${M}) { if (m.n > (this.high.get(m.id) ?? 5)) this.high.set(m.id, m.n); }`,
     expected: ["not-a-join in g: this.high.set(m.id, m.n) / this.high.set(m.id, m.n)"],
   },
-  "a maximum that begins with anything, or never": {
+  "maxima that disagree on accepting the first value": {
     body: `private readonly high: Record<string, number> = {}; @On() h(${M}) { if (m.n <= this.high[m.id]) return; this.high[m.id] = m.n; } @On() g(${M}) { if (m.n > this.high[m.id]) this.high[m.id] = m.n; }`,
     expected: ["not-a-join in g: this.high[m.id] = m.n / this.high[m.id] = m.n"],
   },
-  "a counter that begins below what is taken for none": {
+  "a counter that starts below its default": {
     body: `private readonly acks = new Map<string, number>(); private readonly done = new Set<string>(); @On() h(${M}) { this.acks.set(m.id, (this.acks.get(m.id) ?? -2) + 1); this.ask(m.id); } @On() g(${M}) { this.ask(m.id); } private ask(id: string) { if ((this.acks.get(id) ?? 0) >= 0 && !this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,
     direct: ["h", "g"],
     expected: [
@@ -31,7 +31,7 @@ const NUMBERS: { readonly [name: string]: Case } = {
       "not-monotone in g: (this.acks.get(id) ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
     ],
   },
-  "a counter in an entry that begins below what is taken for none": {
+  "a counter in an entry that starts below its default": {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { acks: -2 }; this.entries.set(m.id, e); e.acks += 1; this.ask(m.id); } @On() g(${M}) { this.ask(m.id); } private ask(id: string) { if ((this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,
     direct: ["h", "g"],
     expected: [
@@ -41,14 +41,14 @@ const NUMBERS: { readonly [name: string]: Case } = {
       "not-monotone in g: (this.entries.get(id)?.acks ?? 0) >= 0 && !this.done.has(id) / this.only.take({ id })",
     ],
   },
-  "not below a bound, also before there is a value": {
+  "a negated bound that holds for a missing value": {
     body: `private readonly high: Record<string, number> = {}; private readonly done = new Set<string>(); @On() h(${M}) { if (m.n > (this.high[m.id] ?? 0)) this.high[m.id] = m.n; if (this.high[m.id] < 2 || this.done.has(m.id)) return; ${ONCE} }`,
     expected: [
       "not-monotone in h: return; / this.done.add(m.id)",
       "not-monotone in h: return; / this.only.take({ id: m.id })",
     ],
   },
-  "not fewer, also before there are any": {
+  "a negated size bound that holds for a missing set": {
     body: `private readonly votes: Record<string, Set<string>> = {}; private readonly done = new Set<string>(); @On() h(${M}) { (this.votes[m.id] ??= new Set()).add(from.id); if (!this.done.has(m.id) && this.votes[m.id].size >= 2) { ${ONCE} } } @On() g(${M}) { if (this.done.has(m.id) || this.votes[m.id]?.size < 2) return; ${ONCE} }`,
     expected: [
       "not-monotone in g: return; / this.done.add(m.id)",
@@ -63,42 +63,42 @@ const NUMBERS: { readonly [name: string]: Case } = {
       'not-monotone in h: this.high! >= 0 && !this.told / this.only.take({ id: "zero" })',
     ],
   },
-  "a part that may be left out": {
+  "an optional property": {
     body: `private high: { n?: number } = {}; private told = false; @On() h(${M}) { if (m.n > (this.high.n ?? 0)) this.high.n = m.n; if (!(this.high.n! < 2) && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
     expected: [
       "not-monotone in h: !(this.high.n! < 2) && !this.told / this.told = true",
       'not-monotone in h: !(this.high.n! < 2) && !this.told / this.only.take({ id: "two" })',
     ],
   },
-  "larger than what is there for some messages only": {
+  "a comparison with the stored value for only some messages": {
     body: `private high = 0; @On() h(m: { n: number; ok: boolean }) { if (m.n > ((m.ok ? this.high : undefined) ?? 0)) this.high = m.n; }`,
     expected: ["not-a-join in h: this.high = m.n"],
   },
-  "unless it is smaller, for some messages only": {
+  "a negated comparison for only some messages": {
     body: `private high = 0; @On() h(m: { n: number; ok: boolean }) { if ((m.ok ? this.high : undefined)! >= m.n) return; this.high = m.n; }`,
     expected: ["not-a-join in h: this.high = m.n"],
   },
-  "the larger one, for some messages only": {
+  "the larger value for only some messages": {
     body: `private high = 0; @On() h(m: { n: number; ok: boolean }) { this.high = Math.max(((m.ok ? this.high : undefined) ?? 0), m.n); }`,
     expected: ["state-in-output in h: this.high = Math.max(((m.ok ? this.high : undefined) ?? 0), m.n) / this.high"],
   },
-  "a counter that some messages begin anew": {
+  "a counter that some messages reset": {
     body: `private high = 0; @On() h(m: { n: number; ok: boolean }) { this.high = ((m.ok ? this.high : undefined) ?? 0) + 1; }`,
     direct: ["h"],
     expected: ["state-in-output in h: this.high = ((m.ok ? this.high : undefined) ?? 0) + 1 / this.high"],
   },
-  "a maximum that any value begins, in two spellings": {
+  "two forms of a maximum that accepts any first value": {
     body: `private readonly high: Record<string, number> = {}; @On() h(m: { id: string; n: number }) { if (m.n <= this.high[m.id]) return; this.high[m.id] = m.n; } @On() g(m: { id: string; n: number }) { const old = this.high[m.id]; if (old === undefined || old < m.n) this.high[m.id] = m.n; }`,
   },
-  "not below a bound, once there is a value": {
+  "a negated bound on a present value": {
     body: `private readonly high = new Map<string, number>(); private readonly done = new Set<string>(); @On() h(m: { id: string; n: number }) { const old = this.high.get(m.id); if (old === undefined || old < m.n) this.high.set(m.id, m.n); const high = this.high.get(m.id); if (high === undefined || high < 2 || this.done.has(m.id)) return; ${ONCE} }`,
   },
-  "the number in an entry, or none": {
+  "the number in an optional entry": {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(m: { id: string }) { const e = this.entries.get(m.id) ?? { acks: 0 }; this.entries.set(m.id, e); e.acks += 1; if ((this.entries.get(m.id)?.acks ?? 0) >= 2 && !this.done.has(m.id)) { ${ONCE} } }`,
     direct: ["h"],
   },
 
-  "not below a bound, in an entry that there may not be": {
+  "a negated bound in an entry that may be absent": {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { acks: 0 }; this.entries.set(m.id, e); e.acks += 1; } @On() g(${M}) { if (this.entries.get(m.id)?.acks! < 2 || this.done.has(m.id)) return; ${ONCE} }`,
     direct: ["h", "g"],
     expected: [
@@ -106,24 +106,24 @@ const NUMBERS: { readonly [name: string]: Case } = {
       "not-monotone in g: return; / this.only.take({ id: m.id })",
     ],
   },
-  "not below a bound, in an entry that has just been made": {
+  "a negated bound in a newly created entry": {
     body: `private readonly entries = new Map<string, { votes: Set<string>; n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { let e = this.entries.get(m.id); if (!e) { e = { votes: new Set(), n: 0 }; this.entries.set(m.id, e); } e.votes.add(from.id); if (m.n > e.n) e.n = m.n; if (e.votes.size < 2 || e.n < 3 || this.done.has(m.id)) return; ${ONCE} }`,
   },
-  "not below a bound, in a part that an entry may not have": {
+  "a negated bound on an optional property": {
     body: `private readonly entries = new Map<string, { votes?: Set<string> }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); if (this.done.has(m.id) || e.votes?.size! < 2) return; ${ONCE} } @On() g(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); (e.votes ??= new Set()).add(from.id); }`,
     expected: [
       "not-monotone in h: return; / this.done.add(m.id)",
       "not-monotone in h: return; / this.only.take({ id: m.id })",
     ],
   },
-  "not below a bound, while the message waits for the entry": {
+  "a negated bound in a parked handler": {
     body: `private readonly entries = new Map<string, { n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { n: 0 }; this.entries.set(m.id, e); if (m.n > e.n) e.n = m.n; if (e.n >= 2 && !this.done.has(m.id)) { ${ONCE} } } @On() g(${M}) { const e = this.entries.get(m.id); if (!e || e.n < 2) return; from.take({ id: m.id }); }`,
     direct: ["g"],
     expected: ["not-once in g: from.take({ id: m.id }) / return;"],
   },
 
-  // exactly so many
-  "exactly so many, after a loop that may jump over it": {
+  // Exact thresholds.
+  "an exact size that a loop may skip": {
     body: `private readonly s = new Set<string>(); private done = false;
       @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) this.s.add(id + "!"); if (this.s.size === 2 && !this.done) { this.done = true; this.only.take({ id: "two" }); } }`,
     expected: [
@@ -136,36 +136,36 @@ const NUMBERS: { readonly [name: string]: Case } = {
     direct: ["h"],
     expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
   },
-  "exactly so many, after a loop that adds the same each time": {
+  "an exact size after a loop that adds one element repeatedly": {
     body: `private readonly s = new Set<string>(); private told = false; @On() h(m: { id: string; ids: readonly string[] }) { for (const _ of m.ids) this.s.add(m.id + "!"); if (this.s.size === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
   },
-  "exactly so many maxima": {
+  "an exact number of maxima": {
     body: `private readonly highs = new Map<string, number>(); private told = false; @On() h(${M}) { if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n); if (this.highs.size === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
     expected: [
       "not-monotone in h: this.highs.size === 2 && !this.told / this.told = true",
       'not-monotone in h: this.highs.size === 2 && !this.told / this.only.take({ id: "two" })',
     ],
   },
-  "a count that another message asks for, too, once": {
+  "a count that another handler also tests once": {
     body: `private n = 0; private told = false; @On() h(${M}) { this.n += 1; this.ask(); } @On() g(${M}) { this.ask(); } private ask() { if (this.n === 3 && !this.told) { this.told = true; this.only.take({ id: "three" }); } }`,
     direct: ["h", "g"],
   },
-  "a count that matters for some messages": {
+  "a count tested for only some messages": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; if (m.n > 1 && this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
     expected: ['not-monotone in h: m.n > 1 && this.n === 3 / this.only.take({ id: "three" })'],
   },
-  "a count that one message moves by two": {
+  "a count that one message increases by two": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
     expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
   },
-  "a count that another message asks for": {
+  "a count that another handler tests": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); } @On() g(${M}) { if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h", "g"],
     expected: ['not-monotone in g: this.n === 3 / this.only.take({ id: "three" })'],
   },
-  "a count that some messages leave as it is": {
+  "a count that some messages do not change": {
     body: `private n = 0; @On() h(${M}) { if (m.n > 0) this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h"],
     expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
@@ -174,11 +174,11 @@ const NUMBERS: { readonly [name: string]: Case } = {
     body: `private readonly acks = new Map<string, number>(); @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) { const n = (this.acks.get(id) ?? 0) + 1; this.acks.set(id, n); if (n === 2) this.only.take({ id }); } }`,
     direct: ["h"],
   },
-  "exactly so many, asked each time": {
+  "an exact size tested after each addition": {
     body: `private readonly s = new Set<string>(); private done = false; @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) { this.s.add(id); if (this.s.size === 2 && !this.done) { this.done = true; this.only.take({ id: "two" }); } } }`,
   },
 };
 
-describe("numbers that grow", () => {
+describe("monotone numbers", () => {
   testEach(NUMBERS);
 });

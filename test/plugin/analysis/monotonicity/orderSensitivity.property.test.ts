@@ -1,4 +1,4 @@
-/** What is said to depend on neither order nor repetition does not, when it is run. */
+/** Runs accepted components to confirm that order and repetition do not affect them. */
 import fc from "fast-check";
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
@@ -21,7 +21,7 @@ const input = (program: Program): fc.Arbitrary<Input> =>
     from: fc.constantFrom("p", "q", "r"),
   });
 
-/** Inputs, and the same in another order with some of the forwards repeated. */
+/** Generates inputs, and a permutation of them with some forwards duplicated. */
 const runs = (program: Program): fc.Arbitrary<readonly [readonly Input[], readonly Input[]]> =>
   fc.array(input(program), { minLength: 2, maxLength: 7 }).chain((inputs) => {
     const again = inputs.filter((one) => program.forwarded[one.handler] === true);
@@ -42,7 +42,7 @@ function keyOf(term: Term): (one: Input) => unknown {
 }
 
 describe("inferOrderSensitivity", () => {
-  it("says that order and repetition do not matter only where they do not", () => {
+  it("accepts only components whose output is independent of order and repetition", () => {
     let accepted = 0;
     let seen = 0;
     fc.assert(

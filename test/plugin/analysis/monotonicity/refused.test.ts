@@ -1,4 +1,3 @@
-/** Code that depends on order or repetition, and what is said about it. */
 import { testEach, type Case } from "./component.ts";
 
 const VOTES = `private readonly votes = new Map<string, Set<string>>(); private readonly done = new Set<string>();`;
@@ -23,11 +22,11 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([from.id])); }`,
     expected: ["not-a-join in h: this.votes.set(m.id, new Set([from.id]))"],
   },
-  "a value that comes with the maximum": {
+  "a value stored alongside the maximum": {
     body: `private b = 0; private value = ""; @On() h(${M}) { if (m.n > this.b) { this.b = m.n; this.value = m.id; } }`,
     expected: ["not-a-join in h: this.value = m.id"],
   },
-  "a maximum by one part only": {
+  "a maximum that compares only one property": {
     body: `private b = { n: 0, id: "" }; @On() h(${M}) { if (m.n > this.b.n) this.b = { n: m.n, id: m.id }; }`,
     expected: ["not-a-join in h: this.b = { n: m.n, id: m.id }"],
   },
@@ -35,7 +34,7 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private readonly log: string[] = []; @On() h(${M}) { this.log.push(m.id); }`,
     expected: ["not-a-join in h: this.log.push(m.id)"],
   },
-  "a mark that goes up and down": {
+  "a mark that is set and cleared": {
     body: `private busy = false; @On() h(${M}) { this.busy = true; } @On() g(${M}) { this.busy = false; }`,
     expected: ["not-a-join in g: this.busy = false / this.busy = true"],
   },
@@ -45,7 +44,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       @On() abort(${M}) { if (!this.done.has(m.id)) { this.done.add(m.id); this.clients.at(m.id).failed({ id: m.id }); } }`,
     expected: ["not-a-join in abort: this.done.add(m.id) / this.done.add(m.id)"],
   },
-  "a container that is made anew": {
+  "a replaced container": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { this.votes.set(m.id, new Set()); this.votes.get(m.id)!.add(from.id); }`,
     expected: ["not-a-join in h: this.votes.set(m.id, new Set())"],
   },
@@ -68,7 +67,7 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2 && !this.done.has(m.id)) { this.done.add(m.id); this.votes.delete(m.id); } }`,
     expected: ["deletes in h: this.votes.delete(m.id) / v.add(from.id)"],
   },
-  "everything cleared": {
+  "clearing all entries": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); } @On() g() { this.s.clear(); }`,
     expected: ["deletes in g: this.s.clear() / this.s.add(m.id)"],
   },
@@ -109,15 +108,15 @@ const REFUSED: { readonly [name: string]: Case } = {
     direct: ["h"],
     expected: ["not-monotone in h: this.s.size < 3 / from.take({ id: m.id })"],
   },
-  "else of a threshold": {
+  "the else branch of a threshold": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2) { if (this.done.has(m.id)) return; this.done.add(m.id); this.only.take({ id: m.id }); } else from.take({ id: m.id }); }`,
     expected: ["not-monotone in h: v.size >= 2 / from.take({ id: m.id })"],
   },
-  "exactly so many, with nothing that says once": {
+  "an exact size without a mark": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size === 2) this.only.take({ id: m.id }); }`,
     expected: ["not-monotone in h: v.size === 2 / this.only.take({ id: m.id })"],
   },
-  "exactly so many, beside another condition": {
+  "an exact size with another condition": {
     body: `${VOTES} private readonly open = new Set<string>(); @On() o(${M}) { this.open.add(m.id); }
       @On() h(${M}) { ${VOTE} if (v.size === 2 && this.open.has(m.id) && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
@@ -125,7 +124,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "not-monotone in h: v.size === 2 && this.open.has(m.id) && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
-  "once, but as often as the message says": {
+  "a fire-once send in a loop over the message": {
     body: `private readonly done = new Set<string>(); @On() h(m: { ids: readonly string[] }) { for (const id of m.ids) if (!this.done.has(id)) { this.done.add(id); for (const _ of m.ids) this.only.take({ id }); } }`,
     expected: ["not-monotone in h: !this.done.has(id) / this.only.take({ id })"],
   },
@@ -134,7 +133,7 @@ const REFUSED: { readonly [name: string]: Case } = {
     direct: ["h"],
     expected: ["not-monotone in h: m.n >= this.b / from.take({ id: m.id })"],
   },
-  "nothing after it is there": {
+  "an effect suppressed once an entry exists": {
     body: `private readonly closed = new Set<string>(); private readonly s = new Set<string>(); @On() close(${M}) { this.closed.add(m.id); } @On() h(${M}) { if (this.closed.has(m.id)) return; this.s.add(m.id); } @On() ask(${M}) { if (this.s.has(m.id)) from.take({ id: m.id }); }`,
     direct: ["ask"],
     expected: ["not-monotone in h: return; / this.s.add(m.id)"],
@@ -148,32 +147,32 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); from.take({ id: m.id }); }`,
     expected: ["not-once in h: from.take({ id: m.id }) / h"],
   },
-  "everyone, again": {
+  "a repeated broadcast": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (this.others.ids.every((id) => v.has(id))) this.only.take({ id: m.id }); }`,
     direct: ["h"],
     expected: ["not-once in h: this.only.take({ id: m.id }) / this.others.ids.every((id) => v.has(id))"],
   },
   // not-of-key
-  "a column of whoever comes last": {
+  "a column of the last message": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2 && !this.done.has(m.id)) { this.done.add(m.id); this.clients.at(m.id).done({ id: m.id, value: m.client }); } }`,
     expected: ["not-of-key in h: this.clients.at(m.id).done({ id: m.id, value: m.client }) / this.done.add(m.id)"],
   },
-  "a destination of whoever comes last": {
+  "a destination from the last message": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2 && !this.done.has(m.id)) { this.done.add(m.id); this.clients.at(m.client).done({ id: m.id }); } }`,
     expected: ["not-of-key in h: this.clients.at(m.client).done({ id: m.id }) / this.done.add(m.id)"],
   },
-  "an answer to whoever comes last": {
+  "a reply to the last sender": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2 && !this.done.has(m.id)) { this.done.add(m.id); from.take({ id: m.id }); } }`,
     expected: ["not-of-key in h: from.take({ id: m.id }) / this.done.add(m.id)"],
   },
-  "a condition on whoever comes last": {
+  "a condition on the last message": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (m.n > 3 && v.size >= 2 && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
       "not-of-key in h: this.done.add(m.id) / v.add(from.id)",
       "not-of-key in h: this.only.take({ id: m.id }) / v.add(from.id)",
     ],
   },
-  "a threshold of the message": {
+  "a threshold taken from the message": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= m.n && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
       "not-of-key in h: this.done.add(m.id) / v.size >= m.n && !this.done.has(m.id)",
@@ -186,20 +185,20 @@ const REFUSED: { readonly [name: string]: Case } = {
       "not-of-key in h: this.clients.at(m.order.id).done({ id: m.order.id, value: m.order }) / this.done.add(m.order.id)",
     ],
   },
-  "more than the named part of a message": {
+  "a message with undeclared properties": {
     body: `private readonly done = new Set<string>(); @On() h(m: { id: string; [name: string]: string }) { if (!this.done.has(m.id)) { this.done.add(m.id); this.clients.at(m.id).done({ id: m.id, value: m }); } }`,
     expected: ["not-of-key in h: this.clients.at(m.id).done({ id: m.id, value: m }) / this.done.add(m.id)"],
   },
-  "a key that is not unambiguous": {
+  "an ambiguous key": {
     body: `private readonly done = new Set<string>(); @On() h(${M}) { const k = \`\${m.id}\${m.client}\`; if (!this.done.has(k)) { this.done.add(k); this.only.take({ id: m.id }); } }`,
     expected: ["not-of-key in h: this.only.take({ id: m.id }) / this.done.add(k)"],
   },
-  "what comes after the threshold only": {
+  "an effect only for messages after the threshold": {
     body: `${VOTES} private readonly late = new Set<string>(); @On() h(${M}) { ${VOTE} if (v.size >= 2) this.late.add(from.id); }`,
     expected: ["not-of-key in h: this.late.add(from.id) / v.size >= 2"],
   },
   // edge-triggered
-  "both, tested at one": {
+  "two conditions tested in only one handler": {
     body: `private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly done = new Set<string>();
       @On() left(${M}) { this.a.add(m.id); if (this.a.has(m.id) && this.b.has(m.id) && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }
       @On() right(${M}) { this.b.add(m.id); }`,
@@ -208,15 +207,15 @@ const REFUSED: { readonly [name: string]: Case } = {
       "edge-triggered in left: this.a.has(m.id) && this.b.has(m.id) && !this.done.has(m.id) / this.b.add(m.id)",
     ],
   },
-  "tested before it grows": {
+  "a test before the update": {
     body: `private readonly s = new Set<string>(); private readonly t = new Set<string>(); @On() h(${M}) { if (this.s.size >= 2) this.t.add("two"); this.s.add(m.id); }`,
     expected: ["edge-triggered in h: this.s.size >= 2 / this.s.add(m.id)"],
   },
-  "added to what is there only": {
+  "an addition only to an existing entry": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.votes.get(m.id)?.add(from.id); }`,
     expected: ["edge-triggered in h: this.votes.get(m.id) / this.votes.set(m.id, new Set())"],
   },
-  "a flag of an entry that is made elsewhere": {
+  "a flag in an entry that another handler creates": {
     body: `private readonly entries = new Map<string, { open: boolean }>();
       @On() make(${M}) { if (!this.entries.has(m.id)) this.entries.set(m.id, { open: true }); }
       @On() close(${M}) { const e = this.entries.get(m.id); if (e?.open) { e.open = false; this.only.take({ id: m.id }); } }`,
@@ -225,7 +224,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "edge-triggered in close: e?.open / this.entries.set(m.id, { open: true })",
     ],
   },
-  "a part that comes with its entry": {
+  "a property created with its entry": {
     body: `private readonly entries = new Map<string, { votes?: Set<string> }>(); private readonly done = new Set<string>();
       @On() make(${M}) { if (!this.entries.has(m.id)) this.entries.set(m.id, { votes: new Set() }); }
       @On() ask(${M}) { if (this.entries.get(m.id)?.votes && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
@@ -234,7 +233,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "edge-triggered in ask: this.entries.get(m.id)?.votes && !this.done.has(m.id) / this.entries.set(m.id, { votes: new Set() })",
     ],
   },
-  "an element that comes with its entry": {
+  "an element created with its entry": {
     body: `private readonly entries = new Map<string, { names: Set<string> }>(); private readonly done = new Set<string>();
       @On() make(${M}) { if (!this.entries.has(m.id)) this.entries.set(m.id, { names: new Set([m.id]) }); }
       @On() ask(${M}) { if ((this.entries.get(m.id)?.names.size ?? 0) > 0 && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
@@ -243,7 +242,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "edge-triggered in ask: (this.entries.get(m.id)?.names.size ?? 0) > 0 && !this.done.has(m.id) / this.entries.set(m.id, { names: new Set([m.id]) })",
     ],
   },
-  "a flag that counts as down while there is no entry": {
+  "a flag that reads as cleared while its entry is absent": {
     body: `private readonly entries = new Map<string, { open: boolean }>(); private readonly done = new Set<string>();
       @On() make(${M}) { if (!this.entries.has(m.id)) this.entries.set(m.id, { open: true }); }
       @On() ask(${M}) { if (!this.entries.get(m.id)?.open && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }
@@ -253,7 +252,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "not-monotone in ask: !this.entries.get(m.id)?.open && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
-  "another message for the same": {
+  "different messages for the same condition": {
     body: `private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly done = new Set<string>();
       @On() left(${M}) { this.a.add(m.id); if (this.b.has(m.id) && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }
       @On() right(${M}) { this.b.add(m.id); if (this.a.has(m.id) && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: "right" }); } }`,
@@ -263,7 +262,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "not-a-join in right: this.done.add(m.id) / this.done.add(m.id)",
     ],
   },
-  "a set that is made with an element and gets another": {
+  "a set that is created with one element and gains another": {
     body: `private readonly entries = new Map<string, { names: Set<string> }>(); private readonly done = new Set<string>();
       @On() h(${M}) { let e = this.entries.get(m.id); if (!e) { e = { names: new Set([m.id]) }; this.entries.set(m.id, e); } e.names.add(from.id); if (e.names.size === 1 && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
@@ -271,7 +270,7 @@ const REFUSED: { readonly [name: string]: Case } = {
       "not-monotone in h: e.names.size === 1 && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
-  "a counter that counts two at once": {
+  "a counter that increases by two": {
     body: `private n = 0; @On() h(${M}) { this.n += 1; this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); } @On() g(${M}) { this.n += 1; if (this.n === 3) this.only.take({ id: "three" }); }`,
     direct: ["h", "g"],
     expected: ['not-monotone in h: this.n === 3 / this.only.take({ id: "three" })'],
@@ -289,11 +288,11 @@ const REFUSED: { readonly [name: string]: Case } = {
   },
   ...Object.fromEntries(
     [
-      ["after a loop that is left", `for (const _ of this.s) return; from.take({ id: m.id });`],
-      ["by a helper that looks for one", `if (!this.isAny()) from.take({ id: m.id });`],
+      ["after a loop with an early exit", `for (const _ of this.s) return; from.take({ id: m.id });`],
+      ["through a helper that searches", `if (!this.isAny()) from.take({ id: m.id });`],
       ["counted in a loop", `let n = 0; for (const _ of this.s) n += 1; if (n < 3) from.take({ id: m.id });`],
       [
-        "noticed in a callback",
+        "recorded in a callback",
         `let is = false; this.s.forEach(() => { is = true; }); if (!is) from.take({ id: m.id });`,
       ],
     ].map(([name = "", body = ""]): [string, Case] => [
@@ -306,29 +305,29 @@ const REFUSED: { readonly [name: string]: Case } = {
       },
     ]),
   ),
-  "one answer if there is anything in a set": {
+  "one reply if a set is not empty": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() add(${M}) { ${VOTE} } @On() h(${M}) { const v = this.votes.get(m.id); if (v === undefined) return; for (const _ of v) { from.take({ id: m.id }); return; } }`,
     direct: ["h"],
     expected: ["order-observed in h: from.take({ id: m.id }) / v"],
   },
-  "text in the order of entries": {
+  "a string in the order of entries": {
     body: `private readonly s = new Set<string>(); private t = ""; @On() h(${M}) { this.s.add(m.id); } @On() g() { this.t = [...this.s].join(); }`,
     expected: ["order-observed in g: this.t = [...this.s].join() / ...this.s"],
   },
-  // timers, and what is not understood
-  "a timer that is armed": {
+  // timer and opaque
+  "setting a timer": {
     body: `private readonly t = timers<"late">(); @On() h(${M}) { this.t.late.set(10, m.id); } @After("late") late(id: string) { this.only.take({ id }); }`,
     expected: ["timer in late: late"],
   },
-  "something that is not followed": {
+  "opaque code": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { try { this.s.add(m.id); } finally { this.s.add("x"); } }`,
     expected: ['opaque in h: try { this.s.add(m.id); } finally { this.s.add("x"); }'],
   },
-  "an entry that has to be there": {
+  "a required entry": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.votes.get(m.id)!.add(from.id); }`,
     expected: ["opaque in h: this.votes.get(m.id)!"],
   },
-  "an exception because of the state": {
+  "an exception that depends on state": {
     body: `private readonly s = new Set<string>(); private readonly t = new Set<string>(); @On() h(${M}) { this.s.add(m.id); if (this.s.size >= 3) throw new Error("full"); this.t.add(m.id); }`,
     expected: [
       'not-monotone in h: throw new Error("full"); / this.t.add(m.id)',
@@ -344,6 +343,6 @@ const REFUSED: { readonly [name: string]: Case } = {
   },
 };
 
-describe("code that depends on order or repetition", () => {
+describe("refuses code that depends on order or repetition", () => {
   testEach(REFUSED);
 });

@@ -1,4 +1,4 @@
-/** Handler bodies run as they are written, to see whether order and repetition show. */
+/** Runs handler bodies as plain code, to observe the effects of order and repetition. */
 import { FIELDS, type Program } from "./handlers.ts";
 
 export interface Input {
@@ -14,7 +14,7 @@ type Handler = (this: object, m: Input["m"], from: object) => void;
 
 export const MEMBERS = ["p", "q"];
 
-/** What is sent when the inputs are handled in this order: lines, sorted. */
+/** Handles the inputs in order and returns the messages sent, sorted. */
 export function outputsOf(program: Program, inputs: readonly Input[], waits: Waits): readonly string[] {
   const sent: string[] = [];
   const node = (id: string): object => ({

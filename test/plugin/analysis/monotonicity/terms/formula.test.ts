@@ -1,4 +1,3 @@
-/** Conditions of handlers in the one form that the analysis compares, whatever the spelling. */
 import { viewComponent } from "../../../../../plugin/analysis/monotonicity/component.ts";
 import { formulaOf } from "../../../../../plugin/analysis/monotonicity/terms/formula.ts";
 import type { Aspect, Term } from "../../../../../plugin/model/term.ts";
@@ -21,9 +20,9 @@ const STATE = `
     this.entries.set(m.id, e); e.open = false; e.closed = true; e.state = "busy"; e.extra = true; e.votes.add(m.id);
   }`;
 
-/** Each condition, and the tests that all have to hold. */
+/** Conditions and their conjuncts. */
 const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
-  // Constants, negations, and what is neither.
+  // Constants, negations and plain values.
   ["true"],
   ["false", "or()"],
   ["!true", "or()"],
@@ -35,7 +34,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["!(this.a.has(m.id) && this.b.has(m.id))", "or(not has of a[m.id],not has of b[m.id])"],
   ["this.a.has(m.id) || this.b.has(m.id)", "or(has of a[m.id],has of b[m.id])"],
   ["!(this.a.has(m.id) || this.b.has(m.id))", "not has of a[m.id]", "not has of b[m.id]"],
-  // One of two.
+  // Conditional expressions.
   ["m.ok ? this.a.has(m.id) : this.b.has(m.id)", "or(and(has of a[m.id],m.ok),and(has of b[m.id],not m.ok))"],
   ["!(m.ok ? this.a.has(m.id) : this.b.has(m.id))", "or(not has of a[m.id],not m.ok)", "or(not has of b[m.id],m.ok)"],
   ["this.a.has(m.id) ? this.b.has(m.id) : false", "has of a[m.id]", "has of b[m.id]"],
@@ -46,7 +45,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["this.flags.get(m.id) ?? false", "has of flags[m.id]"],
   ["this.flags.get(m.id) ?? true", "??(value of flags[m.id],true)"],
   ["this.votes.get(m.id)?.has('p') ?? false", "has of votes[m.id]", 'has of votes[m.id]["p"]'],
-  // Truth values that are compared.
+  // Comparisons of booleans.
   ["this.a.has(m.id) === true", "has of a[m.id]"],
   ["this.a.has(m.id) !== true", "not has of a[m.id]"],
   ["this.a.has(m.id) == false", "not has of a[m.id]"],
@@ -85,7 +84,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["Object.keys(this.names).length > 1", "size of names>1"],
   ["[...this.a, m.id].length > 1", ".length(array(order of a,m.id))>1"],
   ["m.ids.length > 1", ".length(m.ids)>1"],
-  // Every member of something fixed, or some.
+  // Quantifiers over fixed collections.
   ["this.members.every((p) => this.a.has(p))", "every(this.members,has of a[each0(this.members)])"],
   ["!this.members.every((p) => this.a.has(p))", "some(this.members,not has of a[each0(this.members)])"],
   ["this.members.some((p) => this.a.has(p))", "some(this.members,has of a[each0(this.members)])"],
@@ -95,7 +94,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
     "every(array(this.others,each0(this.others.ids)),has of a[each0(this.others.ids)])",
   ],
   ["[...this.a].every((p) => this.b.has(p))", ".every(array(order of a),has of b[each0(array(order of a))])"],
-  // Whether there is an entry.
+  // Presence of entries.
   ["m.id in this.names", "has of names[m.id]"],
   ["!(m.id in this.names)", "not has of names[m.id]"],
   ["this.votes.get(m.id)", "has of votes[m.id]"],
@@ -124,7 +123,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["this.flags.get(m.id)", "has of flags[m.id]"],
   ["this.flags.get(m.id) === true", "has of flags[m.id]"],
   ["this.flags.get(m.id) === false", "value of flags[m.id]===false"],
-  // In an entry there may be neither.
+  // A missing entry has neither value.
   ["this.entries.get(m.id)?.closed", 'has of entries[m.id]["closed"]'],
   ["!this.entries.get(m.id)?.closed", 'not has of entries[m.id]["closed"]'],
   ["this.entries.get(m.id)?.extra", 'has of entries[m.id]["extra"]'],
@@ -149,7 +148,7 @@ const asking = CONDITIONS.map(
 );
 const { handlers } = viewComponent(componentOf([STATE, ...asking].join("\n")).role, [], {});
 
-/** What the analysis makes of `if (CONDITION) …`. */
+/** Returns the normal form of the guard in `if (CONDITION) …`. */
 test.each(CONDITIONS)("%s", (condition, ...tests) => {
   const i = CONDITIONS.findIndex(([one]) => one === condition);
   const guards = handlers.find(({ handler }) => handler.name === `ask${String(i)}`)?.effects[0]?.guards ?? [];
@@ -157,7 +156,7 @@ test.each(CONDITIONS)("%s", (condition, ...tests) => {
   expect(names).toEqual(tests);
 });
 
-test("a name in something of which nothing is known is a truth value like any other", () => {
+test("treats `in` on an unknown object as a plain truthiness test", () => {
   const read = (field: string, aspect: Aspect): Term => ({ kind: "read", cell: { field, keys: [], aspect } });
   const term: Term = {
     kind: "pure",

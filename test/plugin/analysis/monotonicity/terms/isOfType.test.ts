@@ -14,20 +14,20 @@ const elementOf = (name: string): Term => ({
 });
 
 it.each<[string, Term, readonly Primitive[]]>([
-  ["a large integer", { kind: "literal", value: { bigint: "1" } }, ["bigint"]],
+  ["a bigint", { kind: "literal", value: { bigint: "1" } }, ["bigint"]],
   ["the sender", { kind: "sender" }, ["string"]],
   ["the node itself", { kind: "self" }, ["string"]],
   ["the key of a timer", { kind: "timerKey" }, ["string"]],
   ["a number from either path", { kind: "choice", of: [one, one] }, ["number"]],
   ["a number from one path only", { kind: "choice", of: [one, text] }, []],
   ["an element of a list of numbers", elementOf("array"), ["number"]],
-  ["an element of what is made of a number", elementOf("String"), []],
+  ["an element of a function of a number", elementOf("String"), []],
   [
-    "how many other peers there are",
+    "the number of other peers",
     { kind: "configuration", field: "others", path: "this.others.others.size" },
     ["number"],
   ],
-  ["a configured property that is called size", { kind: "configuration", field: "shirt", path: "this.shirt.size" }, []],
-])("what is known of the type of %s", (_, term, types) => {
+  ["a configured property named size", { kind: "configuration", field: "shirt", path: "this.shirt.size" }, []],
+])("infers the type of %s", (_, term, types) => {
   expect(TYPES.filter((type) => isOfType(role, [], term, type))).toEqual(types);
 });

@@ -1,4 +1,3 @@
-/** The parts of what is written, each with its place and its new value. */
 import { leavesOf } from "../../../../../plugin/analysis/monotonicity/terms/leaves.ts";
 import type { Shape } from "../../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../../plugin/model/term.ts";
@@ -19,7 +18,7 @@ function object(fields: { readonly [name: string]: Term }, ...spreads: readonly 
   return { kind: "record", spreads, fields };
 }
 
-/** Where each leaf stands, below the field, and what is written there. */
+/** Lists each leaf's path below the field, and its new value. */
 function leaves(shape: Shape, value: Term | undefined): readonly (readonly [readonly Term[], Term])[] | undefined {
   const field = { ...mapField("ballot", 0), is: { kind: "state", shape } } as const;
   return leavesOf(role([field], []), cell("ballot", []), value)?.map(({ kept, next }) => [kept.keys, next]);
@@ -30,7 +29,7 @@ function key(value: string | number): Term {
 }
 
 describe("leavesOf", () => {
-  it("finds the parts of objects, however they are made", () => {
+  it("finds the properties of objects however they are built", () => {
     const parts = named("n", "id");
     expect(leaves(SCALAR, column("n"))).toEqual([[[], column("n")]]);
     expect(leaves(parts, column("ballot"))).toEqual([
@@ -53,7 +52,7 @@ describe("leavesOf", () => {
     ]);
   });
 
-  it("names the parts of tuples by numbers, and only those", () => {
+  it("uses numeric keys only for tuples", () => {
     expect(leaves(named("0", "1"), call("array", column("n"), one))).toEqual([
       [[key(0)], column("n")],
       [[key(1)], one],
@@ -65,7 +64,7 @@ describe("leavesOf", () => {
     ]);
   });
 
-  it("gives up where a part is not known, or no plain data", () => {
+  it("returns undefined if a property is unknown or not plain data", () => {
     const parts = named("n", "id");
     expect(leaves(parts, undefined)).toBeUndefined();
     expect(leaves(parts, object({ n: one }))).toBeUndefined();

@@ -1,4 +1,3 @@
-/** What is known of a place by everything that is written there. */
 import { meaningOf, partsAt, shapeAt } from "../../../../../plugin/analysis/monotonicity/terms/locations.ts";
 import type { Cell, Term } from "../../../../../plugin/model/term.ts";
 import { componentOf } from "../component.ts";
@@ -9,7 +8,7 @@ type Meaning = "present" | "absent" | undefined;
 const key: Term = { kind: "payload", path: ["id"] };
 const literal = (value: Constant | undefined): Term => ({ kind: "literal", value });
 
-/** `*` stands for the key that came. */
+/** `*` stands for the message's key. */
 function cellAt(path: string): Cell {
   const [field = "", ...names] = path.split(".");
   return { field, keys: names.map((name) => (name === "*" ? key : literal(name))), aspect: "value" };
@@ -19,9 +18,9 @@ interface Place {
   readonly fields: string;
   readonly writes: string;
   readonly at: string;
-  /** What it says that the value there is true. */
+  /** The meaning of a truthy value. */
   readonly truth: Meaning;
-  /** What it says that it is equal to a constant. */
+  /** The meaning of equality with a constant. */
   readonly equal?: readonly (readonly [Constant, Meaning])[];
 }
 
@@ -38,7 +37,7 @@ const PLACES: { readonly [name: string]: Place } = {
       [false, "absent"],
     ],
   },
-  "a flag that is taken down": {
+  "a flag that is cleared": {
     fields: "private open = true;",
     writes: "this.open = false;",
     at: "open",
@@ -48,20 +47,20 @@ const PLACES: { readonly [name: string]: Place } = {
       [true, "absent"],
     ],
   },
-  "a flag that goes up and down": {
+  "a flag that is set and cleared": {
     fields: "private busy = false;",
     writes: "if (m.ok) this.busy = true; else this.busy = false;",
     at: "busy",
     truth: undefined,
     equal: [[true, undefined]],
   },
-  "a flag that is also set to what came": {
+  "a flag that is also set from a message": {
     fields: "private busy = false;",
     writes: "if (m.ok) this.busy = true; else this.busy = m.ok;",
     at: "busy",
     truth: undefined,
   },
-  "a word, before which there may be others": {
+  "a string that may follow other strings": {
     fields: `private state: string | boolean = "idle";`,
     writes: `this.state = "busy";`,
     at: "state",
@@ -72,26 +71,26 @@ const PLACES: { readonly [name: string]: Place } = {
       [false, undefined],
     ],
   },
-  "a truth value among words": {
+  "a boolean in a union with strings": {
     fields: `private state: string | boolean = "idle";`,
     writes: `this.state = true;`,
     at: "state",
     truth: undefined, // the initial value is truthy already
     equal: [["idle", undefined]],
   },
-  "a part of an object that stays": {
+  "a property of a permanent object": {
     fields: "private readonly current = { open: true };",
     writes: "this.current.open = false;",
     at: "current.open",
     truth: "absent",
   },
-  "a part of an object that comes later": {
+  "a property of an object that is assigned later": {
     fields: "private current: { open: boolean } | undefined;",
     writes: "this.current ??= { open: true }; this.current.open = false;",
     at: "current.open",
     truth: undefined,
   },
-  "a part of an entry": {
+  "a property of an entry": {
     fields: "private readonly es = new Map<string, { state: string }>();",
     writes: `${ENTRY} if (!e) this.es.set(m.id, { state: "idle" }); else e.state = "busy";`,
     at: "es.*.state",
@@ -102,20 +101,20 @@ const PLACES: { readonly [name: string]: Place } = {
       ["other", undefined],
     ],
   },
-  "a part that entries begin with in two ways": {
+  "a property with two initial values": {
     fields: "private readonly es = new Map<string, { open: boolean | null }>();",
     writes: `${ENTRY} if (m.ok) this.es.set(m.id, { open: null }); else if (!e) this.es.set(m.id, { open: false }); else e.open = true;`,
     at: "es.*.open",
     truth: "present",
     equal: [[false, undefined]],
   },
-  "a part that entries begin with as it came": {
+  "a property initialised from a message": {
     fields: "private readonly es = new Map<string, { open: boolean }>();",
     writes: `${ENTRY} if (!e) this.es.set(m.id, { open: m.ok }); else e.open = true;`,
     at: "es.*.open",
     truth: undefined,
   },
-  "an entry of any type that is only made with one value": {
+  "an entry of any type that is created with only one value": {
     fields: "private readonly any = new Map<string, unknown>();",
     writes: "this.any.set(m.id, 1);",
     at: "any.*",
@@ -132,7 +131,7 @@ test.each(Object.entries(PLACES))("%s", (_, { fields, writes, at, truth, equal =
     expect([value, meaning.equality(cellAt(at), literal(value))]).toEqual([value, expected]);
 });
 
-test("what has no parts has no shape inside", () => {
+test("finds no shape inside a scalar", () => {
   const { role } = componentOf(`private text = ""; @On() h(m: { id: string }) { this.text = m.id; }`);
   expect(shapeAt(role, cellAt("text"))).toMatchObject({ kind: "scalar" });
   expect(shapeAt(role, cellAt("text.length"))).toBeUndefined();
@@ -150,19 +149,24 @@ const record = (fields: { readonly [name: string]: Term }, ...spreads: readonly 
 
 test.each<[string, Term | undefined, readonly string[], readonly (Term | undefined)[]]>([
   ["a value itself", one, [], [one]],
-  ["a part", record({ a: one }), [".a"], [one]],
-  ["a part of a part", record({ a: record({ b: two }) }), [".a", ".b"], [two]],
-  ["a part that is left out", record({ a: one }), [".b"], [literal(undefined)]],
-  ["a part that may be among those copied", record({ a: one }, key), [".b"], [undefined]],
-  ["any part", record({ a: one, b: two }), ["*"], [one, two]],
-  ["a part of any part", record({ a: record({ c: one }), b: record({ c: two }) }), ["*", ".c"], [one, two]],
-  ["a part of either", pure("?:", key, record({ a: one }), record({ a: two })), [".a"], [one, two]],
-  ["a part of one or the other", pure("??", record({ a: one }), record({ a: two })), [".a"], [one, two]],
-  ["a part of what is empty", pure("map"), ["*"], []],
-  ["a part of what a function makes", pure("f", one), [".a"], [undefined]],
-  ["a part of what came", key, [".a"], [undefined]],
-  ["a part of what is put back", { kind: "read", cell: cellAt("es.*") }, [".a"], []],
-  ["a part of what is deleted", undefined, [".a"], []],
-])("inside a value: %s", (_, value, path, expected) => {
+  ["a property", record({ a: one }), [".a"], [one]],
+  ["a nested property", record({ a: record({ b: two }) }), [".a", ".b"], [two]],
+  ["an omitted property", record({ a: one }), [".b"], [literal(undefined)]],
+  ["a property that a spread may supply", record({ a: one }, key), [".b"], [undefined]],
+  ["any property", record({ a: one, b: two }), ["*"], [one, two]],
+  ["a property of any property", record({ a: record({ c: one }), b: record({ c: two }) }), ["*", ".c"], [one, two]],
+  ["a property of either alternative", pure("?:", key, record({ a: one }), record({ a: two })), [".a"], [one, two]],
+  [
+    "a property of one or the other alternative",
+    pure("??", record({ a: one }), record({ a: two })),
+    [".a"],
+    [one, two],
+  ],
+  ["a property of an empty container", pure("map"), ["*"], []],
+  ["a property of a function's result", pure("f", one), [".a"], [undefined]],
+  ["a property of message data", key, [".a"], [undefined]],
+  ["a property of a written-back value", { kind: "read", cell: cellAt("es.*") }, [".a"], []],
+  ["a property of a deleted value", undefined, [".a"], []],
+])("finds the values at a path: %s", (_, value, path, expected) => {
   expect(partsAt(value, path)).toStrictEqual(expected);
 });

@@ -1,4 +1,3 @@
-/** Terms in one spelling, and their names. */
 import { nameTerm, simplify } from "../../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
 import type { Aspect, Term } from "../../../../../plugin/model/term.ts";
 
@@ -13,11 +12,11 @@ const record = (spread: Term): Term => ({ kind: "record", spreads: [spread], fie
 
 describe("simplify", () => {
   test.each<[string, Term, Term]>([
-    ["one of two that are the same", pure("?:", column, other, other), other],
+    ["a choice between equal values", pure("?:", column, other, other), other],
     ["the same inside another call", pure("f", pure("?:", column, other, other)), pure("f", other)],
-    ["the same beside something else", pure("f", column, pure("?:", column, other, other)), pure("f", column, other)],
+    ["the same with another argument", pure("f", column, pure("?:", column, other, other)), pure("f", column, other)],
     ["a member of a list that is always there", pure("?:", members, member, nothing), member],
-    ["an element of a list that is written out", pure("?:", pure("array", column), column, nothing), column],
+    ["an element of a list literal", pure("?:", pure("array", column), column, nothing), column],
     ["a copy of the members", pure("array", member, members), members],
     ["the length of a copy", pure(".length", pure("array", read("order"))), read("size")],
     ["the length of a copy of a copy", pure(".length", pure("Array.from", pure(".keys", read("order")))), read("size")],
@@ -26,19 +25,19 @@ describe("simplify", () => {
   });
 
   test.each<[string, Term]>([
-    ["one of two", pure("?:", column, column, other)],
-    ["one or nothing", pure("?:", column, other, nothing)],
-    ["one or nothing, by a function", pure("?:", pure("f", column), other, nothing)],
-    ["a member, or something else", pure("?:", members, member, column)],
+    ["a choice between different values", pure("?:", column, column, other)],
+    ["an optional value", pure("?:", column, other, nothing)],
+    ["an optional value chosen by a function", pure("?:", pure("f", column), other, nothing)],
+    ["a member or another value", pure("?:", members, member, column)],
     ["a list of two", pure("array", column, members)],
     ["a list of a member and a column", pure("array", member, column)],
     ["a list of three", pure("array", member, members, column)],
-    ["the length of what a function makes", pure(".length", pure("f", read("order")))],
-    ["the length of a text", pure(".length", read("value"))],
-    ["how many characters there are in a text", pure(".length", pure("array", column))],
-    ["how many there are in a text of the state", pure(".length", pure("array", read("value")))],
-    ["the length of something in its order", pure(".length", read("order"))],
-  ])("leaves %s", (_, term) => {
+    ["the length of a function's result", pure(".length", pure("f", read("order")))],
+    ["the length of a string", pure(".length", read("value"))],
+    ["the number of characters in a string", pure(".length", pure("array", column))],
+    ["the number of characters in a stored string", pure(".length", pure("array", read("value")))],
+    ["the length of an ordered read", pure(".length", read("order"))],
+  ])("does not change %s", (_, term) => {
     expect(simplify(term)).toEqual(term);
   });
 });
@@ -49,9 +48,9 @@ describe("nameTerm", () => {
   test.each<[string, Term, Term]>([
     ["the same member twice, and two members", pure("f", member, member), pure("f", member, again)],
     ["copies of two things", record(column), record(other)],
-    ["nothing, and its name", nothing, { kind: "literal", value: "undefined" }],
+    ["undefined and its name as a string", nothing, { kind: "literal", value: "undefined" }],
     ["zeros", { kind: "literal", value: 0 }, { kind: "literal", value: -0 }],
-  ])("tells apart %s", (_, one, two) => {
+  ])("distinguishes %s", (_, one, two) => {
     expect(nameTerm(one, [])).not.toBe(nameTerm(two, []));
   });
 
@@ -67,7 +66,7 @@ describe("nameTerm", () => {
     expect(nameOf({ a: column, b: other })).not.toBe(nameOf({ b: other, a: column }));
   });
 
-  test("nothing has a name", () => {
+  test("names undefined", () => {
     expect(nameTerm(nothing, [])).toBe("undefined");
   });
 });

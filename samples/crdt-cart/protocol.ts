@@ -1,8 +1,8 @@
 /**
- * A shopping cart that is always open: every replica takes additions and removals at any time and tells the others, and
- * replicas that have heard the same things hold the same cart, whatever the order. Each addition has a tag of its own; a removal
- * names the tags that it is about, so an addition that it did not know of stays (an observed-remove set). A checkout is
- * the one thing that needs all replicas: they close the cart, and what all of them together know of is ordered.
+ * A highly available shopping cart. Every replica accepts additions and removals and gossips them, and replicas that
+ * have received the same updates hold the same cart, in any delivery order. The cart is an observed-remove set: each
+ * addition has a unique tag, and a removal affects only the tags that it lists. Only checkout needs all replicas. Each
+ * one closes the cart, and the order is the merge of their states.
  */
 import {
   After,
@@ -19,22 +19,22 @@ import {
   type Snapshot,
 } from "riven";
 
-/** How long a replica waits until it tells the others again, and the till until it asks again, in milliseconds. */
+/** The retransmission interval for gossip, and below it for closing a cart, in milliseconds. */
 const GOSSIP_DUE = 1000;
 const CLOSING_DUE = 1000;
 
 /**
- * How many additions, and how many removals, a replica takes for one cart, and how long a name may be. A cart that no
- * message can carry would be sent again for ever.
+ * Limits on the additions, the removals and the name lengths of one cart. Without them, a cart too large for a message
+ * would be retransmitted forever.
  */
 const MOST_TAGS = 1000;
 const LONGEST_NAME = 256;
 
 const areShort = (names: readonly string[]): boolean => names.every((name) => name.length <= LONGEST_NAME);
 
-/** An addition of one piece. */
+/** The addition of one unit of an item. */
 export interface Addition {
-  /** Chosen by the shopper; no two additions have the same. */
+  /** A unique tag, chosen by the shopper. */
   readonly tag: string;
   readonly item: string;
 }
@@ -43,16 +43,16 @@ export interface Addition {
 export abstract class Shopper {
   abstract added(m: { cart: string; tag: string }): void;
   abstract removed(m: { cart: string; request: string }): void;
-  /** The cart is, or is about to be, ordered; `request` is the tag of an addition, or the request of a removal. */
+  /** The cart is closed for checkout. `request` is the addition's tag or the removal's request id. */
   abstract closed(m: { cart: string; request: string }): void;
   /** The cart is full, or a name is too long. `request` is as in `closed`, and empty for a checkout. */
   abstract refused(m: { cart: string; request: string }): void;
-  /** What is in the cart, as far as the replica knows, by tag. */
+  /** This replica's view of the cart, sorted by tag. */
   abstract contents(m: { cart: string; request: string; pieces: readonly Addition[] }): void;
   abstract ordered(m: { cart: string; pieces: readonly Addition[] }): void;
 }
 
-/** Additions that were not removed, by tag. */
+/** Returns the additions that were not removed, sorted by tag. */
 const present = (additions: ReadonlyMap<string, string>, removals: ReadonlySet<string>): Addition[] =>
   [...additions]
     .filter(([tag]) => !removals.has(tag))
@@ -64,13 +64,13 @@ export class Replica {
   private readonly replicas = peers(() => Replica);
   private readonly timers = timers<"gossip">();
 
-  /** The items of each cart, by tag, whether they were removed or not. */
+  /** The items of each cart by tag, including removed ones. */
   @Durable() private readonly additions = new Map<string, Map<string, string>>();
-  /** The tags that were removed from each cart, whether they were added or not. */
+  /** Tombstones for each cart. A tombstone may arrive before its addition. */
   @Durable() private readonly removals = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
-  /** The carts that are being ordered. */
+  /** The carts that are closed for checkout. */
   @Durable() private readonly closing = new GrowSet<string>();
-  /** What the others are known to have heard about each cart: as much as this replica knew when it knew so many tags. */
+  /** For each cart and peer, this replica's tag count in the latest state that the peer acknowledged. */
   private readonly heard = new Map<string, Map<string, number>>();
 
   @On() add(m: { cart: string; tag: string; item: string }, from: Ref<Shopper>): void {
@@ -114,7 +114,7 @@ export class Replica {
     from.contents({ cart: m.cart, request: m.request, pieces: present(additions, removals) });
   }
 
-  /** With `tags`, this is everything that the other replica knows about the cart: so many tags. */
+  /** Merges an update. If `tags` is present, the update is the sender's full state and is acknowledged. */
   @On() learn(
     m: { cart: string; additions: readonly Addition[]; removals: readonly string[]; tags?: number },
     from: Ref<Replica>,
@@ -132,7 +132,7 @@ export class Replica {
     if (m.tags > (heard.get(from.id) ?? 0)) heard.set(from.id, m.tags);
   }
 
-  /** Tells everything about a cart to those that may not know it, until they do. */
+  /** Retransmits the full cart to each peer that has not acknowledged it. */
   @After("gossip") gossip(cart: string): void {
     const additions = this.additions.get(cart) ?? new Map<string, string>();
     const removals = [...this.removals.at(cart)];
@@ -156,7 +156,7 @@ export class Replica {
     for (const [cart] of this.additions) this.timers.gossip.set(GOSSIP_DUE, cart);
   }
 
-  /** A tag stands for one piece of one item, whoever knows of it. */
+  /** A tag denotes the same item on every replica. */
   @Invariant() static tagsMeanTheSameEverywhere(nodes: Snapshot): boolean {
     const items = new Map<string, string>();
     return nodes.all(Replica).every(({ additions }) =>
@@ -171,7 +171,7 @@ export class Replica {
   }
 }
 
-/** What a replica knew about a cart when it closed it. */
+/** A replica's state of a cart at the time it closed the cart. */
 export interface Reply {
   readonly additions: readonly Addition[];
   readonly removals: readonly string[];
@@ -183,10 +183,10 @@ export class Till {
   private readonly replicas = peers(() => Replica);
   private readonly timers = timers<"closing">();
 
-  /** Who is to hear about each cart. */
+  /** The shoppers to notify of each cart's order. */
   @Durable() private readonly buyers = new Map<string, Set<string>>();
   @Durable() private readonly orders = new Map<string, readonly Addition[]>();
-  /** What the replicas have said about carts that are not ordered yet. */
+  /** The replicas' replies for checkouts in progress. */
   private readonly replies = new Map<string, Map<string, Reply>>();
 
   @On() checkout(m: { cart: string }, from: Ref<Shopper>): void {

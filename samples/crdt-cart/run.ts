@@ -1,27 +1,27 @@
-/** Carts as a system: three replicas, a till, and shoppers that fill carts together. */
+/** The cart system: three replicas, a till, and shoppers that share carts. */
 import { peer, peers, self, type Peers, type Ref } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Replica, Shopper, Till, type Addition } from "./protocol.ts";
 
-/** The last of so many operations on a cart has it ordered. */
+/** The number of operations per cart. The last one is the checkout. */
 const OPERATIONS = 6;
-/** How often a shopper looks again before it gives up. */
+/** The number of times a shopper polls before it gives up. */
 const PATIENCE = 100;
 
-/** The replica that a shopper goes to with the n-th operation. */
+/** Returns the replica that serves a shopper's n-th operation. */
 function replicaFor(replicas: Peers<Replica>, n: number): Ref<Replica> {
   return replicas.at(replicas.ids[n % replicas.size] ?? "");
 }
 
 /**
- * An operation adds a piece to a cart; removes a piece of one's own that some replica shows; looks at some replica, again and
- * again, until that shows what was added; or has the cart ordered. All shoppers do this to the same cart.
+ * An operation adds an item, removes one of the shopper's own items that a replica shows, polls a replica until it
+ * shows an addition, or checks out. All shoppers work on the same cart.
  */
 class Family extends Shopper {
   private readonly self = self();
   private readonly replicas = peers(() => Replica);
   private readonly till = peer(() => Till);
-  /** The tags of this shopper's pieces that are in the carts for sure. */
+  /** The tags of this shopper's items that are known to be in the carts. */
   private readonly certain = new Set<string>();
   private readonly looks = new Map<string, number>();
 
@@ -101,7 +101,7 @@ function messages(history: readonly ExternalEvent[], kind: ExternalEvent["kind"]
     .map(({ payload }) => payload as Message);
 }
 
-/** What everybody must have seen in a cart that was ordered: confirmed before anybody asked for the order. */
+/** Returns the updates that an order must reflect: those confirmed before the first checkout request. */
 function promisedBeforeCheckout(history: readonly ExternalEvent[], name: "added" | "removed"): readonly Message[] {
   const asked = new Set<string>();
   const promised: Message[] = [];
@@ -113,7 +113,7 @@ function promisedBeforeCheckout(history: readonly ExternalEvent[], name: "added"
   return promised;
 }
 
-/** The tags in each cart that was ordered. */
+/** Returns the tags of each ordered cart. */
 function orderedTags(history: readonly ExternalEvent[]): ReadonlyMap<string, ReadonlySet<string>> {
   return new Map(
     messages(history, "received", "ordered").map(({ cart, pieces }) => [cart, new Set(pieces.map(({ tag }) => tag))]),

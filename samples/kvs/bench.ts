@@ -1,4 +1,4 @@
-/** The replicated store as a system to be measured: clients put one value after another. */
+/** The key-value store benchmark: each client puts one value after another. */
 import { peer, self } from "riven";
 import { runWhenExecuted, system } from "riven/runtime";
 import { Client, Leader } from "./protocol.ts";

@@ -1,35 +1,35 @@
 /**
- * A verifiably replicated key-value store: clients put values, every storage node keeps all of them under their hashes, and
- * proves it with its signature. Values whose hashes collide share a key, so a storage node says how many it had there
- * before. A value is certified when all storage nodes say the same of it. When two of them differ, then concurrent
- * values have reached them in different orders, and the clients are told.
+ * A verifiably replicated key-value store. Every storage node stores each value under its hash and returns a signed
+ * receipt. Values whose hashes collide share a key, so the receipt states how many earlier values had that hash. A
+ * value is certified when all receipts agree. If two differ, concurrent values reached the storage nodes in different
+ * orders, and the leader notifies the clients.
  */
 import { Durable, Invariant, On, peers, Role, self, type Ref, type Snapshot } from "riven";
 import { digest, sign, verify, type PublicKeys } from "./signatures.ts";
 
-/** What a storage node says about a value: how many others its hash had before it. */
+/** A storage node's signed statement of how many earlier values had the same hash. */
 export interface Receipt {
   readonly storage: string;
   readonly collisions: number;
   readonly signature: Uint8Array;
 }
 
-/** How many hexadecimal digits of SHA-256 make a hash: so few that hashes collide. All of it would be 64. */
+/** The number of hexadecimal SHA-256 digits in a hash, out of 64. It is small so that hashes collide. */
 export const DIGITS = 2;
 
-/** What the leader signs, and what a storage node signs; two different texts never read the same. */
+/** The texts that the leader and the storage nodes sign. The encoding is unambiguous. */
 export const orderText = (value: string, client: string): string => JSON.stringify(["store", value, client]);
 export const receiptText = (value: string, collisions: number): string => JSON.stringify(["stored", value, collisions]);
 
 @Role({ external: true })
 export abstract class Client {
-  /** All storage nodes have the value, after as many others of its hash; their receipts prove it. */
+  /** All storage nodes have the value and report the same collision count. The receipts prove it. */
   abstract certified(m: { value: string; collisions: number; receipts: readonly Receipt[] }): void;
-  /** All storage nodes have the value, and their receipts prove that they do not agree on how many came before. */
+  /** All storage nodes have the value, but the receipts prove that their collision counts differ. */
   abstract disputed(m: { value: string; receipts: readonly Receipt[] }): void;
-  /** Two storage nodes differ about a value, whoever has put it. */
+  /** Two storage nodes disagree about a value. Every client receives this message. */
   abstract inconsistent(m: { value: string }): void;
-  /** The answer to `find`; without `collisions` when the value is not there. */
+  /** The reply to `find`. `collisions` is absent if the value is not stored. */
   abstract found(m: { id: string; value: string; collisions?: number | undefined }): void;
 }
 
@@ -39,11 +39,11 @@ export class Leader {
   private readonly clients = peers(() => Client);
   private readonly storages = peers(() => Storage);
 
-  /** Receipts for values that some storage node has not answered for yet, and the clients that wait. */
+  /** The receipts and waiting clients of each value that still lacks a receipt. */
   private readonly puts = new Map<string, { readonly receipts: Map<string, Receipt>; readonly clients: Set<string> }>();
-  /** The numbers of collisions that storage nodes have reported for each value. */
+  /** The collision counts that storage nodes have reported for each value. */
   private readonly numbers = new Map<string, Set<number>>();
-  /** The values that clients know to be inconsistent. */
+  /** The values already reported as inconsistent. */
   private readonly reported = new Set<string>();
 
   constructor(
@@ -89,7 +89,7 @@ export class Leader {
 export class Storage {
   private readonly self = self();
 
-  /** Hash, value, and how many values of that hash were there before it. */
+  /** Maps a hash and a value to the number of earlier values with that hash. */
   @Durable() private readonly table = new Map<string, Map<string, number>>();
 
   constructor(
@@ -113,7 +113,7 @@ export class Storage {
     from.found({ id: m.id, value: m.value, collisions: values?.get(m.value) });
   }
 
-  /** The values of a hash are numbered in the order in which they came: 0, 1, 2 and so on. */
+  /** The values of a hash are numbered 0, 1, 2 and so on, in order of arrival. */
   @Invariant() static collisionsAreCounted(nodes: Snapshot): boolean {
     return nodes
       .all(Storage)

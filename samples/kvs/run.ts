@@ -1,4 +1,4 @@
-/** The replicated store as a system: one leader, three storage nodes, clients that put values and look for them. */
+/** The key-value system: one leader, three storage nodes, and clients that put and look up values. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Client, Leader, receiptText, Storage, type Receipt } from "./protocol.ts";
@@ -7,12 +7,12 @@ import { publicKeys, verify } from "./signatures.ts";
 const LEADERS = ["leader"];
 const STORAGES = ["storage-1", "storage-2", "storage-3"];
 
-/** In a deployment that is meant seriously each node would get its own, from wherever secrets are kept. */
+/** In production, each node would read its own secret from a secret store. */
 const LEADER_SECRET = "the leader's secret of this sample";
 const STORAGE_SECRET = "the storage nodes' secret of this sample";
 const STORAGE_KEYS = publicKeys(STORAGE_SECRET, STORAGES);
 
-/** An operation puts a value, complete when all storage nodes have it, or looks for the last value that was certified. */
+/** An operation puts a value and waits for all storage nodes, or looks up the last certified value. */
 class Writer extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
@@ -54,19 +54,19 @@ interface Answer {
   readonly receipts: readonly Receipt[];
 }
 
-/** What clients were told in messages of one name. */
+/** Returns the messages with the given name that clients received. */
 function answers(history: readonly ExternalEvent[], name: string): readonly Answer[] {
   return history
     .filter(({ kind, message }) => kind === "received" && message === name)
     .map(({ payload }) => payload as Answer);
 }
 
-/** Whether a receipt is what its storage node has signed. */
+/** Tests whether a receipt has its storage node's signature. */
 function isGenuine(value: string, { storage, collisions, signature }: Receipt): boolean {
   return verify(STORAGE_KEYS[storage], receiptText(value, collisions), signature);
 }
 
-/** Whether genuine receipts name every storage node once. */
+/** Tests whether there is exactly one valid receipt from every storage node. */
 function areComplete({ value, receipts }: Answer): boolean {
   const storages = new Set(receipts.map(({ storage }) => storage));
   return (
@@ -76,7 +76,7 @@ function areComplete({ value, receipts }: Answer): boolean {
   );
 }
 
-/** Whether everything that was certified before somebody looked for it was there, and as it was certified. */
+/** Tests whether each lookup that followed a certificate found the value with the certified count. */
 function isFound(history: readonly ExternalEvent[]): boolean {
   const certified = new Map<string, number | undefined>();
   const expected = new Map<string, number | undefined>();

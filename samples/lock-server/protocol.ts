@@ -1,42 +1,42 @@
 /**
- * A lock service. Who asks for a lock gets it, or waits in line; it is held until it is released, or until its lease runs out
- * without being renewed. Each grant of a lock has a number, its fencing token, and the stores that the locks protect refuse
- * whoever comes with an older one: a holder that was asleep when its lease ran out does no harm. Directories know, or
- * nearly so, who holds what, without asking the server.
+ * A lock service with leases. A client acquires a lock or joins its queue, and holds the lock until it releases it or
+ * the lease expires. Each grant has a fencing token, and the protected stores reject writes with an older token, so a
+ * holder that was paused when its lease expired cannot corrupt data. Directories give an eventually consistent view of
+ * the holders without involving the server.
  */
 import { After, Durable, Invariant, On, OnRecover, peers, Role, timers, type Ref, type Snapshot } from "riven";
 
-/** A longer lease is shortened to this, in milliseconds. */
+/** The maximum lease, in milliseconds. Longer requests are clamped. */
 const LONGEST_LEASE = 60_000;
-/** How far a token may be ahead of the last one that the store knows to be issued: a write may overtake the news of its grant. */
+/** How far a token may exceed the last one reported to the store, since a write can overtake that report. */
 const TOKENS_AHEAD = 100;
 
 @Role({ external: true })
 export abstract class Client {
   abstract granted(m: { lock: string; request: number; token: number }): void;
-  /** So many are to have the lock before this client, the present holder included. */
+  /** `ahead` counts the clients that precede this one, including the current holder. */
   abstract waiting(m: { lock: string; request: number; ahead: number }): void;
-  /** A repeated request that holds nothing, and waits for nothing, any more; or that a later one has overtaken. */
+  /** The repeated request is no longer holding or waiting, or a later request has superseded it. */
   abstract over(m: { lock: string; request: number }): void;
-  /** `held` says whether the lock was, until now, held under that token. */
+  /** `held` is true if the lock was still held under that token. */
   abstract released(m: { lock: string; token: number; held: boolean }): void;
   abstract renewed(m: { lock: string; token: number; held: boolean }): void;
-  /** The lease has run out. */
+  /** The lease has expired. */
   abstract expired(m: { lock: string; token: number }): void;
 
   abstract written(m: { lock: string; token: number }): void;
-  /** Somebody with a later token was there before, or the server has not issued this token. */
+  /** The store has seen a later token, or the server has not issued this one. */
   abstract fenced(m: { lock: string; token: number; highest: number }): void;
 
-  /** Without `holder` nobody holds the lock, as far as the directory knows. */
+  /** `holder` is absent if the directory believes that the lock is free. */
   abstract found(m: { id: string; lock: string; token: number; holder?: string | undefined }): void;
 }
 
 export interface Request {
   readonly client: string;
-  /** Chosen by the client, and higher than those of its earlier requests. */
+  /** A number that the client increases with each request. */
   readonly request: number;
-  /** For how long the lock is held unless the lease is renewed, in milliseconds. */
+  /** The duration of the lease, in milliseconds. */
   readonly lease: number;
 }
 
@@ -55,7 +55,7 @@ export class LockServer {
   @Durable() private readonly tokens = new Map<string, number>();
   /** The grant of each lock that is held. */
   @Durable() private readonly grants = new Map<string, Grant>();
-  /** Who waits for each lock, first come, first served. */
+  /** The FIFO queue of each lock. */
   @Durable() private readonly queues = new Map<string, Request[]>();
   /** The last request of each client for each lock. */
   @Durable() private readonly requests = new Map<string, Map<string, number>>();
@@ -105,7 +105,7 @@ export class LockServer {
     this.announce(lock, token, holder);
   }
 
-  /** Holders keep what they hold through a crash, for a whole lease from now. */
+  /** Grants survive a crash, and each gets a full new lease. */
   @OnRecover() resume(): void {
     for (const [lock, { lease }] of this.grants) this.timers.lease.set(lease, lock);
   }
@@ -115,7 +115,7 @@ export class LockServer {
     return grant?.token === token && grant.client === client;
   }
 
-  /** Gives the lock to whoever is first in line, or to nobody. @returns who holds it now, and the token of its last grant */
+  /** Grants the lock to the first waiting client, or frees it. Returns the holder and the latest token. */
   private passOn(lock: string): { token: number; holder: string | undefined } {
     const queue = this.queues.get(lock) ?? [];
     const next = queue.shift();
@@ -139,7 +139,7 @@ export class LockServer {
     for (const directory of this.directories) directory.changed({ lock, token, holder });
   }
 
-  /** A client that has heard nothing asks again, and is told how things stand. */
+  /** Answers a retransmitted request with its current status. */
   private repeat(lock: string, request: number, from: Ref<Client>): void {
     const grant = this.grants.get(lock);
     if (grant?.client === from.id && grant.request === request) {
@@ -152,7 +152,7 @@ export class LockServer {
     else from.over({ lock, request });
   }
 
-  /** A lock that is held has one holder, that of its last token, who is not waiting for it under the same request. */
+  /** A held lock's grant has the latest token, and its request is no longer queued. */
   @Invariant() static oneHolder(nodes: Snapshot): boolean {
     return nodes.all(LockServer).every(({ grants, tokens, queues }) =>
       [...grants].every(([lock, { token, client, request }]) => {
@@ -162,17 +162,17 @@ export class LockServer {
     );
   }
 
-  /** Nobody waits for a lock that is free. */
+  /** A free lock has no queue. */
   @Invariant() static noneWaitsInVain(nodes: Snapshot): boolean {
     return nodes.all(LockServer).every(({ grants, queues }) => [...queues.keys()].every((lock) => grants.has(lock)));
   }
 }
 
-/** What is protected by locks: a text for each, written by its holders. */
+/** The resource that the locks protect: one text per lock, written by its holder. */
 @Role()
 export class Store {
   @Durable() private readonly texts = new Map<string, { readonly token: number; readonly text: string }>();
-  /** The last token that the server is known to have issued for each lock. A made-up token must not fence all later holders. */
+  /** The last token reported for each lock. It stops a forged token from fencing all later holders. */
   @Durable() private readonly latest = new Map<string, number>();
 
   @On() issued(m: { lock: string; token: number }): void {
@@ -190,15 +190,15 @@ export class Store {
   }
 }
 
-/** Answers from what it was last told. */
+/** An eventually consistent view of the lock holders. */
 @Role()
 export class Directory {
-  /** A lock that is free again has no holder, and the token of its last one. */
+  /** A released lock has no holder and retains its last token. */
   private readonly known = new Map<string, { readonly token: number; readonly holder?: string | undefined }>();
 
   @On() changed(m: { lock: string; token: number; holder?: string | undefined }): void {
     const { token = 0, holder } = this.known.get(m.lock) ?? {};
-    // Changes may come in any order: of one token, that it is over is the later one.
+    // Changes may arrive in any order. For the same token, the release is newer than the grant.
     const isNews = m.token > token || (m.token === token && holder !== undefined);
     if (isNews) this.known.set(m.lock, { token: m.token, holder: m.holder });
   }

@@ -1,19 +1,19 @@
-/** The lock service as a system: a server, a store and two directories; clients that meet at a few locks. */
+/** The lock system: a server, a store, two directories, and clients that contend for a few locks. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Client, Directory, LockServer, Store } from "./protocol.ts";
 
-/** Few enough that clients meet. */
+/** Small enough to cause contention. */
 const LOCKS = 2;
 /** In milliseconds. */
 const LEASE = 500;
 
-/** The id of a client's n-th operation. */
+/** Returns the id of a client's n-th operation. */
 function operationOf({ id }: { readonly id: string }, n: number): string {
   return `${id}:${String(n)}`;
 }
 
-/** An operation takes a lock, writes to what it protects, and releases it; or asks a directory who holds one. */
+/** An operation acquires a lock, writes to the store and releases the lock, or queries a directory. */
 class Worker extends Client {
   private readonly self = self();
   private readonly server = peer(() => LockServer);
@@ -80,7 +80,7 @@ interface Message {
   readonly held: boolean;
 }
 
-/** Whether each grant of a lock went to one request of one client, and none was made that nobody asked for. */
+/** Tests whether each grant went to exactly one request that a client made. */
 function oneHolder(history: readonly ExternalEvent[]): boolean {
   const asked = new Set<string>();
   const holders = new Map<string, string>();
@@ -96,7 +96,7 @@ function oneHolder(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-/** Whether nobody who asked was told to hold a lock still, when somebody had got it before it asked. */
+/** Tests that no request sent after a lock was passed on was answered as if the old grant still held. */
 function passedOnForGood(history: readonly ExternalEvent[]): boolean {
   const highest = new Map<string, number>();
   const late = new Set<string>();
@@ -114,7 +114,7 @@ function passedOnForGood(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-/** Whether no write was accepted when one with a later token had been acknowledged before it was sent. */
+/** Tests that no write was accepted if one with a later token was acknowledged before it was sent. */
 function writesAreFenced(history: readonly ExternalEvent[]): boolean {
   const highest = new Map<string, number>();
   const late = new Set<string>();

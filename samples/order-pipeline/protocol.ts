@@ -1,20 +1,20 @@
 /**
- * From an order to its parcel, through four services. An order reserves stock of its article, then is paid for, then ships;
- * what was reserved for an order that nobody pays goes back. Every step may be asked for again and happens once: each
- * service keeps what it has done for an order, under the order's id, and whoever waits for an answer asks until it comes.
+ * An order pipeline of four services. An order reserves stock, is paid for and ships; an unpaid order releases its
+ * reservation. Every step is idempotent, because each service records its work under the order's id, and callers retry
+ * until they receive a reply.
  */
 import { After, Durable, Invariant, On, OnRecover, peer, peers, Role, timers, type Ref, type Snapshot } from "riven";
 
-/** How long answers of another service, and the customer's consent, are waited for, in milliseconds. */
+/** The timeouts for another service's reply and for the customer's consent, in milliseconds. */
 const ANSWER_DUE = 1000;
 const CONSENT_DUE = 5000;
 
-/** How many orders of an article make it a bestseller. */
+/** The number of orders that makes an article a bestseller. */
 const BESTSELLING = 3;
 
 /** The largest quantity of an order or a delivery. Stock is a sum of these, and must stay an exact integer. */
 const MOST_PIECES = 1_000_000;
-/** The longest id of an order or an article. A request that no message can carry would be repeated for ever. */
+/** The longest id of an order or an article. A request too large for a message would be retried forever. */
 const LONGEST_ID = 256;
 
 const isQuantity = (quantity: number): boolean => Number.isInteger(quantity) && quantity > 0 && quantity <= MOST_PIECES;
@@ -28,16 +28,16 @@ export interface Order {
 
 @Role({ external: true })
 export abstract class Customer {
-  /** Asks for the customer's consent, or the bank's on behalf of the customer; the answer is `Payments.consent`. */
+  /** Requests the consent of the customer or the customer's bank. The reply is `Payments.consent`. */
   abstract payable(m: { order: string; sku: string; cents: number }): void;
   abstract rejected(m: { order: string; why: "sold out" | "not paid" }): void;
   /** The order is paid for, and will arrive. */
   abstract confirmed(m: { order: string }): void;
   abstract shipped(m: { order: string; sku: string; quantity: number }): void;
   abstract restocked(m: { delivery: string; sku: string }): void;
-  /** The order or delivery with this id was not taken: a quantity or a price is impossible, or an id is too long. */
+  /** The order or delivery was refused, because a quantity or price is invalid or an id is too long. */
   abstract refused(m: { id: string }): void;
-  /** News for everybody; once for each article. */
+  /** Sent to all customers, once per article. */
   abstract bestseller(m: { sku: string }): void;
 }
 
@@ -57,7 +57,7 @@ export class Orders {
   private readonly timers = timers<"answer">();
 
   @Durable() private readonly orders = new Map<string, Progress>();
-  /** The orders of each article that were paid for. A crash forgets them: bestsellers are no promise. */
+  /** The paid orders of each article. Bestseller notices are best effort, so this is not durable. */
   private readonly sales = new Map<string, Set<string>>();
   private readonly announced = new Set<string>();
 
@@ -108,7 +108,7 @@ export class Orders {
     }
   }
 
-  /** Asks for the next step of an order, and again until it is done. */
+  /** Requests the next step of an order and sets a timer to retry it. */
   private proceed(id: string): void {
     const order = this.orders.get(id);
     if (order === undefined) return;
@@ -157,11 +157,11 @@ export interface Reservation {
 
 @Role()
 export class Inventory {
-  /** What is there of each article and not reserved. */
+  /** The unreserved stock of each article. */
   @Durable() private readonly stock = new Map<string, number>();
   /** By article, and by order. */
   @Durable() private readonly reservations = new Map<string, Map<string, Reservation>>();
-  /** By article: the deliveries that were put into the shelves. */
+  /** The deliveries already added to the stock, by article. */
   @Durable() private readonly deliveries = new Map<string, Set<string>>();
 
   @On() reserve(m: { order: string; sku: string; quantity: number }, from: Ref<Orders>): void {
@@ -263,7 +263,7 @@ export class Payments {
 @Role()
 export class Shipping {
   private readonly customers = peers(() => Customer);
-  /** The orders whose parcels have left. */
+  /** The orders that have shipped. */
   @Durable() private readonly parcels = new Set<string>();
 
   @On() ship(m: { order: string; customer: string; sku: string; quantity: number }, from: Ref<Orders>): void {

@@ -1,11 +1,11 @@
-/** The pipeline as a system: one node of each service, and customers that order the same few articles. */
+/** The pipeline system: one node per service, and customers that order the same few articles. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Customer, Inventory, Orders, Payments, Shipping } from "./protocol.ts";
 
 const ARTICLES = ["pen", "ink"];
 
-/** An operation is an order, complete when its parcel is there or it is rejected, or a delivery of some more of an article. */
+/** An operation is a delivery of stock, or an order, which completes when it ships or is rejected. */
 class Shopper extends Customer {
   private readonly self = self();
   private readonly orders = peer(() => Orders);
@@ -20,7 +20,7 @@ class Shopper extends Customer {
     return id;
   }
 
-  /** The customer's budget ends with every fifth order. */
+  /** The customer cannot afford every fifth order. */
   payable(m: { order: string; cents: number }): undefined {
     this.payments.consent({ order: m.order, ok: m.cents % 5 !== 3 });
     return undefined;
@@ -60,14 +60,14 @@ interface Message {
   readonly ok: boolean;
 }
 
-/** What clients have sent, or received, in messages of one name. */
+/** Returns the messages with the given name that clients sent or received. */
 function messages(history: readonly ExternalEvent[], kind: ExternalEvent["kind"], name: string): readonly Message[] {
   return history
     .filter((event) => event.kind === kind && event.message === name)
     .map(({ payload }) => payload as Message);
 }
 
-/** Whether at no time more of an article had left than was delivered until then. */
+/** Tests that shipments of an article never exceed its deliveries up to that time. */
 function stockSuffices(history: readonly ExternalEvent[]): boolean {
   const left = new Map<string, number>();
   return history.every(({ kind, message, payload }) => {
@@ -79,8 +79,8 @@ function stockSuffices(history: readonly ExternalEvent[]): boolean {
 }
 
 /**
- * Whether somebody who is asked to pay has goods reserved: of an article, orders that get it have no more than was delivered by
- * then. An order that is not paid for in time gives its goods back before anybody hears of it, so those do not count.
+ * Tests that payment is requested only for reserved goods: the orders that get an article never exceed its deliveries.
+ * Orders that time out are ignored, because they release their goods before any client is notified.
  */
 function payableIsReserved(history: readonly ExternalEvent[]): boolean {
   const placed = new Map(messages(history, "sent", "place").map((order) => [order.order, order]));

@@ -1,15 +1,15 @@
-/** Multi-Paxos as a system to be measured: clients put values of 16 bytes under few keys, so that nothing grows. */
+/** The Multi-Paxos benchmark: clients put 16-byte values under a few keys, so the state is bounded. */
 import { peers, self } from "riven";
 import { runWhenExecuted, system, type SystemDefinition } from "riven/runtime";
 import { Outstanding } from "./outstanding.ts";
 import { Client, Proposer } from "./protocol.ts";
 import { paxos } from "./run.ts";
 
-/** Of each client. */
+/** Per client. */
 const KEYS = 100;
 const VALUE = "sixteen bytes...";
 
-/** A leader that has as much to do as it can take is silent for a while now and then, and still the leader. */
+/** A saturated leader is occasionally silent, and that must not trigger an election. */
 const PATIENCE = 3000;
 
 class Putter extends Client {
@@ -37,7 +37,7 @@ class Putter extends Client {
   }
 }
 
-/** Multi-Paxos of any size, with these clients. */
+/** Returns a Multi-Paxos system of the given size with the benchmark clients. */
 export function measuredPaxos(replicas: number, patience = PATIENCE): SystemDefinition {
   const size = { proposers: 2, acceptors: 3, replicas, patience };
   return system({ ...paxos(size), clients: { driver: Putter } });

@@ -1,31 +1,31 @@
-/** The commands of a client that were not answered, and whom it sends them to. */
+/** Tracks a client's unanswered commands and the proposer that it believes to be the leader. */
 import type { Peers } from "riven";
 import type { Operation, Proposer } from "./protocol.ts";
 
-/** How often a command is sent again at once because somebody else leads. After that it waits for the next operation. */
+/** The number of redirects that a command follows immediately. After that it waits for the next operation. */
 const REDIRECTIONS = 8;
 
-/** So many operations more than twice the usual are issued before a command is late: who has few under way sees little of the time. */
+/** A command is late after twice the usual wait plus this many operations, a margin for small windows. */
 const SLACK = 8;
 
 interface Waiting {
   readonly operation: Operation;
-  /** How many operations the client had issued when it last sent the command of its own accord. */
+  /** The client's operation count when it last sent the command other than after a redirect. */
   sentAt: number;
   redirections: number;
 }
 
 export class Outstanding {
   private readonly commands = new Map<number, Waiting>();
-  /** Until so many operations have been issued, none is late. */
+  /** No command is late before the operation count reaches this value. */
   private nextLook = 0;
-  /** Whom this client takes for the leader: a place in the list of the proposers. */
+  /** The index of the presumed leader among the proposers. */
   private target = 0;
-  /** Whether a command was answered since then: late ones were lost, but there is somebody who leads. */
+  /** True if a command was answered since then, so a leader exists and late commands were merely lost. */
   private isServed = false;
-  /** How many operations the client has issued. */
+  /** The number of operations issued. */
   private issued = 0;
-  /** How many operations are issued while a command waits, or somewhat more. There is no clock here, but that tells the time. */
+  /** A high estimate of the operations issued while a command waits. It substitutes for a clock. */
   private usual: number | undefined;
 
   issue(proposers: Peers<Proposer>, sequence: number, operation: Operation): void {
@@ -43,7 +43,7 @@ export class Outstanding {
     this.commands.delete(sequence);
   }
 
-  /** @param leader Who may have to be asked instead; undefined when nobody knows. */
+  /** @param leader The proposer to try instead, or undefined if it is unknown. */
   redirect(proposers: Peers<Proposer>, sequence: number, leader: string | undefined): void {
     const command = this.commands.get(sequence);
     if (command === undefined || command.redirections >= REDIRECTIONS) return;
@@ -52,7 +52,7 @@ export class Outstanding {
     this.send(proposers, sequence);
   }
 
-  /** Commands that take much longer than others may be lost. When none is answered any more, their proposer may be gone: another one gets them. */
+  /** Retries late commands. If no command is being answered, switches to another proposer. */
   private retry(proposers: Peers<Proposer>): void {
     if (this.issued < this.nextLook) return;
     const usual = this.usual ?? this.commands.size;
@@ -78,7 +78,7 @@ export class Outstanding {
     const command = this.commands.get(sequence);
     const proposer = proposers.ids[this.target];
     if (command === undefined || proposer === undefined) return;
-    const [answered = sequence] = this.commands.keys(); // they are issued in order
+    const [answered = sequence] = this.commands.keys(); // commands are issued in order
     proposers.at(proposer).request({ sequence, answered, operation: command.operation });
   }
 }

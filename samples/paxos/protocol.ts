@@ -1,7 +1,7 @@
 /**
- * Multi-Paxos: a map that is replicated by a log of commands. Clients send commands to the leader, one of several
- * proposers; it has each accepted under a slot by a majority of the acceptors; replicas execute what was chosen, slot by slot, and
- * answer. Any minority of acceptors, any minority of replicas and all proposers but one may fail, and everybody may come back.
+ * Multi-Paxos: a map replicated by a log of commands. Clients send commands to the leading proposer, which has a
+ * majority of acceptors accept each one for a slot. Replicas execute the chosen commands in slot order and reply. Any
+ * minority of acceptors or replicas and all but one proposer may fail, and any node may restart.
  */
 import {
   After,
@@ -25,51 +25,51 @@ export type Operation =
   | { readonly kind: "put"; readonly key: string; readonly value: string }
   | { readonly kind: "append"; readonly key: string; readonly value: string };
 
-/** What a client wants done. It may be proposed any number of times, and is executed once. */
+/** A client's command. It may be proposed many times but is executed once. */
 export interface Command {
   readonly client: string;
-  /** The number of the command among those of its client. */
+  /** The client's sequence number for the command. */
   readonly sequence: number;
-  /** The client has the answers to all its commands below this one, and will not ask for them again. */
+  /** The client has received the replies to all sequence numbers below this one and will not retry them. */
   readonly answered: number;
   readonly operation: Operation;
 }
 
-/** What is chosen for a slot: a command, or null, which does nothing. */
+/** The value of a slot: a command, or null for a no-op. */
 export type Value = Command | null;
 
-/** What is proposed for a slot. */
+/** A value proposed for a slot in a ballot. */
 export interface Proposal {
   readonly slot: number;
   readonly ballot: number;
   readonly value: Value;
 }
 
-/** What a replica remembers of a client. */
+/** A replica's deduplication state for one client. */
 export interface Session {
-  /** The client has the answers to all its commands below this one. */
+  /** The client has received the replies to all sequence numbers below this one. */
   answered: number;
-  /** The answers to those of its other commands that were executed. */
+  /** The replies to the client's later executed commands. */
   readonly replies: Map<number, string>;
 }
 
-/** How many proposals are sent again at a time: what is late because there is much to do must not make more of it. */
+/** The maximum number of proposals retransmitted at once, so that retries do not amplify an overload. */
 const SENT_AGAIN = 100;
-/** A campaign is given up after the patience that leaders are met with, times two to the power of this at most. */
+/** The maximum exponent in a campaign's timeout, which is `patience * 2 ** attempts`. */
 const LONGEST_CAMPAIGN = 4;
-/** How long votes are kept; by then they are complete, or the proposal is sent again. */
+/** How long votes are stored, in milliseconds. An incomplete proposal is retransmitted by then. */
 const VOTES_KEPT = 2000;
-/** The longest key and the longest value, in UTF-16 code units. A command that no message can carry would block its slot. */
+/** The maximum key and value lengths in UTF-16 code units. An oversized command would block its slot. */
 const LONGEST_KEY = 1024;
 const LONGEST_VALUE = 65_536;
 
 @Role({ external: true })
 export abstract class Client {
-  /** The value of the key of a command, after it was executed. */
+  /** `value` is the key's value after the command was executed. */
   abstract replied(m: { sequence: number; value: string }): void;
-  /** The command was not taken: there is another leader, as far as is known. */
+  /** This proposer is not the leader. `leader` is its best guess. */
   abstract redirected(m: { sequence: number; leader?: string | undefined }): void;
-  /** No proposer takes the command: its key or value is too long, or its sequence number is not an integer. */
+  /** The command is invalid: its key or value is too long, or its sequence number is not an integer. */
   abstract refused(m: { sequence: number }): void;
 }
 
@@ -82,47 +82,47 @@ export class Proposer {
   private readonly clients = peers(() => Client);
   private readonly timers = timers<"election" | "votes">();
 
-  /** The last ballot with which this proposer has campaigned. It is durable so that none is used twice. */
+  /** This proposer's last ballot. It is durable so that no ballot is reused. */
   @Durable() private used = 0;
   /**
-   * The same as long as it remembers what it did in that ballot: 0 after a crash, for whatever is still under way to an earlier
-   * life must not elect it again. Ballots are numbers, and each belongs to the proposer of that number modulo how many there are.
+   * The current ballot. A crash resets it to 0, so in-flight replies to an earlier incarnation cannot elect this one. A
+   * ballot belongs to the proposer whose index is the ballot modulo the number of proposers.
    */
   private ballot = 0;
-  /** The highest ballot that this proposer has heard of from others. Whoever hears of a higher one than its own does not lead. */
+  /** The highest ballot received from other nodes. A proposer whose own ballot is lower does not lead. */
   private highest = 0;
-  /** Whether a majority has promised to accept nothing of lower ballots. */
+  /** True once a majority has promised this ballot. */
   private elected = false;
-  /** Whether a leader, or somebody who is about to become one, was heard of since the election timer was set. */
+  /** True if a leader or candidate has been active since the election timer was set. */
   private heard = false;
-  /** Commands that were sent during an election, by client. Who has sent them is told how it ended. */
+  /** The commands received during an election, by client. They are redirected when it ends. */
   private readonly waiting = new Map<string, Set<number>>();
-  /** How often the election timer was set. */
+  /** The number of times the election timer has been set. */
   private draws = 0;
-  /** How many campaigns were begun since a leader was heard of, this one included. */
+  /** The number of campaigns since a leader was last active, including the current one. */
   private campaigned = 0;
 
   /** The acceptors that have promised this ballot. */
   private readonly promised = new Set<string>();
-  /** The ballots of what acceptors had accepted before they promised: of each slot the highest one. */
+  /** For each slot, the highest accepted ballot reported in phase 1. */
   private readonly recovered = new Map<number, number>();
-  /** Everything below was chosen, and saved by a majority of the replicas: nobody asks for it any more. */
+  /** All lower slots are chosen and saved by a majority of replicas, so they can be discarded. */
   private settled = 0;
-  /** The first slot that was not used in this ballot. */
+  /** The first unused slot in this ballot. */
   private next = 0;
-  /** What is proposed in this ballot and not settled. */
+  /** The unsettled proposals of this ballot. */
   private readonly proposals = new Map<number, Value>();
-  /** Proposals below are old enough to be sent again. */
+  /** Proposals in lower slots are old enough to retransmit. */
   private overdue = 0;
-  /** Up to where each replica has executed the log, and saved what has become of it. */
+  /** For each replica, the slot below which it has executed the log and saved the result. */
   private readonly saved = new Map<string, number>();
 
-  /** Who has accepted a proposal, by slot and ballot. */
+  /** The acceptors that have accepted each proposal, by slot and ballot. */
   private readonly votes = new Map<string, Set<string>>();
 
   /**
-   * @param patience In milliseconds: a leader that is silent for so long, and a bit more that differs each time, is not one any
-   *   more. Longer than it may be busy with what it has read.
+   * @param patience The election timeout in milliseconds, before jitter is added. It must exceed the time that a leader
+   *   may need to process the messages it has already read.
    */
   constructor(private readonly patience: number) {}
 
@@ -178,7 +178,7 @@ export class Proposer {
     this.redirectWaiting();
   }
 
-  /** Also tells of a higher ballot that the acceptor has promised; of a lower one when it has yet to hear of this one. */
+  /** Counts a vote. `promised` is higher than the ballot after a preemption, and lower if phase 1 was missed. */
   @On() p2b(m: Proposal & { promised: number }, from: Ref<Acceptor>): void {
     if (m.promised > this.highest) this.highest = m.promised;
     if (m.promised !== m.ballot) return;
@@ -216,15 +216,15 @@ export class Proposer {
     this.awaitLeader();
   }
 
-  /** Others are to know that there is a leader. */
+  /** Sends the leader's heartbeat. */
   @Every(100) beat(): void {
     if (!this.leads) return;
     for (const proposer of this.proposers.others) proposer.heartbeat({ ballot: this.ballot });
   }
 
   /**
-   * What has long been proposed and is not settled may be lost, and what is settled is no use to acceptors. Whoever has not
-   * promised may have missed that it was asked, or has a long log to tell of: that is not asked for too often.
+   * Retransmits old unsettled proposals and lets acceptors truncate settled ones. Also repeats phase 1 for acceptors
+   * that have not promised. The period is long because such an acceptor may still be sending a large log.
    */
   @Every(1000) upkeep(): void {
     if (!this.leads) return;
@@ -250,20 +250,20 @@ export class Proposer {
     return !this.elected && this.highest < this.ballot;
   }
 
-  /** Who owns the highest ballot, if there is one. */
+  /** The owner of the highest known ballot, if any. */
   private get leader(): string | undefined {
     const highest = Math.max(this.highest, this.ballot);
     return highest === 0 ? undefined : this.proposers.ids[highest % this.proposers.size];
   }
 
-  /** Each campaign is given twice the time of the one before: what acceptors have to tell takes as long as it takes. */
+  /** Sets the election timer. The timeout doubles with each campaign, because phase 1 may transfer a long log. */
   private awaitLeader(): void {
     this.draws += 1;
     const patience = this.patience * 2 ** Math.min(this.campaigned, LONGEST_CAMPAIGN);
     this.timers.election.set(patience + jitter(`${this.self.id}/${this.used}/${this.draws}`, this.patience));
   }
 
-  /** Phase 1, with a ballot that is higher than all that were heard of. */
+  /** Starts phase 1 with a ballot above every known one. */
   private campaign(): void {
     const { ids, size } = this.proposers;
     const round = Math.floor(Math.max(this.highest, this.used) / size) + 1;
@@ -278,7 +278,7 @@ export class Proposer {
     for (const acceptor of this.acceptors) acceptor.p1a({ ballot: this.ballot });
   }
 
-  /** Whoever leads a lower ballot than that of this proposer's campaign is about to lose it, and nobody to wait for. */
+  /** Records another leader's activity. A lower ballot is about to be preempted, so it does not delay elections. */
   private hear(ballot: number): void {
     if (ballot < Math.max(this.highest, this.ballot)) return;
     if (ballot > this.highest) this.highest = ballot;
@@ -301,11 +301,11 @@ export class Proposer {
 
 @Role()
 export class Acceptor {
-  /** Nothing of lower ballots is accepted. */
+  /** The acceptor rejects lower ballots. */
   @Durable() private promised = 0;
-  /** Everything below was chosen, and saved by a majority of the replicas. */
+  /** All lower slots are chosen and saved by a majority of replicas. */
   @Durable() private settled = 0;
-  /** What was accepted last, and in which ballot, by slot. */
+  /** The last accepted value and its ballot, by slot. */
   @Durable() private readonly log = new Map<number, Omit<Proposal, "slot">>();
 
   @On() p1a(m: { ballot: number }, from: Ref<Proposer>): void {
@@ -318,7 +318,7 @@ export class Acceptor {
     from.p1b({ ballot: m.ballot, settled: this.settled, log });
   }
 
-  /** Only what was promised is accepted: an acceptor that has missed phase 1 of a ballot waits until it is asked again. */
+  /** Accepts only the promised ballot. An acceptor that missed phase 1 abstains until the leader repeats it. */
   @On() p2a(m: Proposal, from: Ref<Proposer>): void {
     if (m.slot < this.settled) return;
     if (m.ballot === this.promised) this.log.set(m.slot, { ballot: m.ballot, value: m.value });
@@ -333,7 +333,7 @@ export class Acceptor {
     }
   }
 
-  /** In a ballot, one value is proposed for a slot; and nobody has accepted anything in a ballot that nobody was promised. */
+  /** Each slot has one value per ballot, and no acceptor has accepted a ballot above its promise. */
   @Invariant() static oneValuePerBallot(nodes: Snapshot): boolean {
     const values = new Map<string, string>();
     return nodes.all(Acceptor).every(({ log, promised }) =>
@@ -354,23 +354,23 @@ export class Replica {
   private readonly replicas = peers(() => Replica);
   private readonly clients = peers(() => Client);
 
-  /** What was chosen: not saved yet, or saved a short while ago. */
+  /** Chosen values that are unsaved or were saved recently. */
   private readonly log = new Map<number, Value>();
-  /** The first slot that was not executed. */
+  /** The first unexecuted slot. */
   private next = 0;
-  /** Up to where the log had been executed at the last report. */
+  /** The value of `next` at the last report. */
   private reported = 0;
 
-  /** The first slot whose command is not in what is saved: acceptors remember the others until a majority of replicas has saved them. */
+  /** The first slot that the snapshot does not cover. Acceptors retain a slot until a majority has saved it. */
   @Durable() private saved = 0;
-  /** The state machine, and what is remembered of clients, as of then. */
+  /** The snapshot of the state machine and the client sessions. */
   @Durable() private readonly store = new Map<string, string>();
   @Durable() private readonly sessions = new Map<string, Session>();
-  /** What has become of some of both since. */
+  /** The entries of both that have changed since the snapshot. */
   private readonly written = new Map<string, string>();
   private readonly active = new Map<string, Session>();
 
-  /** @param retained How many of the commands that it has saved a replica keeps, for others that have missed some. */
+  /** @param retained The number of saved commands that a replica retains for lagging peers. */
   constructor(private readonly retained: number) {}
 
   @OnRecover() resume(): void {
@@ -396,8 +396,8 @@ export class Replica {
   }
 
   /**
-   * Proposers forget what a majority has saved. Whoever has not got on since the last report may have missed something, and
-   * gets from another replica what is missing; whoever is merely slow would only get slower by that.
+   * Reports the saved slot, so proposers can discard what a majority has saved. A replica that has stalled since the
+   * last report also asks its peers for missing commands. One that is merely slow does not, as that would add load.
    */
   @Every(200) report(): void {
     const waits = this.reported === this.next;
@@ -416,7 +416,7 @@ export class Replica {
     }
   }
 
-  /** What another replica has saved, in place of the commands that led to it. */
+  /** Installs another replica's snapshot in place of the commands that it covers. */
   @On() install(m: {
     next: number;
     store: ReadonlyMap<string, string>;
@@ -445,8 +445,8 @@ export class Replica {
   }
 
   /**
-   * One replica answers, another for each slot. A client that asks again may have waited for one that is gone: then all answer that
-   * have executed the command before.
+   * Executes a command once. Replicas take turns to reply, by slot. Every replica replies to a duplicate, because the
+   * replica responsible for the first reply may have failed.
    */
   private execute(slot: number, command: Command): void {
     const { client, sequence, answered } = command;
@@ -479,7 +479,7 @@ export class Replica {
     return session;
   }
 
-  /** The value of the key afterwards, or an empty text. An append that would make the value too long has no effect. */
+  /** Returns the key's new value, or an empty string. An append that exceeds the length limit has no effect. */
   private apply(operation: Operation): string {
     if (operation.kind === "get") return this.read(operation.key);
     const after = operation.kind === "put" ? operation.value : this.read(operation.key) + operation.value;
@@ -492,7 +492,7 @@ export class Replica {
     return this.written.get(key) ?? this.store.get(key) ?? "";
   }
 
-  /** One value is chosen for a slot: replicas that know of it know the same. */
+  /** Replicas agree on the value of each slot. */
   @Invariant() static oneValuePerSlot(nodes: Snapshot): boolean {
     const chosen = new Map<number, string>();
     return nodes.all(Replica).every(({ log }) =>
@@ -505,7 +505,7 @@ export class Replica {
     );
   }
 
-  /** Executed logs are prefixes of one another: those of one length have made the same of the state machine, also after a crash. */
+  /** Replicas that have executed the same number of slots have the same state, even after a crash. */
   @Invariant() static equalLogsMakeEqualStates(nodes: Snapshot): boolean {
     const states = new Map<number, string>();
     return nodes.all(Replica).every(({ next, saved, store, written, sessions, active }) => {

@@ -1,11 +1,11 @@
-/** Multi-Paxos as a system: proposers, acceptors and replicas, and clients that try another proposer when one does not answer. */
+/** The Multi-Paxos system: proposers, acceptors, replicas, and clients that fail over between proposers. */
 import { peers, self } from "riven";
 import { instances, runWhenExecuted, system, type SystemDefinition } from "riven/runtime";
 import { clientInvariants } from "./invariants.ts";
 import { Outstanding } from "./outstanding.ts";
 import { Acceptor, Client, Proposer, Replica, type Operation } from "./protocol.ts";
 
-/** An operation is a command, complete when some replica has executed it. */
+/** An operation is a command. It completes when a replica has executed it. */
 class Writer extends Client {
   private readonly self = self();
   private readonly proposers = peers(() => Proposer);
@@ -31,8 +31,8 @@ class Writer extends Client {
 }
 
 /**
- * All clients append to one key and read it; what is put under a key of its own is read a bit later. The one key is another
- * from time to time, so that answers do not grow for ever.
+ * All clients append to and read one shared key, which changes periodically to bound the size of replies. They also put
+ * values under separate keys and read them back shortly afterwards.
  */
 function operation(client: string, n: number): Operation {
   const shared = `shared/${String(Math.floor(n / 100))}`;
@@ -53,9 +53,9 @@ export interface Size {
   readonly proposers: number;
   readonly acceptors: number;
   readonly replicas: number;
-  /** How many executed commands a replica keeps for others; a thousand unless said. */
+  /** The number of executed commands that a replica retains for its peers. @defaultValue 1000 */
   readonly retained?: number;
-  /** How long a leader may be silent, in milliseconds; 300 unless said. */
+  /** The election timeout, in milliseconds. @defaultValue 300 */
   readonly patience?: number;
 }
 

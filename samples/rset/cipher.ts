@@ -1,11 +1,11 @@
-/** Authenticated encryption with AES-256-GCM, as much of it as a benchmark asks for. */
+/** Authenticated encryption with AES-256-GCM, repeated to give the benchmarks an adjustable cost. */
 import { createCipheriv, createDecipheriv, createHash } from "node:crypto";
 import { pure } from "riven";
 
 export interface Cipher {
-  /** What all who may read and write share. */
+  /** The settings shared by all readers and writers. */
   readonly secret: string;
-  /** How often every encryption and every decryption is done: the cost of a message. At least once. */
+  /** The number of times each encryption and decryption is repeated, at least 1. */
   readonly rounds: number;
 }
 
@@ -13,9 +13,9 @@ const ALGORITHM = "aes-256-gcm";
 const TAG_BYTES = 16;
 
 /**
- * Encrypts a text: as many bytes as it has, and a tag of 16.
+ * Encrypts a text. The result has the text's length in bytes plus a 16-byte tag.
  *
- * @param label what the text is, such as `request 7`: no two texts may have the same one
+ * @param label A name that is unique to this text, such as `request 7`.
  */
 export const seal = pure((cipher: Cipher, label: string, text: string): Uint8Array =>
   repeat(cipher, () => {
@@ -25,7 +25,7 @@ export const seal = pure((cipher: Cipher, label: string, text: string): Uint8Arr
   }),
 );
 
-/** The text that was sealed under a label, or undefined when these bytes are not what `seal` made of one. */
+/** Decrypts a text. Returns undefined unless `seal` produced the bytes with the same label. */
 export const unseal = pure((cipher: Cipher, label: string, sealed: Uint8Array): string | undefined =>
   sealed.byteLength < TAG_BYTES ? undefined : repeat(cipher, () => decrypt(cipher, label, sealed)),
 );
@@ -37,7 +37,7 @@ function decrypt(cipher: Cipher, label: string, sealed: Uint8Array): string | un
   try {
     return text + decryption.final("utf8");
   } catch {
-    return undefined; // forged, or of another label
+    return undefined; // forged, or sealed under another label
   }
 }
 

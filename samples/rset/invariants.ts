@@ -1,11 +1,11 @@
-/** What must hold of what clients of a replicated set see, in every variant. */
+/** Invariants over the clients' history, shared by all variants of the replicated set. */
 import type { ExternalEvent, Invariant } from "riven/runtime";
 import { unseal, type Cipher } from "./cipher.ts";
 
 interface Answer {
   readonly id: string;
   readonly sealed: Uint8Array;
-  /** Where leaders have ballots. */
+  /** Present in the variants with ballots. */
   readonly ballot?: number;
 }
 
@@ -24,7 +24,7 @@ export const answeredOnce: Invariant = {
   },
 };
 
-/** @param expected what the answer to a request says, given what the client was told beside it */
+/** @param expected Computes a reply's plaintext from its unencrypted columns. */
 export function answersAreGenuine(cipher: Cipher, expected: (answer: Answer) => string): Invariant {
   return {
     name: "an answer is what its leader has encrypted",
@@ -35,7 +35,7 @@ export function answersAreGenuine(cipher: Cipher, expected: (answer: Answer) => 
   };
 }
 
-/** @param elementOf the element of a request, by the request's id */
+/** @param elementOf Returns the element of the request with the given id. */
 export function insertedIsFound(elementOf: (id: string) => string): Invariant {
   return {
     name: "an element that was inserted is found from then on",

@@ -1,16 +1,16 @@
-/** What replicas answer with, in the variants in which they do the work. */
+/** The replicas' replies, for the variants in which replicas encrypt. */
 import { unseal, type Cipher } from "./cipher.ts";
 
-/** A number that a replica states about a request, encrypted. */
+/** An encrypted number that a replica reports for a request. */
 export interface Receipt {
   readonly replica: string;
   readonly sealed: Uint8Array;
 }
 
-/** What a receipt is sealed under. */
+/** Returns the encryption label of a receipt. */
 export const receiptLabel = (replica: string, id: string): string => `receipt ${replica} ${id}`;
 
-/** The number that a receipt states; NaN when it is not what its replica has encrypted. */
+/** Returns the number in a receipt, or NaN if the receipt is not authentic. */
 export function numberIn(cipher: Cipher, id: string, { replica, sealed }: Receipt): number {
   return Number(unseal(cipher, receiptLabel(replica, id), sealed) ?? "none");
 }

@@ -1,19 +1,19 @@
-/** What clients of a replicated set do, and what a message costs its leader. */
+/** The replicated set's client workload and encryption cost. */
 import type { Cipher } from "./cipher.ts";
 
 const secret = "what the clients and the leader of this sample share";
 
-/** Leaders work; RSET_ROUNDS sets how much. */
+/** `RSET_ROUNDS` sets the cost of the leader's encryption. */
 export const SERVER_CIPHER: Cipher = { secret, rounds: Number(process.env["RSET_ROUNDS"] ?? 20) };
-/** Clients encrypt once: they are not what is measured. */
+/** Clients encrypt only once, so that they are not the bottleneck. */
 export const CLIENT_CIPHER: Cipher = { secret, rounds: 1 };
 
-/** The element that a request inserts. */
+/** Returns the element that a request inserts. */
 export function elementOf(id: string): string {
   return `element of ${id}`;
 }
 
-/** Whether a client's n-th operation looks for an element, rather than inserting one. */
+/** Tests whether a client's n-th operation is a lookup rather than an insert. */
 export function looksFor(n: number): boolean {
   return n % 8 === 3;
 }

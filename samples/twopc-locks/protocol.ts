@@ -1,7 +1,7 @@
 /**
- * Two-phase commit with presumed abort, for participants that keep data. A participant that votes for a transaction locks the
- * keys that it is to write, and keeps them locked until it knows the outcome. It may wait for that through a crash of its own,
- * or of the coordinator, so it asks; and a coordinator that has no record of a commit answers that the transaction is aborted.
+ * Two-phase commit with presumed abort, for participants that store data. A participant that votes yes locks the keys
+ * it will write until it learns the outcome. Either side may crash in the meantime, so the participant inquires, and a
+ * coordinator with no commit record replies that the transaction aborted.
  */
 import { After, Durable, Invariant, On, OnRecover, peers, Role, self, timers, type Ref, type Snapshot } from "riven";
 
@@ -15,14 +15,14 @@ export interface Transaction {
   readonly writes: readonly Write[];
 }
 
-/** What a participant has voted for and does not know the outcome of. */
+/** A transaction with a yes vote and an unknown outcome. */
 interface Prepared {
   readonly writes: readonly Write[];
   readonly client: string;
   readonly coordinator: string;
 }
 
-/** How long votes, acknowledgements and outcomes are waited for, in milliseconds. */
+/** The timeouts for votes, acknowledgements and outcomes, in milliseconds. */
 const VOTES_DUE = 2000;
 const ACKS_DUE = 1000;
 const OUTCOME_DUE = 3000;
@@ -40,11 +40,11 @@ export class Coordinator {
   private readonly clients = peers(() => Client);
   private readonly timers = timers<"votes" | "acks">();
 
-  /** What is being voted on. A crash forgets it, and with it every transaction that is not committed. */
+  /** The transactions in the voting phase. A crash discards them, which aborts them. */
   private readonly ballots = new Map<string, { readonly client: string; readonly voters: Set<string> }>();
   /** The commit records: committed transactions that some participant may not know of yet. */
   @Durable() private readonly committed = new Map<string, { readonly client: string }>();
-  /** Who has acknowledged a commit; a crash forgets it, and then all are asked again. */
+  /** The participants that have acknowledged each commit. After a crash, the commit is sent to all again. */
   private readonly acks = new Map<string, Set<string>>();
 
   @On() begin(m: Transaction, from: Ref<Client>): void {
@@ -58,7 +58,7 @@ export class Coordinator {
 
   @On() voted(m: { id: string; yes: boolean }, from: Ref<Participant>): void {
     const ballot = this.ballots.get(m.id);
-    if (ballot === undefined) return; // decided, or forgotten: whoever waits will ask
+    if (ballot === undefined) return; // already decided or forgotten; a waiting participant will inquire
     if (!m.yes) {
       this.ballots.delete(m.id);
       this.timers.votes.clear(m.id);
@@ -84,7 +84,7 @@ export class Coordinator {
     this.clients.at(ballot.client).decided({ id, committed: false });
   }
 
-  /** Presumed abort: what is neither being voted on nor on record as committed is aborted. */
+  /** Presumed abort: a transaction with neither an open vote nor a commit record has aborted. */
   @On() inquire(m: { id: string }, from: Ref<Participant>): void {
     if (this.ballots.has(m.id)) return;
     if (this.committed.has(m.id)) from.commit({ id: m.id });
@@ -96,7 +96,7 @@ export class Coordinator {
     const acknowledged = this.acks.get(m.id) ?? new Set<string>();
     this.acks.set(m.id, acknowledged.add(from.id));
     if (acknowledged.size < this.participants.size) return;
-    // The end record: nobody is left to ask.
+    // Every participant has acknowledged, so none will inquire.
     this.acks.delete(m.id);
     this.committed.delete(m.id);
     this.timers.acks.clear(m.id);
@@ -185,7 +185,7 @@ export class Participant {
     this.timers.outcome.clear(id);
   }
 
-  /** Keys are locked for transactions that were voted for, each of which holds all that it is to write. */
+  /** The locked keys are exactly those that the prepared transactions will write. */
   @Invariant() static locksAreHeldByThePrepared(nodes: Snapshot): boolean {
     return nodes.all(Participant).every(({ locks, prepared }) => {
       const writes = [...prepared].flatMap(([id, transaction]) => transaction.writes.map(({ key }) => ({ key, id })));

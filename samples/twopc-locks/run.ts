@@ -1,12 +1,12 @@
-/** Two-phase commit on data: one coordinator, three participants, clients whose transactions meet on a few keys. */
+/** Two-phase commit with locks: one coordinator, three participants, and clients that contend for keys. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Client, Coordinator, Participant } from "./protocol.ts";
 
-/** Few enough that transactions meet, and vote no. */
+/** Small enough that transactions conflict and participants vote no. */
 const KEYS = 5;
 
-/** An operation is a transaction that writes two keys, complete when it is decided. */
+/** An operation is a transaction that writes two keys. It completes when it is decided. */
 class Issuer extends Client {
   private readonly self = self();
   private readonly coordinator = peer(() => Coordinator);
@@ -32,14 +32,14 @@ interface Outcome {
   readonly committed: boolean;
 }
 
-/** What clients were told about transactions, in messages of these names. */
+/** Returns the outcomes that clients received in messages with the given names. */
 function outcomes(history: readonly ExternalEvent[], messages: readonly string[]): readonly Outcome[] {
   return history
     .filter(({ kind, message }) => kind === "received" && messages.includes(message))
     .map(({ payload }) => payload as Outcome);
 }
 
-/** Whether nobody was told of a transaction's commit and anybody of its abort. */
+/** Tests that no transaction was reported as both committed and aborted. */
 function agree(told: readonly Outcome[]): boolean {
   const committed = new Set(told.filter((outcome) => outcome.committed).map(({ id }) => id));
   return told.every((outcome) => outcome.committed || !committed.has(outcome.id));

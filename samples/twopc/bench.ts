@@ -1,4 +1,4 @@
-/** Two-phase commit as a system to be measured: every transaction has 16 bytes of work for each participant, and commits. */
+/** The two-phase commit benchmark: every transaction has 16 bytes of work per participant, and commits. */
 import { peer, peers, self } from "riven";
 import { runWhenExecuted, system } from "riven/runtime";
 import { Client, Coordinator, Participant } from "./protocol.ts";

@@ -1,8 +1,8 @@
 /**
- * Two-phase commit with presumed abort, for participants that log. A transaction commits when every participant has
- * voted for it. The record of the commit is stable before anybody hears of it; of an abort there is no record at the
- * coordinator: what it does not know to be committed is aborted. Participants keep a log and nothing else, no locks and no
- * table of what is prepared, so it is the coordinator that sends a commit again until all have acknowledged it.
+ * Two-phase commit with presumed abort, for participants that only log. A transaction commits when every participant
+ * votes yes. The commit record is durable before the outcome is sent. The coordinator does not record aborts: a
+ * transaction without a commit record has aborted. Participants have no locks and no table of prepared transactions, so
+ * the coordinator retransmits a commit until all have acknowledged it.
  */
 import {
   After,
@@ -21,7 +21,7 @@ import {
 
 export interface Transaction {
   readonly id: string;
-  /** What each participant is to do, by its id. */
+  /** The work for each participant, by participant id. */
   readonly work: { readonly [participant: string]: Uint8Array };
 }
 
@@ -31,13 +31,13 @@ export interface LogRecord {
   readonly work?: Uint8Array | undefined;
 }
 
-/** How long the first vote waits for the last one, in milliseconds. */
+/** The timeout from the first vote to the last, in milliseconds. */
 const VOTES_DUE = 2000;
-/** How long a commit waits for its acknowledgements: each time it is sent, twice as long as before, up to the longest. */
+/** The timeout for a commit's acknowledgements. It doubles with each retransmission, up to a maximum. */
 const ACKS_DUE = 1000;
 const ACKS_DUE_AT_MOST = 32_000;
 
-/** What a participant has room for, in bytes. */
+/** A participant's capacity, in bytes. */
 const ROOM = 1024;
 
 @Role({ external: true })
@@ -55,13 +55,13 @@ export class Coordinator {
   private readonly clients = peers(() => Client);
   private readonly timers = timers<"votes" | "acks">();
 
-  /** What is being voted on. A crash forgets it, and with it every transaction that is not committed. */
+  /** The transactions in the voting phase. A crash discards them, which aborts them. */
   private readonly ballots = new Map<string, { client: string; voters: Set<string>; aborted: boolean }>();
-  /** The commit records: the client of each committed transaction that somebody may not know of yet. */
+  /** The commit records: the client of each committed transaction that has not ended. */
   @Durable() private readonly committed = new Map<string, string>();
-  /** How long those that were sent again wait now. What is late because there is much to do must not make more of it. */
+  /** The current timeout of each retransmitted commit. Backoff keeps retries from amplifying an overload. */
   private readonly patience = new Map<string, number>();
-  /** Who has acknowledged a commit. */
+  /** The participants that have acknowledged each commit. */
   private readonly acks = new Map<string, Set<string>>();
   /** The end records. */
   private readonly ends = journal<{ id: string }>();
@@ -107,7 +107,7 @@ export class Coordinator {
     for (const [id, client] of this.committed) this.commit(id, client);
   }
 
-  /** The end of a transaction is recorded when there is time for it; until then its commit may be sent once more. */
+  /** Removes the commit record lazily. Until then, the commit may be retransmitted. */
   @On() ended(m: { id: string }): void {
     this.committed.delete(m.id);
     this.patience.delete(m.id);
@@ -134,7 +134,7 @@ export class Coordinator {
     this.clients.at(client).decided({ id, committed: false });
   }
 
-  /** A transaction is on record as committed when everybody has voted for it, and not before. */
+  /** A transaction has a commit record only if every participant voted yes. */
   @Invariant() static committedOnlyWithEveryVote(nodes: Snapshot): boolean {
     return nodes
       .all(Coordinator)

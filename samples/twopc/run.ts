@@ -1,4 +1,4 @@
-/** Two-phase commit as a system: one coordinator, three participants, clients that run one transaction after another. */
+/** The two-phase commit system: one coordinator, three participants, and clients that run transactions. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Client, Coordinator, Participant } from "./protocol.ts";
@@ -6,7 +6,7 @@ import { Client, Coordinator, Participant } from "./protocol.ts";
 const WORK = 16;
 const TOO_MUCH = 2048;
 
-/** An operation is a transaction, complete when it is decided. In every fifth one some participant has no room. */
+/** An operation is a transaction and completes when decided. Every fifth exceeds a participant's capacity. */
 class Issuer extends Client {
   private readonly self = self();
   private readonly coordinator = peer(() => Coordinator);
@@ -36,14 +36,14 @@ interface Outcome {
   readonly committed: boolean;
 }
 
-/** What clients were told about transactions, in messages of these names. */
+/** Returns the outcomes that clients received in messages with the given names. */
 function outcomes(history: readonly ExternalEvent[], messages: readonly string[]): readonly Outcome[] {
   return history
     .filter(({ kind, message }) => kind === "received" && messages.includes(message))
     .map(({ payload }) => payload as Outcome);
 }
 
-/** Whether nobody was told of a transaction's commit and anybody of its abort. */
+/** Tests that no transaction was reported as both committed and aborted. */
 function agree(told: readonly Outcome[]): boolean {
   const committed = new Set(told.filter((outcome) => outcome.committed).map(({ id }) => id));
   return told.every((outcome) => outcome.committed || !committed.has(outcome.id));

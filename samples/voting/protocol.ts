@@ -1,7 +1,7 @@
 /**
- * Voting: a client proposes a ballot, the leader asks every participant, and decides when all of them have voted.
- * The unit from which atomic commitment and consensus are built, and the smallest protocol with a bottleneck: the
- * leader handles two messages for each participant and two for the client.
+ * Voting: a client proposes a ballot, and the leader asks every participant and decides when all have voted. This is
+ * the building block of atomic commitment and consensus, and the smallest protocol with a bottleneck: the leader
+ * handles two messages for each participant and two for the client.
  */
 import { Invariant, On, peers, Role, type Ref, type Snapshot } from "riven";
 
@@ -32,12 +32,12 @@ export class Leader {
     const voters = this.votes.get(m.id) ?? new Set<string>();
     this.votes.set(m.id, voters.add(from.id));
     if (voters.size === this.participants.size) {
-      this.votes.delete(m.id); // nobody is left to vote on this ballot
+      this.votes.delete(m.id); // every participant has voted
       this.clients.at(m.client).decided({ id: m.id });
     }
   }
 
-  /** A ballot is decided with the last of its votes, so none of which a vote was counted was decided before. */
+  /** The last vote decides a ballot, so a stored ballot always lacks at least one vote. */
   @Invariant() static decidedOnlyWithEveryVote(nodes: Snapshot): boolean {
     const decided = new Set(
       nodes.history.filter(({ message }) => message === "decided").map(({ payload }) => (payload as { id: string }).id),

@@ -1,9 +1,9 @@
-/** Voting as a system: one leader, three participants, and clients that propose one ballot after another. */
+/** The voting system: one leader, three participants, and clients that propose one ballot after another. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { Client, Leader, Participant } from "./protocol.ts";
 
-/** An operation is a ballot, complete when it is decided. */
+/** An operation is a ballot. It completes when it is decided. */
 class Proposer extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
@@ -19,7 +19,7 @@ class Proposer extends Client {
   }
 }
 
-/** The ballots of all messages of one name that went in one direction, in order. */
+/** Returns the ballots of the messages with the given name and direction, in order. */
 function ballots(history: readonly ExternalEvent[], kind: ExternalEvent["kind"], message: string): readonly string[] {
   return history
     .filter((event) => event.kind === kind && event.message === message)

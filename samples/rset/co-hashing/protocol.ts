@@ -1,6 +1,6 @@
 /**
- * A replicated set: clients insert elements, a leader has every replica store them, and answers when all have. Requests and
- * answers are encrypted, which is the work that the leader does.
+ * A replicated set. The leader has every replica store a client's element, and replies when all have done so. The
+ * leader's work is to decrypt requests and encrypt replies.
  */
 import { Durable, On, peers, Role, type Ref } from "riven";
 import { seal, unseal, type Cipher } from "../cipher.ts";

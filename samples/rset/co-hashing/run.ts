@@ -1,4 +1,4 @@
-/** The replicated set as a system: one leader, three replicas, clients that insert elements and look for some of them. */
+/** The replicated set: one leader, three replicas, and clients that insert and look up elements. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { seal } from "../cipher.ts";
@@ -6,7 +6,7 @@ import { answeredOnce, answersAreGenuine, insertedIsFound } from "../invariants.
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
 import { Client, Leader, Replica } from "./protocol.ts";
 
-/** An operation inserts an element, complete when all replicas have it, or looks for one that was inserted. */
+/** An operation inserts an element and waits for all replicas, or looks up an inserted element. */
 class Inserter extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);

@@ -1,6 +1,6 @@
 /**
- * A replicated set whose replicas keep elements under their hashes, and say of each element how many others had its hash
- * before it, as the storage of the replicated store does. What they say is encrypted, which is the work that replicas do.
+ * A replicated set whose replicas store elements by hash and report how many earlier elements had the same hash, as in
+ * the key-value store sample. The replicas' work is to encrypt these reports.
  */
 import { Durable, On, peers, Role, self, type Ref } from "riven";
 import { seal, type Cipher } from "../cipher.ts";
@@ -9,7 +9,7 @@ import { receiptLabel, type Receipt } from "../receipts.ts";
 
 @Role({ external: true })
 export abstract class Client {
-  /** All replicas have the element; each of them says how many others of its hash were there before. */
+  /** All replicas have the element. Each receipt gives the number of earlier elements with its hash. */
   abstract inserted(m: { id: string; receipts: readonly Receipt[] }): void;
   abstract found(m: { id: string; element: string; present: boolean }): void;
 }
@@ -38,7 +38,7 @@ export class Leader {
 @Role()
 export class Replica {
   private readonly self = self();
-  /** Hash, element, and how many elements of that hash were there before it. */
+  /** Maps a hash and an element to the number of earlier elements with that hash. */
   @Durable() private readonly table = new Map<string, Map<string, number>>();
 
   constructor(private readonly cipher: Cipher) {}

@@ -1,4 +1,4 @@
-/** The replicated set that counts collisions, as a system: one leader, three replicas, clients that insert and look. */
+/** The replicated set with collision counts: one leader, three replicas, and clients. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { hash } from "../hash.ts";
@@ -7,7 +7,7 @@ import { numberIn, type Receipt } from "../receipts.ts";
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
 import { Client, Leader, Replica } from "./protocol.ts";
 
-/** An operation inserts an element, complete when all replicas have it, or looks for one that was inserted. */
+/** An operation inserts an element and waits for all replicas, or looks up an inserted element. */
 class Inserter extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
@@ -34,7 +34,7 @@ class Inserter extends Client {
   }
 }
 
-/** Whether no replica gives two elements of one hash the same number. */
+/** Tests that no replica gives the same number to two elements with the same hash. */
 function numbersDiffer(history: readonly ExternalEvent[]): boolean {
   const owners = new Map<string, string>();
   return history.every(({ kind, message, payload }) => {

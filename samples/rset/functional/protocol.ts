@@ -1,6 +1,6 @@
 /**
- * The replicated set without replicas: the leader reads a request, raises its ballot if the request carries a higher one,
- * and answers with the highest so far. Requests and answers are encrypted, which is the work that the leader does.
+ * The replicated set without replicas. The leader raises its ballot if a request carries a higher one, and replies with
+ * the highest so far. The leader's work is to decrypt requests and encrypt replies.
  */
 import { Durable, On, Role, type Ref } from "riven";
 import { seal, unseal, type Cipher } from "../cipher.ts";

@@ -1,4 +1,4 @@
-/** The replicated set without replicas, as a system: one leader, and clients that raise its ballot now and then. */
+/** The set without replicas: one leader, and clients that occasionally raise its ballot. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { seal } from "../cipher.ts";
@@ -11,7 +11,7 @@ interface Message {
   readonly ballot: number;
 }
 
-/** An operation inserts an element, complete when it is answered. */
+/** An operation inserts an element and waits for the reply. */
 class Inserter extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
@@ -27,12 +27,12 @@ class Inserter extends Client {
   }
 }
 
-/** Raised often at first, and then ever more seldom. */
+/** The ballot rises often at first, then at growing intervals. */
 function ballotOf(n: number): number {
   return Math.floor(Math.log2(n + 1));
 }
 
-/** Whether no answer has a lower ballot than its request, or than any answer that somebody had before the request was made. */
+/** Tests that a reply's ballot is at least its request's, and at least that of any reply before the request. */
 function neverFalls(history: readonly ExternalEvent[]): boolean {
   let highest = 0;
   const least = new Map<string, number>();

@@ -1,7 +1,7 @@
 /**
- * The replicated set with ballots that fence off whoever is out of date: the leader keeps the highest that it has seen, in
- * requests and in what replicas acknowledge, and refuses requests below it. Requests and answers are encrypted, which is
- * the work that the leader does.
+ * The replicated set with ballots that fence stale clients. The leader stores the highest ballot seen in requests and
+ * acknowledgements, and refuses requests with a lower one. The leader's work is to decrypt requests and encrypt
+ * replies.
  */
 import { Durable, On, peers, Role, type Ref } from "riven";
 import { seal, unseal, type Cipher } from "../cipher.ts";
@@ -10,12 +10,12 @@ import { seal, unseal, type Cipher } from "../cipher.ts";
 export abstract class Client {
   /** All replicas have the element; `sealed` is the id of the request. */
   abstract inserted(m: { id: string; sealed: Uint8Array }): void;
-  /** The request came with a lower ballot than this. */
+  /** The request's ballot was lower than this one. */
   abstract refused(m: { id: string; ballot: number }): void;
   abstract found(m: { id: string; element: string; present: boolean }): void;
 }
 
-/** The id of a request is that of its client, a colon, and a number. */
+/** Returns the client of a request. A request id has the form `client:number`. */
 const clientOf = (id: string): string => id.split(":")[0] ?? "";
 
 @Role()

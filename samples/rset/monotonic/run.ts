@@ -1,4 +1,4 @@
-/** The replicated set with ballots, as a system: one leader, three replicas, clients that raise the ballot now and then. */
+/** The set with ballots: one leader, three replicas, and clients that occasionally raise the ballot. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { seal } from "../cipher.ts";
@@ -6,7 +6,7 @@ import { answeredOnce, answersAreGenuine, insertedIsFound } from "../invariants.
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
 import { Client, Leader, Replica } from "./protocol.ts";
 
-/** An operation inserts an element, complete when all replicas have it or it is refused, or looks for one that was inserted. */
+/** An operation inserts an element and waits for all replicas or a refusal, or looks up an inserted element. */
 class Inserter extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
@@ -37,12 +37,12 @@ class Inserter extends Client {
   }
 }
 
-/** Raised often at first, and then ever more seldom. */
+/** The ballot rises often at first, then at growing intervals. */
 function ballotOf(n: number): number {
   return Math.floor(Math.log2(n + 1));
 }
 
-/** Whether requests are refused for a higher ballot only. */
+/** Tests that a request is refused only because of a higher ballot. */
 function refusedForHigher(history: readonly ExternalEvent[]): boolean {
   const made = new Map<string, number>();
   return history.every(({ kind, message, payload }) => {

@@ -1,6 +1,6 @@
 /**
- * A replicated set whose leader counts rounds: from time to time a new one begins, of which it tells the replicas, and what
- * replicas answer says in which round they are. It is encrypted, which is the work that replicas do.
+ * A replicated set with rounds. The leader periodically starts a new round and announces it to the replicas, whose
+ * replies state their current round. The replicas' work is to encrypt these replies.
  */
 import { Durable, Every, On, peers, Role, self, type Ref } from "riven";
 import { seal, type Cipher } from "../cipher.ts";
@@ -8,7 +8,7 @@ import { receiptLabel, type Receipt } from "../receipts.ts";
 
 @Role({ external: true })
 export abstract class Client {
-  /** All replicas have the element; each of them says in which round it stored it. */
+  /** All replicas have the element. Each receipt gives the round in which it was stored. */
   abstract inserted(m: { id: string; receipts: readonly Receipt[] }): void;
   /** `sealed` is the round. */
   abstract found(m: { id: string; element: string; present: boolean; replica: string; sealed: Uint8Array }): void;

@@ -1,4 +1,4 @@
-/** The replicated set with rounds, as a system: one leader, three replicas, clients that insert and look. */
+/** The replicated set with rounds: one leader, three replicas, and clients. */
 import { peer, peers, self } from "riven";
 import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
 import { answeredOnce, insertedIsFound } from "../invariants.ts";
@@ -6,7 +6,7 @@ import { numberIn, type Receipt } from "../receipts.ts";
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
 import { Client, Leader, Replica } from "./protocol.ts";
 
-/** An operation inserts an element, complete when all replicas have it, or looks for one that was inserted. */
+/** An operation inserts an element and waits for all replicas, or looks up an inserted element. */
 class Inserter extends Client {
   private readonly self = self();
   private readonly leader = peer(() => Leader);
@@ -38,7 +38,7 @@ interface Answer extends Receipt {
   readonly receipts?: readonly Receipt[];
 }
 
-/** Whether no replica says that it is in an earlier round than somebody knew it to be in when the request was made. */
+/** Tests that a replica never reports a lower round than one that a client saw before the request. */
 function roundsNeverFall(history: readonly ExternalEvent[]): boolean {
   const rounds = new Map<string, number>();
   const least = new Map<string, ReadonlyMap<string, number>>();

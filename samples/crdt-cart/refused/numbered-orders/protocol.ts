@@ -1,4 +1,4 @@
-/** A till that numbers its orders; it is to be spread by cart. */
+/** A till that numbers its orders. The plan partitions it by cart. */
 import { On, Role, type Ref } from "riven";
 
 @Role({ external: true })

@@ -1,9 +1,9 @@
-/** One till, and shoppers with a cart for each operation. */
+/** One till, and shoppers that use a new cart for each operation. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { Shopper, Till } from "./protocol.ts";
 
-/** An operation has a cart ordered. */
+/** An operation checks out a cart. */
 class Family extends Shopper {
   private readonly self = self();
   private readonly till = peer(() => Till);

@@ -1,10 +1,10 @@
 /**
- * Carts that are counted by item: what is in several of them is wanted, and everybody is told once. A removal takes out
- * whatever additions came before it, and none that come after. Carts are spread by cart, and the counting by item.
+ * Counts carts by item, and notifies all shoppers once when an item is in several carts. A removal cancels the
+ * additions that arrived before it. The plan partitions the carts by cart and the counts by item.
  */
 import { On, peers, Role, type Ref } from "riven";
 
-/** So many carts make an item wanted. */
+/** The number of carts that triggers the notice. */
 const MANY = 2;
 
 @Role({ external: true })
@@ -16,7 +16,7 @@ export abstract class Shopper {
 @Role()
 export class Carts {
   private readonly shoppers = peers(() => Shopper);
-  /** How often each cart was changed. */
+  /** The number of changes to each cart. */
   private readonly changes = new Map<string, number>();
   /** The carts that each item is in. */
   private readonly holders = new Map<string, Set<string>>();

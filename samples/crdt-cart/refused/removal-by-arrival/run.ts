@@ -1,9 +1,9 @@
-/** One node with the carts, and shoppers who put the same item into their carts one after another, and out again. */
+/** One node, and shoppers that each add the same item to their carts and then remove it. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { Carts, Shopper } from "./protocol.ts";
 
-/** An operation puts an item into the shopper's cart and takes it out again, complete when it is out. */
+/** An operation adds an item to the shopper's cart and completes when the item has been removed. */
 class Family extends Shopper {
   private readonly self = self();
   private readonly carts = peer(() => Carts);

@@ -1,4 +1,4 @@
-/** A lock server whose releases are to be handled apart: they read, and write, who holds what. */
+/** A lock server whose plan decouples `release`, although `release` reads and writes the holders. */
 import { On, Role, type Ref } from "riven";
 
 @Role({ external: true })

@@ -3,7 +3,7 @@ import { peer, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { Client, LockServer } from "./protocol.ts";
 
-/** An operation takes a lock that nobody else takes, and releases it. */
+/** An operation acquires an uncontended lock and releases it. */
 class Worker extends Client {
   private readonly self = self();
   private readonly server = peer(() => LockServer);

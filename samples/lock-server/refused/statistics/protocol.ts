@@ -1,4 +1,4 @@
-/** A lock server that tells how many locks are held. */
+/** A lock server that reports how many locks are held. */
 import { On, Role, type Ref } from "riven";
 
 @Role({ external: true })

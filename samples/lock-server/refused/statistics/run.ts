@@ -3,7 +3,7 @@ import { peer, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { Client, LockServer } from "./protocol.ts";
 
-/** An operation takes a lock that nobody else takes, or asks how many are held. */
+/** An operation acquires an uncontended lock, or asks how many locks are held. */
 class Worker extends Client {
   private readonly self = self();
   private readonly server = peer(() => LockServer);

@@ -1,4 +1,4 @@
-/** An inventory that is asked what is there more often than things are taken; the questions are to be answered apart. */
+/** A read-heavy inventory whose plan moves the stock queries to another component. */
 import { On, Role, type Ref } from "riven";
 
 @Role({ external: true })

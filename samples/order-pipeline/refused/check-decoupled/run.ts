@@ -1,9 +1,9 @@
-/** One inventory, and customers that take a piece when there is one. */
+/** One inventory, and customers that take an item if it is in stock. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { Customer, Inventory } from "./protocol.ts";
 
-/** An operation asks for a piece, and takes it if there is one. */
+/** An operation checks the stock and takes an item if one is available. */
 class Shopper extends Customer {
   private readonly self = self();
   private readonly inventory = peer(() => Inventory);

@@ -1,4 +1,4 @@
-/** An inventory for orders of several articles: all of them are taken, or none. It is to be spread by the first one. */
+/** An inventory that reserves several articles atomically. The plan partitions it by the first article. */
 import { On, Role, type Ref } from "riven";
 
 @Role({ external: true })

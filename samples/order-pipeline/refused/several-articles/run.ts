@@ -1,4 +1,4 @@
-/** One inventory, and customers of whom half name the pen first, and half the ink. */
+/** One inventory. Half of the customers list the pen first, and half list the ink first. */
 import { peer, self } from "riven";
 import { instances, runWhenExecuted, system } from "riven/runtime";
 import { Customer, Inventory } from "./protocol.ts";

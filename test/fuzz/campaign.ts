@@ -3,16 +3,16 @@ import {
   examineOriginal,
   examinePlan,
   exceptionOf,
-  isBuiltAgain,
+  isReproducible,
   verifyTree,
   Workbench,
   type Compile,
   type Effort,
   type Failure,
 } from "./examine.ts";
-import { Dice } from "./generate/dice.ts";
+import { Random } from "./generate/random.ts";
 import { generateProtocol } from "./generate/generateProtocol.ts";
-import { findDependences, findLostInHelpers } from "./metamorphic.ts";
+import { findUnstableVerdicts, findLostInHelpers } from "./metamorphic.ts";
 import { optionsOf, samplePlans, sampleRefused, type FuzzedPlan } from "./plans.ts";
 import type { ProtocolTree } from "./protocolTree.ts";
 import { shrink, type Failing } from "./shrink/shrink.ts";
@@ -21,7 +21,7 @@ import { Tally } from "./tally.ts";
 export interface CampaignOptions {
   readonly firstSeed: number;
   /** Called before each protocol. The campaign ends when it returns false. */
-  readonly mayGoOn: () => boolean;
+  readonly shouldContinue: () => boolean;
   readonly plans: number;
   readonly effort: Effort;
   /** Metamorphic checks compile a protocol many times, so they run only for seeds that are multiples of this number. */
@@ -30,7 +30,7 @@ export interface CampaignOptions {
   readonly forced: number;
   readonly shrinkMilliseconds: number;
   /** Replaces the compiler with a mutant, to test the fuzzer. */
-  readonly planted?: Compile;
+  readonly mutant?: Compile;
   /** Called after each protocol. */
   readonly onProtocol?: (tally: Tally, seed: number, failed: boolean) => void;
 }
@@ -49,7 +49,7 @@ export interface Campaign {
 export function runCampaign(options: CampaignOptions): Campaign {
   const tally = new Tally();
   const failures: FoundFailure[] = [];
-  for (let seed = options.firstSeed; options.mayGoOn(); seed++) {
+  for (let seed = options.firstSeed; options.shouldContinue(); seed++) {
     const found = examineSeed(seed, options, tally);
     failures.push(...found);
     options.onProtocol?.(tally, seed, found.length > 0);
@@ -69,18 +69,18 @@ function examineSeed(seed: number, options: CampaignOptions, tally: Tally): read
     const exploration = bench.explore();
     const possible = optionsOf(exploration);
     tally.options(possible.legal.length, possible.refused.length);
-    const dice = new Dice(seed);
+    const random = new Random(seed);
     const isVaried = seed % options.metamorphicEvery === 0;
-    const plans = samplePlans(possible, dice, options.plans);
+    const plans = samplePlans(possible, random, options.plans);
     const tried = plans.map((plan, i) => tryPlan({ tree, plan }, bench, options, tally, isVaried && i === 0));
-    forceRefused(tree, bench, sampleRefused(possible, dice, options.forced), options, tally, seed);
-    const dependences = isVaried ? findDependences(tree, exploration) : [];
+    forceRefused(tree, bench, sampleRefused(possible, random, options.forced), options, tally, seed);
+    const unstable = isVaried ? findUnstableVerdicts(tree, exploration) : [];
     if (isVaried) tally.varied(findLostInHelpers(tree, exploration).map((one) => `seed ${seed}: ${one}`));
     // Shrink last, because it opens so many projects that the workbench's project is evicted.
     const [wrong] = tried.flatMap((failed) => failed ?? []);
     return [
-      ...dependences.map((summary) => alone({ kind: "unstable verdict", summary })),
-      ...(wrong === undefined ? [] : [{ ...wrong.failure, seed, failing: makeSmaller(wrong, options) }]),
+      ...unstable.map((summary) => alone({ kind: "unstable verdict", summary })),
+      ...(wrong === undefined ? [] : [{ ...wrong.failure, seed, failing: shrinkFailure(wrong, options) }]),
     ];
   } catch (error) {
     return [alone(exceptionOf(error))];
@@ -95,21 +95,21 @@ interface Failed {
 function tryPlan(
   start: Failing,
   bench: Workbench,
-  { planted, effort }: CampaignOptions,
+  { mutant, effort }: CampaignOptions,
   tally: Tally,
   isBuiltTwice: boolean,
 ): Failed | undefined {
   const { tree, plan } = start;
-  const compile: Compile = planted ?? ((_tree, asked) => bench.compile(asked));
+  const compile: Compile = mutant ?? ((_tree, requested) => bench.compile(requested));
   const { compiled, coverage, failure, answers } = examinePlan(tree, plan, effort, compile);
   tally.plan(plan, compiled, coverage);
   tally.answers(answers);
   if (failure !== undefined) return { start, failure };
-  if (!isBuiltTwice || compiled === undefined || isBuiltAgain(tree, plan, compiled)) return undefined;
+  if (!isBuiltTwice || compiled === undefined || isReproducible(tree, plan, compiled)) return undefined;
   return { start, failure: { kind: "nondeterministic build", summary: "Two builds produced different output." } };
 }
 
-function makeSmaller({ start, failure }: Failed, options: CampaignOptions): Failing {
+function shrinkFailure({ start, failure }: Failed, options: CampaignOptions): Failing {
   if (failure.kind === "nondeterministic build") return start;
   const needsFaults = failure.kind === "violation" && !failsAgain(start, failure, options);
   const simulation = { ...start.tree.simulation, faults: needsFaults };
@@ -125,11 +125,11 @@ function makeSmaller({ start, failure }: Failed, options: CampaignOptions): Fail
 function failsAgain(
   { tree, plan }: Failing,
   { kind, violation }: Failure,
-  { effort, planted }: CampaignOptions,
+  { effort, mutant }: CampaignOptions,
 ): boolean {
   const isFaulty = tree.simulation.faults;
   const runs = { seeds: isFaulty ? 0 : effort.seeds * 2, faultySeeds: isFaulty ? effort.faultySeeds * 4 : 0 };
-  const { failure } = examinePlan(tree, plan, runs, planted);
+  const { failure } = examinePlan(tree, plan, runs, mutant);
   if (failure?.kind !== kind || failure.violation !== violation) return false;
   return kind !== "violation" || examineOriginal(tree, 5) === undefined;
 }

@@ -219,7 +219,7 @@ function explainAnswers(answers: ReplyComparison | undefined): Failure | undefin
 }
 
 /** Tests whether a fresh build from source produces the same bytes. */
-export function isBuiltAgain(tree: ProtocolTree, plan: FuzzedPlan, { files }: Compiled): boolean {
+export function isReproducible(tree: ProtocolTree, plan: FuzzedPlan, { files }: Compiled): boolean {
   return isSame(files, compilePlan(tree, plan).files);
 }
 
@@ -229,11 +229,11 @@ function runsOf(
   { simulation }: ProtocolTree,
   { seeds, faultySeeds }: Effort,
 ): readonly Omit<VerifyRequest, "tree" | "compiled">[] {
-  const isSpread = roles.some(({ components }) => components.some(({ into }) => into !== undefined));
+  const isPartitioned = roles.some(({ components }) => components.some(({ into }) => into !== undefined));
   if (simulation.faults) return [{ seeds: faultySeeds, faults: true }];
   return [
     { seeds, faults: false },
-    ...(isSpread ? [{ seeds: Math.ceil(seeds / 4), faults: false, partitions: 1 }] : []),
+    ...(isPartitioned ? [{ seeds: Math.ceil(seeds / 4), faults: false, partitions: 1 }] : []),
     ...(faultySeeds > 0 ? [{ seeds: faultySeeds, faults: true }] : []),
   ].filter((run) => run.seeds > 0);
 }

@@ -19,8 +19,8 @@ export function writeFixture(
   const folder = join(root, name);
   mkdirSync(folder, { recursive: true });
   const files = printProtocol(tree);
-  const said = [kind, ...(violation === undefined ? [] : [violation])].join(", ");
-  const comment = `// found by the fuzzer: ${said}\n${summary.replace(/^/gm, "// ")}\n`;
+  const label = [kind, ...(violation === undefined ? [] : [violation])].join(", ");
+  const comment = `// found by the fuzzer: ${label}\n${summary.replace(/^/gm, "// ")}\n`;
   writeFileSync(join(folder, "protocol.ts"), `${comment}${files["protocol.ts"]}`);
   writeFileSync(join(folder, "run.ts"), files["run.ts"]);
   writeFileSync(join(folder, "riven.plan.ts"), printPlan(plan, columnsOf(tree)));

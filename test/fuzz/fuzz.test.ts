@@ -11,7 +11,7 @@ function small(protocols: number): CampaignOptions {
   let left = protocols;
   return {
     firstSeed: 20,
-    mayGoOn: () => left-- > 0,
+    shouldContinue: () => left-- > 0,
     plans: 2,
     effort: { seeds: 8, faultySeeds: 0 },
     metamorphicEvery: 20,
@@ -58,11 +58,11 @@ it("detects a compiler that accepts any key, and shrinks the protocol", () => {
   const options = small(8);
   const { failures } = runCampaign({
     ...options,
-    planted: takesAnyKey,
+    mutant: takesAnyKey,
     plans: 1,
     forced: 0,
     metamorphicEvery: 1000,
-    mayGoOn: () => !isFound && options.mayGoOn(),
+    shouldContinue: () => !isFound && options.shouldContinue(),
     onProtocol: (_, __, failed) => (isFound = failed),
   });
   const found = failures.find(({ kind }) => kind === "violation");

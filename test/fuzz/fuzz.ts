@@ -50,7 +50,7 @@ function main(): number {
   let done = 0;
   const campaign = runCampaign({
     firstSeed,
-    mayGoOn: () => elapsed() < seconds && done < protocols,
+    shouldContinue: () => elapsed() < seconds && done < protocols,
     plans: wholeNumber("plans", values.plans),
     effort: { seeds: runs, faultySeeds: Math.floor(runs / 3) },
     metamorphicEvery: 4,

@@ -7,7 +7,7 @@ import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
-import { Dice } from "./generate/dice.ts";
+import { Random } from "./generate/random.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";
 
@@ -42,7 +42,7 @@ function tryFolder(folder: string, plans: number, runs: number, seed: number): b
   }
   const options = optionsOf(explored.exploration);
   print(`${folder}: ${String(options.legal.length)} steps are legal, ${String(options.refused.length)} are not`);
-  const sampled = samplePlans(options, new Dice(seed), plans).map((plan) => printPlan(plan, columnsOf(explored)));
+  const sampled = samplePlans(options, new Random(seed), plans).map((plan) => printPlan(plan, columnsOf(explored)));
   return sampled.map((plan) => tryPlan(files, sources, plan, runs)).every((isFine) => isFine);
 }
 

@@ -38,7 +38,7 @@ const VARIATIONS: readonly Variation[] = [
 ];
 
 /** Returns one line for each option whose verdict an edit changes. */
-export function findDependences(tree: ProtocolTree, exploration: readonly RoleRewrites[]): readonly string[] {
+export function findUnstableVerdicts(tree: ProtocolTree, exploration: readonly RoleRewrites[]): readonly string[] {
   const before = legalIn(exploration);
   return VARIATIONS.flatMap(({ name, adds, vary }) => {
     const { errors, exploration: varied } = exploreText(vary(tree)["protocol.ts"]);
@@ -105,14 +105,14 @@ function renamed(tree: ProtocolTree): ProtocolFiles {
       handlers.flatMap(({ trigger }) => (trigger.kind === "message" ? trigger.columns.map(({ name }) => name) : [])),
     ),
     ...tree.answers.flatMap(({ name, columns }) => [name, ...columns.map((one) => one.name)]),
-  ].filter((name) => !KEPT.has(name));
+  ].filter((name) => !RESERVED.has(name));
   const word = new RegExp(`\\b(${[...new Set(names)].join("|")})\\b`, "g");
   const files = printProtocol(tree);
   return { ...files, "protocol.ts": files["protocol.ts"].replace(word, `$1${RENAMED}`) };
 }
 
 /** Names that are also used by built-in members or the library, and so cannot be renamed textually. */
-const KEPT: ReadonlySet<string> = new Set(["timers", "count", "open", "last", "record", "values"]);
+const RESERVED: ReadonlySet<string> = new Set(["timers", "count", "open", "last", "record", "values"]);
 
 function reversed(role: Role): Role {
   return {

@@ -1,6 +1,6 @@
 /** Samples plans from the options that the compiler reports as legal or refused. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
-import type { Dice } from "./generate/dice.ts";
+import type { Random } from "./generate/random.ts";
 
 export interface PlannedComponent {
   readonly name: string;
@@ -39,12 +39,12 @@ export function optionsOf(exploration: readonly RoleRewrites[]): Options {
     };
     for (const { by } of keys.legal) add(true, { name: "main", by });
     for (const { by } of keys.refused) add(false, { name: "main", by });
-    for (const { handlers: moves, proof, singleMoves: apart, keys: own } of groups) {
+    for (const { handlers: moves, proof, singleMoves, keys: own } of groups) {
       if (proof !== undefined) {
         add(true, { name: "part", moves });
         for (const { by } of own.legal) add(true, { name: "part", moves, by });
       }
-      for (const { handler } of apart) {
+      for (const { handler } of singleMoves) {
         if (!handlers.some((one) => one.handler === handler)) add(false, { name: "part", moves: [handler] });
       }
     }
@@ -56,31 +56,31 @@ export function optionsOf(exploration: readonly RoleRewrites[]): Options {
 }
 
 /** Samples plans of one or several legal options. A combination may be illegal. */
-export function samplePlans({ legal }: Options, dice: Dice, count: number): readonly FuzzedPlan[] {
+export function samplePlans({ legal }: Options, random: Random, count: number): readonly FuzzedPlan[] {
   if (legal.length === 0) return [];
   const plans = new Map<string, FuzzedPlan>();
   // Pick the kind first, so that numerous options such as sends do not crowd out rare ones.
   const kinds = [...new Set(legal.map(kindOf))];
   for (let tries = 0; plans.size < count && tries < count * 4; tries++) {
-    const kind = dice.pick(kinds);
-    const first = dice.pick(legal.filter((option) => kindOf(option) === kind));
-    const others = dice.some(
+    const kind = random.pick(kinds);
+    const first = random.pick(legal.filter((option) => kindOf(option) === kind));
+    const others = random.some(
       legal,
-      dice.weighted([
+      random.weighted([
         [4, 0],
         [4, 1],
         [2, 2],
       ]),
     );
-    const plan = combine([first, ...others], dice);
+    const plan = combine([first, ...others], random);
     plans.set(JSON.stringify(plan), plan);
   }
   return [...plans.values()];
 }
 
 /** Samples plans of one refused option each. */
-export function sampleRefused({ refused }: Options, dice: Dice, count: number): readonly FuzzedPlan[] {
-  return dice.some(refused, count).map((option) => combine([option], dice));
+export function sampleRefused({ refused }: Options, random: Random, count: number): readonly FuzzedPlan[] {
+  return random.some(refused, count).map((option) => combine([option], random));
 }
 
 function kindOf({ role, component }: Option): string {
@@ -89,7 +89,7 @@ function kindOf({ role, component }: Option): string {
   return `${role} ${what} ${component.by === undefined ? "" : "by"}`;
 }
 
-function combine(options: readonly Option[], dice: Dice): FuzzedPlan {
+function combine(options: readonly Option[], random: Random): FuzzedPlan {
   const roles = new Map<string, PlannedComponent[]>();
   for (const { role, component } of options) {
     const components = roles.get(role) ?? [];
@@ -97,9 +97,9 @@ function combine(options: readonly Option[], dice: Dice): FuzzedPlan {
     const isTaken = component.moves?.some((move) => components.some(({ moves }) => moves?.includes(move)));
     if (isTaken === true || components.some(({ name }) => name === "main" && component.name === "main")) continue;
     const name = component.name === "main" ? "main" : `part${String(components.length + 1)}`;
-    const isSpread = component.by !== undefined || dice.chance(0.25);
-    const into = isSpread ? { into: dice.between(2, 3) } : {};
-    const hold = component.moves !== undefined && dice.chance(0.1) ? { hold: true } : {};
+    const isPartitioned = component.by !== undefined || random.chance(0.25);
+    const into = isPartitioned ? { into: random.between(2, 3) } : {};
+    const hold = component.moves !== undefined && random.chance(0.1) ? { hold: true } : {};
     components.push({ ...component, name, ...into, ...hold });
   }
   return { roles: [...roles].map(([role, components]) => ({ role, components })) };

@@ -79,9 +79,9 @@ function printHandler({ name, trigger, body }: Handler, tree: ProtocolTree): str
       const known = ["Client", ...tree.roles.map((role) => role.name)];
       const senders = trigger.senders.filter((sender) => known.includes(sender));
       const from = /\bfrom\b/.test(block) ? `, from: Ref<${senders.length === 0 ? "never" : senders.join(" | ")}>` : "";
-      const { fifo, promise } = trigger;
-      const promised = promise === undefined ? "" : `@Determines("${promise.from}", "${promise.to}") `;
-      const markers = `${fifo === true ? "@Fifo() " : ""}${promised}`;
+      const { fifo, assumption } = trigger;
+      const determines = assumption === undefined ? "" : `@Determines("${assumption.from}", "${assumption.to}") `;
+      const markers = `${fifo === true ? "@Fifo() " : ""}${determines}`;
       return `  @On() ${markers}${name}(m: ${printColumns(trigger.columns)}${from}): void ${block}`;
     }
     case "every":

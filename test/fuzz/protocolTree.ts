@@ -35,7 +35,7 @@ export interface Field {
 }
 
 /** A `@Determines` assumption: messages that agree on `from` also agree on `to`. */
-export interface Promised {
+export interface Assumption {
   readonly from: string;
   readonly to: string;
 }
@@ -45,7 +45,7 @@ export type Trigger =
       readonly kind: "message";
       readonly columns: readonly Column[];
       readonly senders: readonly string[];
-      readonly promise?: Promised | undefined;
+      readonly assumption?: Assumption | undefined;
       readonly fifo?: boolean | undefined;
     }
   | { readonly kind: "every" | "start" | "recover" }

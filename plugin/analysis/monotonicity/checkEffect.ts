@@ -7,31 +7,31 @@ import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
 import { isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
-import { cellsOfRule, findUnasked, findUndecided, type Rule } from "./rules.ts";
+import { cellsOfRule, findUntestedWrite, findUndetermined, type Rule } from "./rules.ts";
 import { absentCell } from "./marks.ts";
-import { isDead, placeOf } from "./steering.ts";
+import { isDead, placeOf } from "./controlDependence.ts";
 import { isWrite, type Guard } from "./views.ts";
 
 /** Returns the first reason why an effect is sensitive to message order or repetition, if there is one. */
 export function checkEffect(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
   const { effect } = rule;
-  const growth = component.writes.find((write) => write.effect === effect)?.growth;
-  if (growth?.kind === "nothing") return undefined;
+  const update = component.writes.find((write) => write.effect === effect)?.update;
+  if (update?.kind === "nothing") return undefined;
   return (
-    observesOrder(component, rule) ??
+    checkIterationOrder(component, rule) ??
     (effect.kind === "timer"
       ? { kind: "timer", handler: nameOf(rule), span: effect.span, other: undefined }
       : undefined) ??
-    (growth?.kind === "blocker" ? growth.blocker : undefined) ??
-    showsState(component, rule) ??
-    (growth?.kind === "delete" ? deletes(component, rule) : undefined) ??
-    rule.steering.blocker ??
-    repeats(component, rule) ??
+    (update?.kind === "blocker" ? update.blocker : undefined) ??
+    checkStateInOutput(component, rule) ??
+    (update?.kind === "delete" ? checkDeletion(component, rule) : undefined) ??
+    rule.control.blocker ??
+    checkRepetition(component, rule) ??
     // Without a fire-once mark, a handler that fails to test the condition is the more useful reason to report.
-    (rule.steering.once === undefined ? missesChange(component, rule, rules) : undefined) ??
-    (growth?.kind === "delete" ? undefined : differs(component, rule)) ??
-    mixesKeys(component, rule) ??
-    missesChange(component, rule, rules)
+    (rule.control.once === undefined ? checkEdgeTriggered(component, rule, rules) : undefined) ??
+    (update?.kind === "delete" ? undefined : checkOperandsOfKey(component, rule)) ??
+    checkConditionKeys(component, rule) ??
+    checkEdgeTriggered(component, rule, rules)
   );
 }
 
@@ -39,7 +39,7 @@ function nameOf({ handler }: Rule): string {
   return handler.handler.name;
 }
 
-function observesOrder(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkIterationOrder(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   const { effect } = rule;
   const cell = cellsTouched(component, rule).find(({ aspect }) => aspect === "order");
   if (cell === undefined) return undefined;
@@ -59,11 +59,11 @@ interface Operand {
 function operandsOf(component: ComponentView, effect: Effect): readonly Operand[] {
   switch (effect.kind) {
     case "write": {
-      const growth = component.writes.find((write) => write.effect === effect)?.growth;
-      const came = growth?.kind === "max" && effect.value !== undefined ? withoutReads(effect.value) : [];
+      const update = component.writes.find((write) => write.effect === effect)?.update;
+      const candidates = update?.kind === "max" && effect.value !== undefined ? withoutReads(effect.value) : [];
       return [
         ...effect.cell.keys.map((term): Operand => ({ in: "key", term })),
-        ...came.map((term): Operand => ({ in: "value", term: simplify(term) })),
+        ...candidates.map((term): Operand => ({ in: "value", term: simplify(term) })),
       ];
     }
     case "send": {
@@ -88,7 +88,7 @@ function withoutReads(term: Term): readonly Term[] {
   return term.kind === "pure" ? term.args.flatMap(withoutReads) : [];
 }
 
-function showsState(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkStateInOutput(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   for (const operand of operandsOf(component, rule.effect)) {
     const cell = readCells(operand.term).find((one) => !isSettled(component, rule, one));
     if (cell === undefined) continue;
@@ -135,32 +135,32 @@ function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Ce
   if (first === undefined) return false;
   const entry = locationOf(role, first.effect.cell);
   const isWritten = around.every(
-    ({ growth, effect }) =>
-      (growth.kind === "value" ? !growth.replacesInitial : ["create", "nothing"].includes(growth.kind)) &&
+    ({ update, effect }) =>
+      (update.kind === "value" ? !update.replacesInitial : ["create", "nothing"].includes(update.kind)) &&
       sameLocation(locationOf(role, effect.cell), entry),
   );
   const depth = entry.length - 1;
-  const isThere = (keys: readonly Term[], field: string): boolean =>
+  const isPresent = (keys: readonly Term[], field: string): boolean =>
     isSamePlace({ field, keys }, { field: cell.field, keys: cell.keys.slice(0, depth) });
   const { parking } = handler;
   return (
     isWritten &&
-    ((parking !== undefined && isThere([parking.key], parking.field)) ||
+    ((parking !== undefined && isPresent([parking.key], parking.field)) ||
       guards.some(
         ({ formula }) =>
           formula.kind === "test" &&
           formula.test.kind === "present" &&
           !formula.test.negated &&
-          isThere(formula.test.cell.keys, formula.test.cell.field),
+          isPresent(formula.test.cell.keys, formula.test.cell.field),
       ))
   );
 }
 
 /** Refuses a deletion unless a tombstone guards every access to the deleted entry. */
-function deletes(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkDeletion(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   if (rule.effect.kind !== "write") return undefined;
-  const { effect, steering } = rule;
-  const { once } = steering;
+  const { effect, control } = rule;
+  const { once } = control;
   if (once !== undefined && effect.operation === "delete" && isDead(component, rule, once.mark.effect.cell))
     return undefined;
   const here = locationOf(component.role, effect.cell);
@@ -183,10 +183,10 @@ function deletes(component: ComponentView, rule: Rule): OrderBlocker | undefined
 }
 
 /** Refuses a send, journal append or increment that would happen again in a repeated activation. */
-function repeats(component: ComponentView, { effect, steering, guards, handler }: Rule): OrderBlocker | undefined {
-  const isCount = component.writes.some((write) => write.effect === effect && write.growth.kind === "count");
-  if ((effect.kind === "write" && !isCount) || steering.once !== undefined) return undefined;
-  if (steering.up.length === 0 && !handler.forwarded) return undefined;
+function checkRepetition(component: ComponentView, { effect, control, guards, handler }: Rule): OrderBlocker | undefined {
+  const isCount = component.writes.some((write) => write.effect === effect && write.update.kind === "count");
+  if ((effect.kind === "write" && !isCount) || control.once !== undefined) return undefined;
+  if (control.monotone.length === 0 && !handler.forwarded) return undefined;
   const other = placeOf(guards, handler.handler.nameSpan);
   return { kind: "not-once", handler: handler.handler.name, span: effect.span, other };
 }
@@ -195,8 +195,8 @@ function repeats(component: ComponentView, { effect, steering, guards, handler }
  * Requires an effect that fires once per key, or when a condition holds for a key, to have the same operands in all
  * activations with that key.
  */
-function differs(component: ComponentView, rule: Rule): OrderBlocker | undefined {
-  const { once } = rule.steering;
+function checkOperandsOfKey(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+  const { once } = rule.control;
   const place = { handler: nameOf(rule), span: rule.effect.span } as const;
   const cells = cellsOfRule(component, rule);
   const decided = once === undefined ? cells.map(({ keys }) => keys) : [once.keys];
@@ -229,14 +229,14 @@ function withoutState(term: Term): Term {
   }
 }
 
-function missesChange(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
+function checkEdgeTriggered(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
   const { effect, guards } = rule;
   const place = { handler: nameOf(rule), span: effect.span } as const;
-  const unasked = findUnasked(component, rule, rules);
-  if (unasked !== undefined) {
-    const { cell, write } = unasked;
+  const untested = findUntestedWrite(component, rule, rules);
+  if (untested !== undefined) {
+    const { cell, write } = untested;
     const guard = guardOf(rule, cell) ?? guards.find((one) => one.readsState);
-    const filter = rule.steering.filters.find(({ readsState: isState }) => !isState);
+    const filter = rule.control.filters.find(({ readsState: isState }) => !isState);
     const [term] = filter === undefined ? [] : termsIn(filter.formula);
     if (write.handler === rule.handler && term !== undefined && write.handler.after(cell) > write.effect.id) {
       return { kind: "not-of-key", ...place, key: cell.keys, term, in: "condition", other: write.effect.span };
@@ -254,12 +254,12 @@ function missesChange(component: ComponentView, rule: Rule, rules: readonly Rule
 }
 
 /** Refuses a rule whose condition or fire-once key is not determined by the keys of each cell that it tests. */
-function mixesKeys(component: ComponentView, rule: Rule): OrderBlocker | undefined {
-  const undecided = findUndecided(component, rule);
-  if (undecided === undefined) return undefined;
+function checkConditionKeys(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+  const undetermined = findUndetermined(component, rule);
+  if (undetermined === undefined) return undefined;
   const { effect } = rule;
   const place = { handler: nameOf(rule), span: effect.span } as const;
-  const { cell, term } = undecided;
+  const { cell, term } = undetermined;
   const other = guardOf(rule, cell)?.span ?? effect.span;
   return { kind: "not-of-key", ...place, key: cell.keys, term, in: "condition", other };
 }

@@ -31,12 +31,12 @@ function dependsOnState(
     const isOnState = reads.some(({ span }) => contains(site.span, span));
     return isOnState || guard.some(({ term }) => readsState(term));
   }
-  const present = guard.flatMap((condition) => guardsOf(condition, component.growing.meaning));
+  const present = guard.flatMap((condition) => guardsOf(condition, component.monotoneState.meaning));
   const observedAfter = (cell: Cell): number => {
     const here = reads.find((access) => contains(site.span, access.span) && isSamePlace(access.cell, cell));
     return here?.after ?? view.after(cell);
   };
-  const isThere = (cell: Cell): boolean =>
+  const isPresent = (cell: Cell): boolean =>
     present.some(({ formula }) => isPresenceOf(formula, cell)) ||
     component.writes.some(
       ({ handler, effect, guards }) =>
@@ -46,5 +46,5 @@ function dependsOnState(
         effect.id < observedAfter(cell) &&
         impliedBy(guards, present),
     );
-  return !cellsRead(site.unless).every(isThere);
+  return !cellsRead(site.unless).every(isPresent);
 }

@@ -7,7 +7,7 @@ import { monotoneStateOf } from "./monotoneState.ts";
 import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
 import type { Parking } from "./orderBlocker.ts";
 import { sameTerm, writtenKey } from "../../model/term.ts";
-import { cellsAsked, type MonotoneState } from "./monotoneGuards.ts";
+import { cellsTested, type MonotoneState } from "./monotoneGuards.ts";
 import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 
@@ -15,7 +15,7 @@ export interface ComponentView {
   readonly role: Role;
   readonly handlers: readonly HandlerView[];
   readonly writes: readonly ClassifiedWrite[];
-  readonly growing: MonotoneState;
+  readonly monotoneState: MonotoneState;
 }
 
 export function viewComponent(
@@ -30,7 +30,7 @@ export function viewComponent(
   const writes = handlers.flatMap(({ effects }) =>
     effects.filter(isWrite).map((view) => classifyWrite(role, view, meaning)),
   );
-  return { role, handlers, writes, growing: monotoneStateOf(role, writes, meaning) };
+  return { role, handlers, writes, monotoneState: monotoneStateOf(role, writes, meaning) };
 }
 
 /** Lists the cells that an effect depends on through parking, guards or operands. */
@@ -38,30 +38,30 @@ export function cellsTouched(component: ComponentView, { effect, guards, handler
   const { parking } = handler;
   return [
     ...(parking === undefined ? [] : [{ field: parking.field, keys: [parking.key], aspect: "has" } as const]),
-    ...guards.flatMap(({ formula }) => cellsAsked(formula, component.growing.meaning)),
+    ...guards.flatMap(({ formula }) => cellsTested(formula, component.monotoneState.meaning)),
     ...termsOf({ ...effect, guard: [] }).flatMap(cellsRead),
   ];
 }
 
 /** Tests whether a write other than a deletion may change the result of reading a cell. */
-export function mayChange(component: ComponentView, write: ClassifiedWrite, asked: Cell): boolean {
-  const { growth } = write;
-  if (growth.kind === "nothing" || growth.kind === "delete") return false;
+export function mayChange(component: ComponentView, write: ClassifiedWrite, tested: Cell): boolean {
+  const { update } = write;
+  if (update.kind === "nothing" || update.kind === "delete") return false;
   const at = locationOf(component.role, write.effect.cell);
-  const here = locationOf(component.role, asked);
-  if (!mayBeSame(write.effect.cell.keys, asked.keys)) return false;
-  const isMadeWith = (path: readonly string[]): boolean =>
-    (growth.kind === "create" || growth.kind === "value") &&
+  const here = locationOf(component.role, tested);
+  if (!mayBeSame(write.effect.cell.keys, tested.keys)) return false;
+  const isCreatedWith = (path: readonly string[]): boolean =>
+    (update.kind === "create" || update.kind === "value") &&
     at.length < path.length &&
     isInside(path, at) &&
-    hasInside(growth.value, path.slice(at.length));
-  switch (asked.aspect) {
+    hasInside(update.value, path.slice(at.length));
+  switch (tested.aspect) {
     case "has":
-      if (sameLocation(at, here) || isMadeWith(here)) return true;
+      if (sameLocation(at, here) || isCreatedWith(here)) return true;
       // A `Tally` entry exists as soon as it has an element.
-      return isTally(component.role, asked) && sameLocation(at, [...here, "*"]);
+      return isTally(component.role, tested) && sameLocation(at, [...here, "*"]);
     case "size":
-      return sameLocation(at, [...here, "*"]) || isMadeWith([...here, "*"]);
+      return sameLocation(at, [...here, "*"]) || isCreatedWith([...here, "*"]);
     case "value":
       // Writing an enclosing object also sets the values inside it.
       return at.length <= here.length && at.every((part, i) => part === here[i]);
@@ -95,8 +95,8 @@ function mayBeSame(a: readonly Term[], b: readonly Term[]): boolean {
 }
 
 /** Tests whether the tested keys cover the written keys in this activation, up to the length of the shorter list. */
-export function isAskedAt(asked: readonly Term[], written: readonly Term[]): boolean {
-  return asked.every((key, i) => {
+export function isTestedAt(tested: readonly Term[], written: readonly Term[]): boolean {
+  return tested.every((key, i) => {
     const other = written[i];
     return other === undefined || sameTerm(key, other) || (key.kind === "element" && isFixed(key));
   });

@@ -12,8 +12,8 @@ import { exactSize } from "./monotoneGuards.ts";
 import { impliedBy, type EffectView, type Guard } from "./views.ts";
 
 /** Tests whether the count increases by one at a time and is tested after each step, so that no value is skipped. */
-export function growsByOne(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
-  const sides = exactSize(formula, component.growing);
+export function increasesByOne(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
+  const sides = exactSize(formula, component.monotoneState);
   if (sides?.size.kind !== "read") return false;
   const { cell } = sides.size;
   const isSize = cell.aspect === "size";
@@ -28,16 +28,16 @@ export function growsByOne(component: ComponentView, item: EffectView, { formula
     return false;
   // Any other handler that writes here must test the same condition, and is checked for its own writes.
   const own = writes.filter(({ handler }) => handler === item.handler);
-  const isAskedEachTime = ({ effect }: ClassifiedWrite): boolean =>
+  const isTestedEachTime = ({ effect }: ClassifiedWrite): boolean =>
     (effect.iterations ?? []).every((loop) => item.effect.iterations?.includes(loop) === true);
   return isSize
-    ? writes.every(({ growth }) => growth.kind !== "max" && growth.kind !== "delete") &&
+    ? writes.every(({ update }) => update.kind !== "max" && update.kind !== "delete") &&
         own.every(
           (write) =>
-            (isAskedEachTime(write) || isLoopInvariant(write.effect.cell.keys.at(-1))) &&
+            (isTestedEachTime(write) || isLoopInvariant(write.effect.cell.keys.at(-1))) &&
             own.every((other) => isSamePlace(other.effect.cell, write.effect.cell)),
         )
-    : writes.every(isCountOfOne) && own.length <= 1 && own.every(isAskedEachTime);
+    : writes.every(isCountOfOne) && own.length <= 1 && own.every(isTestedEachTime);
 }
 
 function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {
@@ -69,8 +69,8 @@ function isLoopInvariant(element: Term | undefined): boolean {
   }
 }
 
-function isCountOfOne({ growth }: ClassifiedWrite): boolean {
-  return growth.kind === "count" && growth.by === 1;
+function isCountOfOne({ update }: ClassifiedWrite): boolean {
+  return update.kind === "count" && update.by === 1;
 }
 
 /**
@@ -82,7 +82,7 @@ export function countOf(
   guards: readonly Guard[],
   exact: Guard,
 ): Once | undefined {
-  const size = exactSize(exact.formula, component.growing)?.size;
+  const size = exactSize(exact.formula, component.monotoneState)?.size;
   if (size?.kind !== "read" || size.cell.aspect !== "value") return undefined;
   const { cell } = size;
   const others = guards.filter((guard) => guard !== exact);

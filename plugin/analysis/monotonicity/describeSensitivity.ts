@@ -10,10 +10,10 @@ export function describeSensitivity(
   rules: readonly Rule[],
 ): readonly string[] {
   const places = new Map<string, Set<string>>();
-  for (const { effect, growth } of writes) {
+  for (const { effect, update } of writes) {
     const name = printLocation(locationOf(role, effect.cell));
     const kinds = places.get(name) ?? new Set();
-    places.set(name, kinds.add(growth.kind));
+    places.set(name, kinds.add(update.kind));
   }
   const byUpdate = new Map<string, readonly string[]>();
   for (const [name, kinds] of places) {
@@ -22,9 +22,9 @@ export function describeSensitivity(
     if (update !== undefined) byUpdate.set(update, [...(byUpdate.get(update) ?? []), name]);
   }
   const updates = [...byUpdate].map(([update, locations]) => `Writes to ${names(locations)} ${update}`);
-  const once = rules.flatMap(({ effect, steering }) => {
-    if (effect.kind !== "send" || steering.once === undefined) return [];
-    const { mark, keys } = steering.once;
+  const once = rules.flatMap(({ effect, control }) => {
+    if (effect.kind !== "send" || control.once === undefined) return [];
+    const { mark, keys } = control.once;
     const areColumns = keys.every(({ kind }) => kind === "payload" || kind === "sender");
     const keyed = keys.length === 0 ? "" : ` per ${areColumns ? names(keys.map(printTerm)) : "key"}`;
     return [

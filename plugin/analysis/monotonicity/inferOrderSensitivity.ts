@@ -17,8 +17,8 @@ import { checkThrows } from "./checkThrows.ts";
 import { checkEffect } from "./checkEffect.ts";
 import type { OrderBlocker, OrderSensitivity, Parking } from "./orderBlocker.ts";
 import { findParkings } from "./parking.ts";
-import { findRival, type Rule } from "./rules.ts";
-import { steeringOf } from "./steering.ts";
+import { findConflictingMarks, type Rule } from "./rules.ts";
+import { controlDependenceOf } from "./controlDependence.ts";
 
 /**
  * Finds the blockers that make a component sensitive to order or repetition, parking messages where that helps.
@@ -42,20 +42,20 @@ function analyse(
   forwarded: readonly string[],
   parks: { readonly [handler: string]: Parking },
 ): OrderSensitivity {
-  const apart = role.handlers.flatMap((handler) => notFollowed(role, handler));
-  if (apart.length > 0) return { blockers: apart, parks: {}, facts: [] };
+  const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
+  if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
   const component = viewComponent(role, forwarded, parks);
   const rules = component.handlers.flatMap(({ effects }) =>
     effects.map((view): Rule => {
       const write = component.writes.find(({ effect }) => effect === view.effect);
       const item = write ?? view;
-      return { ...item, steering: steeringOf(component, item) };
+      return { ...item, control: controlDependenceOf(component, item) };
     }),
   );
   const thrown = component.handlers.flatMap((handler) => checkThrows(component, handler));
   const blockers = [...rules.flatMap((rule) => checkEffect(component, rule, rules) ?? []), ...thrown];
   const conflicts = findConflicts(role, component.writes);
-  const rivals = findRival(component, rules).map(({ mark, other, isBare }): OrderBlocker => {
+  const markConflicts = findConflictingMarks(component, rules).map(({ mark, other, isBare }): OrderBlocker => {
     const { span, cell } = mark.effect;
     const handler = mark.handler.handler.name;
     const marks = isBare ? "nothing" : "something else";
@@ -63,13 +63,13 @@ function analyse(
   });
   const all = [
     ...blockers,
-    ...[...conflicts, ...rivals].filter(({ span }) => !blockers.some((one) => one.span === span)),
+    ...[...conflicts, ...markConflicts].filter(({ span }) => !blockers.some((one) => one.span === span)),
   ];
   return { blockers: all, parks, facts: all.length > 0 ? [] : describeSensitivity(component, rules) };
 }
 
 /** Returns blockers for opaque code and timer handlers, which cannot be analysed effect by effect. */
-function notFollowed(role: Role, handler: Handler): readonly OrderBlocker[] {
+function findUnanalysable(role: Role, handler: Handler): readonly OrderBlocker[] {
   const { opaque: everything } = inferFootprint(role, handler);
   const place = { handler: handler.name, other: undefined } as const;
   return [

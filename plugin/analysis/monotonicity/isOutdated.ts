@@ -10,19 +10,19 @@ import type { HandlerView } from "./views.ts";
  */
 export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: WriteEffect): boolean {
   const iterations = handler.body?.reads.find(({ cell }) => cell === seen)?.iterations ?? [];
-  if (write.iterations?.some((turn) => !iterations.includes(turn)) === true) return true;
+  if (write.iterations?.some((iteration) => !iterations.includes(iteration)) === true) return true;
   return (handler.body?.effects ?? []).some(
     (effect) =>
       effect.kind === "write" &&
       effect.id < write.id &&
       effect.id >= after(seen) &&
-      mayBeAround(effect.cell, seen) &&
+      mayEnclose(effect.cell, seen) &&
       !areMutuallyExclusive(effect.guard, write.guard),
   );
 }
 
 /** Tests whether `written` may be the cell or enclose it. Only literal keys are known to differ. */
-function mayBeAround(written: Cell, seen: Cell): boolean {
+function mayEnclose(written: Cell, seen: Cell): boolean {
   return (
     written.field === seen.field &&
     written.keys.length <= seen.keys.length &&

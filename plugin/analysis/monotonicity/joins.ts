@@ -6,14 +6,14 @@ import { conjuncts, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import { inheritsEntries } from "../footprints/startingEntries.ts";
 import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from "./terms/locations.ts";
-import { defaultsIn, isKept } from "./maximum.ts";
+import { defaultsIn, isStoredValue } from "./maximum.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
 import { bindKeys, isOfKey, nameAssumptions } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 import { writtenMaximum } from "./writtenMaximum.ts";
 
-export type Growth =
+export type Update =
   /** Adds an element to a set. */
   | { readonly kind: "element" }
   /** Creates an entry if it is absent. The value is a function of the key. */
@@ -32,7 +32,7 @@ export type Growth =
   | { readonly kind: "blocker"; readonly blocker: OrderBlocker };
 
 export interface ClassifiedWrite extends WriteView {
-  readonly growth: Growth;
+  readonly update: Update;
   /** The guards that remain after removing the test that belongs to the join. */
   readonly guards: readonly Guard[];
 }
@@ -42,7 +42,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
   const { cell, operation, span } = effect;
   const own = view.guards.filter((guard) => !isAbsenceOf(guard.formula, cell));
   const isIfAbsent = operation === "putIfAbsent" || own.length < view.guards.length;
-  const is = (growth: Growth, guards: readonly Guard[] = own): ClassifiedWrite => ({ ...view, growth, guards });
+  const is = (update: Update, guards: readonly Guard[] = own): ClassifiedWrite => ({ ...view, update, guards });
   const refuse = (blocker: OrderBlocker): ClassifiedWrite => is({ kind: "blocker", blocker });
   const place = { handler: handler.handler.name, span, cell } as const;
   const noJoin = (why: "overwrites" | "first-wins" | "appends"): ClassifiedWrite =>
@@ -62,7 +62,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     case "set":
     case "putIfAbsent": {
       const written = set();
-      return looksBack(view, written.growth) ? noJoin("overwrites") : written;
+      return usesStaleRead(view, written.update) ? noJoin("overwrites") : written;
     }
   }
 
@@ -79,18 +79,18 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
   }
 
   function set(): ClassifiedWrite {
-    const { value, tests, isPutBack } = splitOwn(effect, locationOf(role, cell).at(-1) === "*", meaning);
+    const { value, tests, isWriteBack } = splitOwn(effect, locationOf(role, cell).at(-1) === "*", meaning);
     if (value === undefined) return is({ kind: "nothing" });
     const amount = addedTo(value, cell);
     // `n = ok ? n + 1 : n` is equivalent to `if (ok) n = n + 1`.
     const chosen = tests.map((formula) => guardOf(formula, span));
-    if (amount !== undefined && !isPutBack)
-      return count(amount, defaultsIn(value, [{ kept: cell }]), [...own, ...chosen]);
-    const maximum = isIfAbsent || isPutBack ? undefined : writtenMaximum(role, view, value, chosen);
+    if (amount !== undefined && !isWriteBack)
+      return count(amount, defaultsIn(value, [{ stored: cell }]), [...own, ...chosen]);
+    const maximum = isIfAbsent || isWriteBack ? undefined : writtenMaximum(role, view, value, chosen);
     if (maximum !== undefined)
       return is(
         { kind: "max", of: maximum.of },
-        [...own, ...chosen].filter((guard) => !maximum.asking.includes(guard)),
+        [...own, ...chosen].filter((guard) => !maximum.comparisons.includes(guard)),
       );
     const foreign = cellsRead(value)[0];
     if (foreign !== undefined) {
@@ -98,7 +98,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
       return refuse({ kind: "state-in-output", ...place, cell: foreign, in: "value", other });
     }
     const others = tests.filter((test) => !isAbsenceOf(test, cell));
-    const ifAbsent = isIfAbsent || isPutBack || others.length < tests.length;
+    const ifAbsent = isIfAbsent || isWriteBack || others.length < tests.length;
     const guards = [...own, ...others.map((formula) => guardOf(formula, span))];
     const elements = elementsOf(value);
     if (elements !== undefined) {
@@ -110,14 +110,14 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
       return noJoin(ifAbsent ? "first-wins" : "overwrites");
     const location = locationOf(role, cell);
     // For a property, "absent" may mean only that it does not have this value yet.
-    const keepsInitial = operation === "putIfAbsent" || isPutBack || (ifAbsent && location.at(-1) === "*");
+    const keepsInitial = operation === "putIfAbsent" || isWriteBack || (ifAbsent && location.at(-1) === "*");
     const replacesInitial =
       !keepsInitial &&
       (inheritsEntries(role, location) || initiallyPresent(role, location).some((one) => !sameTerm(one, value)));
     if (!isContainerTerm(value)) return is({ kind: "value", value, replacesInitial }, guards);
     if (ifAbsent) return is({ kind: "create", value }, guards);
     // Replacing a container discards its contents, so a threshold on them could become false.
-    if (replacesInitial || hasPartsWritten(role, cell)) return noJoin("overwrites");
+    if (replacesInitial || hasNestedWrites(role, cell)) return noJoin("overwrites");
     return is({ kind: "value", value, replacesInitial }, guards);
   }
 }
@@ -126,11 +126,11 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
  * Tests whether a write depends on a stale read of its own cell. Stale guards are harmless if the write always stores
  * the same value.
  */
-function looksBack({ handler, effect }: WriteView, growth: Growth): boolean {
+function usesStaleRead({ handler, effect }: WriteView, update: Update): boolean {
   const { field, keys } = effect.cell;
-  if (growth.kind === "blocker") return false;
-  const asked = growth.kind === "value" ? [] : effect.guard.map(({ term }) => term);
-  return [...asked, ...(effect.value === undefined ? [] : [effect.value])]
+  if (update.kind === "blocker") return false;
+  const tested = update.kind === "value" ? [] : effect.guard.map(({ term }) => term);
+  return [...tested, ...(effect.value === undefined ? [] : [effect.value])]
     .flatMap(cellsRead)
     .filter((cell) => isSamePlace({ field: cell.field, keys: cell.keys.slice(0, keys.length) }, { field, keys }))
     .some((cell) => isOutdated(handler, cell, effect));
@@ -146,9 +146,9 @@ function isAbsenceOf(formula: Formula, cell: Cell): boolean {
 }
 
 /** Tests whether a condition must hold while the cell is absent. */
-function isTrueWithout(formula: Formula, cell: Cell): boolean {
+function holdsWhileAbsent(formula: Formula, cell: Cell): boolean {
   if (formula.kind === "test") return isAbsenceOf(formula, cell);
-  const holds = (part: Formula): boolean => isTrueWithout(part, cell);
+  const holds = (part: Formula): boolean => holdsWhileAbsent(part, cell);
   return formula.kind === "and" ? formula.of.every(holds) : formula.of.some(holds);
 }
 
@@ -160,21 +160,21 @@ function splitOwn(
   { cell, value: given, span }: WriteEffect,
   isEntry: boolean,
   meaning: CellMeaning,
-): { readonly value: Term | undefined; readonly tests: readonly Formula[]; readonly isPutBack: boolean } {
+): { readonly value: Term | undefined; readonly tests: readonly Formula[]; readonly isWriteBack: boolean } {
   const value = given === undefined ? undefined : simplify(given);
   const isOwn = (term: Term | undefined): boolean =>
     term?.kind === "read" && term.cell.aspect === "value" && isSamePlace(term.cell, cell);
-  if (value === undefined || isOwn(value)) return { value: undefined, tests: [], isPutBack: true };
+  if (value === undefined || isOwn(value)) return { value: undefined, tests: [], isWriteBack: true };
   const [first, second, third] = value.kind === "pure" ? value.args : [];
   const name = value.kind === "pure" ? value.name : undefined;
-  if (name === "??" && isOwn(first)) return { value: second, tests: [], isPutBack: true };
+  if (name === "??" && isOwn(first)) return { value: second, tests: [], isWriteBack: true };
   if (name === "?:" && first !== undefined && (isOwn(second) || isOwn(third))) {
     const tests = conjuncts({ term: first, negated: isOwn(second), span }, meaning);
     // Writing back an absent entry would create an entry without a value.
-    if (!isEntry || tests.every((test) => isTrueWithout(test, cell)))
-      return { value: isOwn(second) ? third : second, tests, isPutBack: false };
+    if (!isEntry || tests.every((test) => holdsWhileAbsent(test, cell)))
+      return { value: isOwn(second) ? third : second, tests, isWriteBack: false };
   }
-  return { value, tests: [], isPutBack: false };
+  return { value, tests: [], isWriteBack: false };
 }
 
 /** Stands for any empty set or map when written values are compared. */
@@ -217,12 +217,12 @@ function addedTo(value: Term, cell: Cell): Term | undefined {
   if (value.kind !== "pure" || (value.name !== "+" && value.name !== "-")) return undefined;
   const [first, second] = value.args;
   if (first === undefined || second === undefined) return undefined;
-  const isOwn = (term: Term): boolean => isKept(term, { kept: cell });
+  const isOwn = (term: Term): boolean => isStoredValue(term, { stored: cell });
   if (value.name === "-") return isOwn(first) ? { kind: "literal", value: -1 } : undefined;
   return isOwn(first) ? second : isOwn(second) ? first : undefined;
 }
 
-function hasPartsWritten(role: Role, cell: Cell): boolean {
+function hasNestedWrites(role: Role, cell: Cell): boolean {
   const whole = locationOf(role, cell);
   return writesOf(role).some(({ effect }) => {
     const at = locationOf(role, effect.cell);
@@ -249,35 +249,35 @@ function writesOf(role: Role): readonly { readonly handler: Handler; readonly ef
 export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): readonly OrderBlocker[] {
   return writes.flatMap((write, i): readonly OrderBlocker[] => {
     const here = locationOf(role, write.effect.cell);
-    const name = nameGrowth(write);
+    const name = nameUpdate(write);
     if (name === undefined) return [];
     const other = writes.slice(0, i).find((one) => {
       const there = locationOf(role, one.effect.cell);
-      if (sameLocation(there, here)) return (nameGrowth(one) ?? name) !== name;
+      if (sameLocation(there, here)) return (nameUpdate(one) ?? name) !== name;
       // All properties of a maximum must come from the same message.
       const [whole] = isInside(there, here) ? [write] : isInside(here, there) ? [one] : [];
-      return whole?.growth.kind === "max" && nameGrowth(one) !== undefined;
+      return whole?.update.kind === "max" && nameUpdate(one) !== undefined;
     });
     if (other === undefined) return [];
-    const why = write.growth.kind === "create" ? "first-wins" : "overwrites";
+    const why = write.update.kind === "create" ? "first-wins" : "overwrites";
     const { span, cell } = write.effect;
     return [{ kind: "not-a-join", handler: write.handler.handler.name, span, cell, why, other: other.effect.span }];
   });
 }
 
-function nameGrowth({ growth, effect, handler }: ClassifiedWrite): string | undefined {
+function nameUpdate({ update, effect, handler }: ClassifiedWrite): string | undefined {
   const { keys } = effect.cell;
   const bindings = bindKeys(keys).filter(({ term }) => term.kind !== "literal");
-  switch (growth.kind) {
+  switch (update.kind) {
     case "create":
     case "value":
-      return `value ${nameTerm(growth.value, bindings)}${nameAssumptions(handler.handler, [growth.value], [keys])}`;
+      return `value ${nameTerm(update.value, bindings)}${nameAssumptions(handler.handler, [update.value], [keys])}`;
     case "max":
-      return `maximum of ${growth.of}`;
+      return `maximum of ${update.of}`;
     case "count":
-      return `count from ${growth.from}`;
+      return `count from ${update.from}`;
     case "element":
-      return growth.kind;
+      return update.kind;
     case "nothing":
     case "delete":
     case "blocker":

@@ -26,21 +26,21 @@ export function findNotOfKey(
 ): Term | undefined {
   const known = bindKeys(keys);
   const variesByIteration = (one: Term): boolean =>
-    iterations.some((turn) =>
-      one.kind === "element" ? one.loop < turn : one.kind === "pure" && POSITIONS.has(one.name),
+    iterations.some((iteration) =>
+      one.kind === "element" ? one.loop < iteration : one.kind === "pure" && POSITIONS.has(one.name),
     );
   /** The columns being visited. Two columns may determine each other. */
-  const asked = new Set<string>();
+  const visiting = new Set<string>();
   const find = (one: Term): Term | undefined => {
     if (known.some((key) => sameTerm(key.term, one))) return undefined;
     if (isForwardedValue(one) || variesByIteration(one)) return one;
     switch (one.kind) {
       case "payload": {
         const name = one.path.join(".");
-        if (asked.has(name)) return one;
-        asked.add(name);
+        if (visiting.has(name)) return one;
+        visiting.add(name);
         const isKnown = isDetermined(handler, one.path, find);
-        asked.delete(name);
+        visiting.delete(name);
         return isKnown ? undefined : one;
       }
       case "sender":
@@ -110,8 +110,8 @@ export function nameAssumptions(
 function isDetermined(handler: Handler, path: readonly string[], find: (term: Term) => Term | undefined): boolean {
   const name = path.join(".");
   const columns = handler.payload?.columns ?? [];
-  const promised = (handler.determines ?? []).filter(({ to }) => to === name);
-  if (promised.some(({ from }) => find({ kind: "payload", path: from.split(".") }) === undefined)) return true;
+  const assumptions = (handler.determines ?? []).filter(({ to }) => to === name);
+  if (assumptions.some(({ from }) => find({ kind: "payload", path: from.split(".") }) === undefined)) return true;
   const inside = columns.filter(
     (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
   );

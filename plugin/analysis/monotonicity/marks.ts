@@ -33,7 +33,7 @@ export function isMarking(write: ClassifiedWrite): boolean {
     return (
       absent !== undefined &&
       isSamePlace(absent, cell) &&
-      ["element", "value"].includes(write.growth.kind) &&
+      ["element", "value"].includes(write.update.kind) &&
       !isOutdated(write.handler, absent, write.effect)
     );
   });
@@ -42,10 +42,10 @@ export function isMarking(write: ClassifiedWrite): boolean {
 /** Finds another write of the same activation that makes `cell` present whenever the effect happens. */
 export function findMark(component: ComponentView, item: EffectView, cell: Cell): ClassifiedWrite | undefined {
   return component.writes.find(
-    ({ handler, effect, growth, guards }) =>
+    ({ handler, effect, update, guards }) =>
       handler === item.handler &&
       effect !== item.effect &&
-      ["element", "value", "create"].includes(growth.kind) &&
+      ["element", "value", "create"].includes(update.kind) &&
       isSamePlace(effect.cell, cell) &&
       impliedBy(guards, item.guards) &&
       !isOutdated(handler, cell, effect),

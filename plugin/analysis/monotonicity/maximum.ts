@@ -11,7 +11,7 @@ import type { Comparison, Formula } from "./terms/formula.ts";
 
 /** One scalar of the compared value: the cell that stores it, and the candidate that may replace it. */
 export interface Component {
-  readonly kept: Pick<Cell, "field" | "keys">;
+  readonly stored: Pick<Cell, "field" | "keys">;
   readonly next: Term;
   /** The value may be missing. It could then be null, which compares as zero, or undefined, which compares as NaN. */
   readonly isOptional?: boolean;
@@ -21,14 +21,14 @@ export interface Component {
 
 type Value = number | undefined;
 interface Assignment {
-  readonly kept: readonly Value[];
+  readonly stored: readonly Value[];
   readonly next: readonly number[];
   /** The constants that stand in for a missing stored value. */
   readonly defaults?: readonly number[];
   /**
    * Forces the result of ordering comparisons with a missing value. By default they behave as they do for undefined.
    */
-  readonly ofNothing?: boolean;
+  readonly whenMissing?: boolean;
 }
 
 const MAX_COMPONENTS = 3;
@@ -48,32 +48,32 @@ export interface Maximum {
  */
 export function findMaximum(components: readonly Component[], tests: readonly Formula[]): Maximum | undefined {
   if (components.length > MAX_COMPONENTS) return undefined;
-  if (components.some(({ orNull }) => orNull === true) && tests.some(asksForUndefined)) return undefined;
+  if (components.some(({ orNull }) => orNull === true) && tests.some(testsForUndefined)) return undefined;
   const evaluate = (assignment: Assignment): boolean | undefined =>
     both(tests.map((test) => holds(test, components, assignment)));
   const vectors = tuples(components.length);
   const order = permutations(components.map((_, i) => i)).find((order) =>
-    vectors.every((kept) =>
+    vectors.every((stored) =>
       vectors.every((next) => {
-        const sign = compareIn(order, next, kept);
-        return sign === 0 ? evaluate({ kept, next }) !== undefined : evaluate({ kept, next }) === sign > 0;
+        const sign = compareIn(order, next, stored);
+        return sign === 0 ? evaluate({ stored, next }) !== undefined : evaluate({ stored, next }) === sign > 0;
       }),
     ),
   );
   if (order === undefined) return undefined;
-  const kept = components.map(() => undefined);
+  const stored = components.map(() => undefined);
   const begin = (
-    more: Pick<Assignment, "ofNothing">,
+    more: Pick<Assignment, "whenMissing">,
   ): readonly { readonly sign: number; readonly isTaken: boolean }[] =>
     vectors.flatMap((defaults) =>
       vectors.map((next) => ({
         sign: compareIn(order, next, defaults),
-        isTaken: evaluate({ kept, next, defaults, ...more }) === true,
+        isTaken: evaluate({ stored, next, defaults, ...more }) === true,
       })),
     );
   const starts = begin({});
-  const isUnclear = [true, false].some((ofNothing) =>
-    begin({ ofNothing }).some(({ isTaken }, i) => isTaken !== starts[i]?.isTaken),
+  const isUnclear = [true, false].some((whenMissing) =>
+    begin({ whenMissing }).some(({ isTaken }, i) => isTaken !== starts[i]?.isTaken),
   );
   if (isUnclear && components.some(({ isOptional }) => isOptional === true)) return undefined;
   if (starts.every(({ isTaken }) => isTaken)) return { order, first: "anything" };
@@ -83,8 +83,8 @@ export function findMaximum(components: readonly Component[], tests: readonly Fo
 }
 
 /** Tests whether a formula may treat null as a present value. */
-function asksForUndefined(formula: Formula): boolean {
-  if (formula.kind !== "test") return formula.of.some(asksForUndefined);
+function testsForUndefined(formula: Formula): boolean {
+  if (formula.kind !== "test") return formula.of.some(testsForUndefined);
   const { test } = formula;
   if (test.kind !== "compare") return test.kind === "present";
   return test.loose !== true && test.right.kind === "literal" && test.right.value === undefined;
@@ -120,19 +120,19 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
   const { test } = formula;
   switch (test.kind) {
     case "present": {
-      const [kept] = assignment.kept;
+      const [stored] = assignment.stored;
       // The test may concern a component or an object that encloses it.
-      const isOurs = components.some(({ kept: { field, keys } }) => {
+      const isOurs = components.some(({ stored: { field, keys } }) => {
         return field === test.cell.field && sameKeys(keys.slice(0, test.cell.keys.length), test.cell.keys);
       });
-      return isOurs ? (kept !== undefined) !== test.negated : undefined;
+      return isOurs ? (stored !== undefined) !== test.negated : undefined;
     }
     case "compare": {
       const left = valueOf(test.left, components, assignment);
       const right = valueOf(test.right, components, assignment);
       if (left === undefined || right === undefined) return undefined;
-      const isOfNothing = left.value === undefined || right.value === undefined;
-      if (isOfNothing && test.is !== "===" && test.is !== "!==") return assignment.ofNothing ?? test.orMissing === true;
+      const hasMissingOperand = left.value === undefined || right.value === undefined;
+      if (hasMissingOperand && test.is !== "===" && test.is !== "!==") return assignment.whenMissing ?? test.orMissing === true;
       return compare(left.value, test.is, right.value);
     }
     case "each":
@@ -148,24 +148,24 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
 function valueOf(
   term: Term,
   components: readonly Component[],
-  { kept, next, defaults = [] }: Assignment,
+  { stored, next, defaults = [] }: Assignment,
 ): { readonly value: Value } | undefined {
   if (term.kind === "literal" && term.value === undefined) return { value: undefined };
-  const i = components.findIndex((component) => isKept(term, component));
-  if (i >= 0) return { value: kept[i] ?? (term.kind === "pure" && term.name === "??" ? defaults[i] : undefined) };
+  const i = components.findIndex((component) => isStoredValue(term, component));
+  if (i >= 0) return { value: stored[i] ?? (term.kind === "pure" && term.name === "??" ? defaults[i] : undefined) };
   const j = components.findIndex((component) => sameTerm(component.next, term));
   return j < 0 ? undefined : { value: next[j] };
 }
 
 /** Tests whether a term reads the stored component, possibly with a constant default. */
-export function isKept(term: Term, { kept }: Pick<Component, "kept">): boolean {
-  if (term.kind === "read") return term.cell.field === kept.field && sameKeys(term.cell.keys, kept.keys);
+export function isStoredValue(term: Term, { stored }: Pick<Component, "stored">): boolean {
+  if (term.kind === "read") return term.cell.field === stored.field && sameKeys(term.cell.keys, stored.keys);
   if (term.kind !== "pure") return false;
   const [first, second, third] = term.args;
   if (term.name === "??" && first !== undefined && second !== undefined)
-    return isKept(first, { kept }) && isConstant(second);
+    return isStoredValue(first, { stored }) && isConstant(second);
   if (term.name === "?:" && first !== undefined && second !== undefined && third !== undefined)
-    return isAround(first, kept) && third.kind === "literal" && third.value === undefined && isKept(second, { kept });
+    return isEnclosingEntry(first, stored) && third.kind === "literal" && third.value === undefined && isStoredValue(second, { stored });
   return false;
 }
 
@@ -173,9 +173,9 @@ export function isKept(term: Term, { kept }: Pick<Component, "kept">): boolean {
  * Tests whether a term reads an entry that encloses the cell, as in `entry?.n`. Any other condition may hold for only
  * some messages.
  */
-function isAround(term: Term, kept: Component["kept"]): boolean {
-  if (term.kind !== "read" || term.cell.field !== kept.field || term.cell.keys.length >= kept.keys.length) return false;
-  return sameKeys(term.cell.keys, kept.keys.slice(0, term.cell.keys.length));
+function isEnclosingEntry(term: Term, stored: Component["stored"]): boolean {
+  if (term.kind !== "read" || term.cell.field !== stored.field || term.cell.keys.length >= stored.keys.length) return false;
+  return sameKeys(term.cell.keys, stored.keys.slice(0, term.cell.keys.length));
 }
 
 /**
@@ -191,9 +191,9 @@ function isConstant(term: Term): boolean {
 }
 
 /** Collects the constants that stand in for missing stored components. */
-export function defaultsIn(term: Term, components: readonly Pick<Component, "kept">[]): readonly Term[] {
+export function defaultsIn(term: Term, components: readonly Pick<Component, "stored">[]): readonly Term[] {
   const [first, second] = term.kind === "pure" && term.name === "??" ? term.args : [];
-  if (first !== undefined && second !== undefined && components.some((component) => isKept(first, component)))
+  if (first !== undefined && second !== undefined && components.some((component) => isStoredValue(first, component)))
     return [second];
   return subterms(term).flatMap((part) => defaultsIn(part, components));
 }

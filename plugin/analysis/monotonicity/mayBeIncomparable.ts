@@ -1,6 +1,6 @@
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isDefaultForUndefined, isFixed, isUndefined } from "./terms/normaliseTerms.ts";
-import { shapeOfPart, wholeOf } from "./terms/payloadPaths.ts";
+import { payloadShapeOf, wholeOf } from "./terms/payloadPaths.ts";
 import type { Guard, WriteView } from "./views.ts";
 
 /**
@@ -14,7 +14,7 @@ import type { Guard, WriteView } from "./views.ts";
 export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
   const lacks = (part: Term, orNull: boolean): boolean =>
     (orNull ? covered !== "null" : covered === undefined) &&
-    !view.guards.some((guard) => demands(guard, part, orNull) || demands(guard, term, orNull));
+    !view.guards.some((guard) => ensuresPresent(guard, part, orNull) || ensuresPresent(guard, term, orNull));
   if (term.kind === "literal") return isUndefined(term) && lacks(term, term.value === null);
   if (term.kind === "pure" && (term.name === "??" || term.name === "?:")) {
     const [first, ...others] = term.args;
@@ -26,25 +26,25 @@ export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" 
   }
   if (wholeOf(term) === undefined || isFixed(term)) return subterms(term).some((part) => mayBeIncomparable(view, part));
   const columns = view.handler.handler.payload?.columns ?? [];
-  const shape = shapeOfPart(columns, term);
+  const shape = payloadShapeOf(columns, term);
   if (shape.kind === "scalar" && shape.gives === undefined) return true;
   if (shape.kind !== "scalar") return lacks(term, true);
-  return wayTo(term).some((part) => {
-    const one = shapeOfPart(columns, part);
+  return accessPath(term).some((part) => {
+    const one = payloadShapeOf(columns, part);
     return one.kind !== "opaque" && one.optional === true && lacks(part, one.orNull === true);
   });
 }
 
-function wayTo(term: Term): readonly Term[] {
+function accessPath(term: Term): readonly Term[] {
   const whole = wholeOf(term)?.whole;
-  return whole === undefined ? [] : [...wayTo(whole), term];
+  return whole === undefined ? [] : [...accessPath(whole), term];
 }
 
 /**
  * Tests whether a guard ensures that a column is present: `m.n != null`, `m.n`, `typeof m.n === "number"`, or `m.n !==
  * undefined` if it cannot be null.
  */
-function demands({ formula }: Guard, column: Term, orNull: boolean): boolean {
+function ensuresPresent({ formula }: Guard, column: Term, orNull: boolean): boolean {
   if (formula.kind !== "test") return false;
   const { test } = formula;
   if (test.kind === "truth") return !test.negated && sameTerm(test.term, column);

@@ -16,22 +16,22 @@ export interface MonotoneState {
 }
 
 /** Tests whether a condition stays true once it is true. A condition that reads no state never changes. */
-export function isMonotoneGuard(formula: Formula, growing: MonotoneState): boolean {
+export function isMonotoneGuard(formula: Formula, monotoneState: MonotoneState): boolean {
   return formula.kind === "test"
-    ? isMonotoneTest(formula.test, growing)
-    : formula.of.every((part) => isMonotoneGuard(part, growing));
+    ? isMonotoneTest(formula.test, monotoneState)
+    : formula.of.every((part) => isMonotoneGuard(part, monotoneState));
 }
 
-function isMonotoneTest(test: Test, growing: MonotoneState): boolean {
+function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
   switch (test.kind) {
     case "present":
       return !test.negated && !test.cell.keys.some(readsState);
     case "compare":
       if (!readsState(test.left) && !readsState(test.right)) return true;
       if (test.is !== ">=" && test.is !== ">") return false;
-      return isMonotoneValue(test.left, growing) && !readsState(test.right) && !holdsWithout(test, growing);
+      return isMonotoneValue(test.left, monotoneState) && !readsState(test.right) && !holdsWhileMissing(test, monotoneState);
     case "each":
-      return isFixed(test.over) && isMonotoneGuard(test.of, growing);
+      return isFixed(test.over) && isMonotoneGuard(test.of, monotoneState);
     case "truth":
       return !readsState(test.term);
   }
@@ -40,14 +40,14 @@ function isMonotoneTest(test: Test, growing: MonotoneState): boolean {
 /**
  * Tests whether a comparison may hold because the value is still missing. A small first value would then make it false.
  */
-function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, growing: MonotoneState): boolean {
+function holdsWhileMissing({ left, orMissing }: Extract<Test, { kind: "compare" }>, monotoneState: MonotoneState): boolean {
   const holds = (value: null | undefined): boolean => value === null || orMissing === true; // `null >= 0` is true
   const mayHold = (term: Term): boolean => {
     switch (term.kind) {
       case "literal":
         return (term.value === undefined || term.value === null) && holds(term.value);
       case "read": {
-        const missing = growing.missing(term.cell);
+        const missing = monotoneState.missing(term.cell);
         return missing !== undefined && holds(missing === "null" ? null : undefined);
       }
       case "pure":
@@ -61,52 +61,52 @@ function holdsWithout({ left, orMissing }: Extract<Test, { kind: "compare" }>, g
 }
 
 /** Tests whether a term never decreases under joins. */
-export function isMonotoneValue(term: Term, growing: MonotoneState): boolean {
-  const grows = (one: Term): boolean => isMonotoneValue(one, growing);
+export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boolean {
+  const isMonotone = (one: Term): boolean => isMonotoneValue(one, monotoneState);
   const isConstant = (one: Term): boolean => !readsState(one);
   switch (term.kind) {
     case "read":
       if (term.cell.keys.some(readsState)) return false;
-      return term.cell.aspect === "size" || (term.cell.aspect === "value" && growing.value(term.cell) !== undefined);
+      return term.cell.aspect === "size" || (term.cell.aspect === "value" && monotoneState.value(term.cell) !== undefined);
     case "pure": {
       const [first, second, third] = term.args;
       if (first === undefined) return false;
       switch (term.name) {
         case "??":
-          return second !== undefined && grows(first) && isLowest(second) && !isMaximum(first, growing);
+          return second !== undefined && isMonotone(first) && isLowest(second) && !isMaximum(first, monotoneState);
         case "?:": {
           if (second === undefined || third === undefined) return false;
-          const present = isMonotoneGuard(formulaOf(first, false, growing.meaning), growing);
+          const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
           return (
             present &&
             readsState(first) &&
-            grows(second) &&
-            (isUndefined(third) || (isLowest(third) && !isMaximum(second, growing)))
+            isMonotone(second) &&
+            (isUndefined(third) || (isLowest(third) && !isMaximum(second, monotoneState)))
           );
         }
         case "+":
           // On strings, `+` concatenates, which does not preserve order.
           return (
-            second !== undefined && [first, second].every((one) => isNumber(one) && (grows(one) || isConstant(one)))
+            second !== undefined && [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one)))
           );
         case "-":
         case "/":
-          return second !== undefined && grows(first) && (term.name === "-" ? isConstant : isPositive)(second);
+          return second !== undefined && isMonotone(first) && (term.name === "-" ? isConstant : isPositive)(second);
         case "*":
-          return second !== undefined && ((grows(first) && isPositive(second)) || (isPositive(first) && grows(second)));
+          return second !== undefined && ((isMonotone(first) && isPositive(second)) || (isPositive(first) && isMonotone(second)));
         case "sum":
-          return first.kind === "read" && first.cell.aspect === "entries" && growing.value(first.cell) === "count";
+          return first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count";
         case "Math.max":
         case "Math.min":
-          return term.args.every((one) => grows(one) || isConstant(one));
+          return term.args.every((one) => isMonotone(one) || isConstant(one));
         case "Math.floor":
         case "Math.ceil":
-          return grows(first);
+          return isMonotone(first);
         case ".length": {
           if (first.kind !== "pure" || first.name !== ".filter") return false;
           const [over, body] = first.args;
           if (over === undefined || body === undefined || !isFixed(over)) return false;
-          return isMonotoneGuard(formulaOf(body, false, growing.meaning), growing);
+          return isMonotoneGuard(formulaOf(body, false, monotoneState.meaning), monotoneState);
         }
         default:
           return false;
@@ -128,8 +128,8 @@ export function isMonotoneValue(term: Term, growing: MonotoneState): boolean {
 }
 
 /** Tests whether a term reads a maximum of inputs, which may be below any default. */
-function isMaximum(term: Term, growing: MonotoneState): boolean {
-  return cellsRead(term).some((cell) => cell.aspect === "value" && growing.value(cell) === "max");
+function isMaximum(term: Term, monotoneState: MonotoneState): boolean {
+  return cellsRead(term).some((cell) => cell.aspect === "value" && monotoneState.value(cell) === "max");
 }
 
 /** Tests whether a term is a lower bound for every size and counter. */
@@ -165,16 +165,16 @@ function isPositive(term: Term): boolean {
 /** Matches `size === n`, which is true only temporarily, and returns the monotone side and the threshold. */
 export function exactSize(
   formula: Formula,
-  growing: MonotoneState,
+  monotoneState: MonotoneState,
 ): { readonly size: Term; readonly is: Term } | undefined {
   if (formula.kind !== "test" || formula.test.kind !== "compare" || formula.test.is !== "===") return undefined;
   const { left, right } = formula.test;
-  const size = left.kind === "read" && isMonotoneValue(left, growing);
+  const size = left.kind === "read" && isMonotoneValue(left, monotoneState);
   return size && !readsState(right) ? { size: left, is: right } : undefined;
 }
 
 /** A cell that a formula tests. Its aspect says whether the test is of presence, size or value. */
-export interface AskedCell extends Cell {
+export interface TestedCell extends Cell {
   /**
    * The cell that the handler reads to test presence.
    *
@@ -183,8 +183,8 @@ export interface AskedCell extends Cell {
   readonly observed?: Cell;
 }
 
-export function cellsAsked(formula: Formula, meaning: CellMeaning): readonly AskedCell[] {
-  if (formula.kind !== "test") return formula.of.flatMap((part) => cellsAsked(part, meaning));
+export function cellsTested(formula: Formula, meaning: CellMeaning): readonly TestedCell[] {
+  if (formula.kind !== "test") return formula.of.flatMap((part) => cellsTested(part, meaning));
   const { test } = formula;
   switch (test.kind) {
     case "present":
@@ -192,24 +192,24 @@ export function cellsAsked(formula: Formula, meaning: CellMeaning): readonly Ask
     case "compare":
       return [...cellsOf(test.left, meaning), ...cellsOf(test.right, meaning)];
     case "each":
-      return cellsAsked(test.of, meaning);
+      return cellsTested(test.of, meaning);
     case "truth":
       return cellsOf(test.term, meaning);
   }
 }
 
-function cellsOf(term: Term, meaning: CellMeaning): readonly AskedCell[] {
+function cellsOf(term: Term, meaning: CellMeaning): readonly TestedCell[] {
   switch (term.kind) {
     case "read":
       return [term.cell, ...term.cell.keys.flatMap((key) => cellsOf(key, meaning))];
     case "pure":
       if (term.name === "?:" && term.args[0] !== undefined)
         return [
-          ...cellsAsked(formulaOf(term.args[0], false, meaning), meaning),
+          ...cellsTested(formulaOf(term.args[0], false, meaning), meaning),
           ...term.args.slice(1).flatMap((arg) => cellsOf(arg, meaning)),
         ];
       if (term.name === ".filter" && term.args[1] !== undefined)
-        return cellsAsked(formulaOf(term.args[1], false, meaning), meaning);
+        return cellsTested(formulaOf(term.args[1], false, meaning), meaning);
       return term.args.flatMap((arg) => cellsOf(arg, meaning));
     case "element":
       return cellsOf(term.of, meaning);

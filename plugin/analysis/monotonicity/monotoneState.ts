@@ -3,7 +3,7 @@ import type { Role } from "../../model/protocol.ts";
 import type { Cell } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
-import { isInside, isOptional, locationOf, partsAt, sameLocation, shapeAt } from "./terms/locations.ts";
+import { isInside, isOptional, locationOf, valuesAt, sameLocation, shapeAt } from "./terms/locations.ts";
 import type { MonotoneState } from "./monotoneGuards.ts";
 
 export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): MonotoneState {
@@ -15,15 +15,15 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
       // Each source's contribution to a `Counter` is a maximum and is never negative.
       if (around?.kind === "map" && around.lattice === "Counter") return "count";
       const here = locationOf(role, cell);
-      const growths = writes
+      const updates = writes
         .filter(({ effect }) => sameLocation(locationOf(role, effect.cell), here))
-        .map(({ growth }) => growth);
-      const [first] = growths;
-      if (first === undefined || growths.some(({ kind }) => kind !== first.kind)) return undefined;
+        .map(({ update }) => update);
+      const [first] = updates;
+      if (first === undefined || updates.some(({ kind }) => kind !== first.kind)) return undefined;
       if (first.kind === "max") return "max";
       if (first.kind !== "count") return undefined;
-      const beginsWithNothing = growths.every((growth) => growth.kind === "count" && Number(growth.from) >= 0);
-      return beginsWithNothing && isMadeWithNothing(role, writes, cell) ? "count" : "max";
+      const hasNonNegativeDefault = updates.every((update) => update.kind === "count" && Number(update.from) >= 0);
+      return hasNonNegativeDefault && startsNonNegative(role, writes, cell) ? "count" : "max";
     },
     missing(cell) {
       if (cell.aspect !== "value" && cell.aspect !== "size") return undefined;
@@ -35,13 +35,13 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
 }
 
 /** Tests whether a counter starts at zero or above in every object that is created around it. */
-function isMadeWithNothing(role: Role, writes: readonly ClassifiedWrite[], cell: Cell): boolean {
+function startsNonNegative(role: Role, writes: readonly ClassifiedWrite[], cell: Cell): boolean {
   const here = locationOf(role, cell);
-  return writes.every(({ effect, growth }) => {
+  return writes.every(({ effect, update }) => {
     const at = locationOf(role, effect.cell);
-    if ((growth.kind !== "create" && growth.kind !== "value") || growth.value.kind !== "record") return true;
+    if ((update.kind !== "create" && update.kind !== "value") || update.value.kind !== "record") return true;
     if (at.length >= here.length || !isInside(here, at)) return true;
-    return partsAt(growth.value, here.slice(at.length)).every(
+    return valuesAt(update.value, here.slice(at.length)).every(
       (part) => part?.kind === "literal" && typeof part.value === "number" && part.value >= 0,
     );
   });

@@ -9,7 +9,7 @@ interface Place {
 }
 
 /** The location of an effect that depends on state. */
-interface Steered extends Place {
+interface StateDependent extends Place {
   /** The read or write of state that makes the effect sensitive. */
   readonly other: Span;
 }
@@ -32,19 +32,19 @@ export type OrderBlocker =
   /** Another activation may run before or after a deletion. `other` is its access to the deleted entry. */
   | (Place & { readonly kind: "deletes"; readonly cell: Cell; readonly other: Span | undefined })
   /** The current state flows into an output or a write. */
-  | (Steered & {
+  | (StateDependent & {
       readonly kind: "state-in-output";
       readonly cell: Cell;
       readonly in: "payload" | "destination" | "key" | "value" | "timer";
     })
   /** A join may make a condition false. `other` is the guarded effect. */
-  | (Steered & { readonly kind: "not-monotone"; readonly condition: Term; readonly negated: boolean })
+  | (StateDependent & { readonly kind: "not-monotone"; readonly condition: Term; readonly negated: boolean })
   /**
    * A guarded effect repeats whenever its condition is tested again. `span` is the effect and `other` the condition.
    */
-  | (Steered & { readonly kind: "not-once" })
+  | (StateDependent & { readonly kind: "not-once" })
   /** An effect that fires once per key depends on which activation fires it. `other` is the mark. */
-  | (Steered & {
+  | (StateDependent & {
       readonly kind: "not-of-key";
       /** The key of the mark. */
       readonly key: readonly Term[];
@@ -54,9 +54,9 @@ export type OrderBlocker =
   /**
    * A handler can make a condition true without testing it. `span` is the condition and `other` that handler's write.
    */
-  | (Steered & { readonly kind: "edge-triggered"; readonly by: string; readonly cell: Cell })
+  | (StateDependent & { readonly kind: "edge-triggered"; readonly by: string; readonly cell: Cell })
   /** Iteration exposes the order of arrival. */
-  | (Steered & { readonly kind: "order-observed"; readonly cell: Cell })
+  | (StateDependent & { readonly kind: "order-observed"; readonly cell: Cell })
   /** A timer is set, is cancelled or fires. */
   | (Place & { readonly kind: "timer"; readonly other: undefined })
   /** A value differs between executions, as a random number does. */

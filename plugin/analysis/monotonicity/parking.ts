@@ -29,14 +29,14 @@ export function findParkings(role: Role, forwarded: readonly string[]): { readon
       const entry = locationOf(role, { field: candidate.field, keys: [candidate.key] });
       // The handler may find an inherited property, whereas the runtime would wait forever for an own entry.
       if (inheritsEntries(role, entry)) return false;
-      const isMadeElsewhere = component.writes.some(
+      const isCreatedElsewhere = component.writes.some(
         (write) => write.handler !== view && sameLocation(locationOf(role, write.effect.cell), entry),
       );
       const isDeleted = component.writes.some(
-        ({ growth, effect }) => growth.kind === "delete" && isInside(entry, locationOf(role, effect.cell)),
+        ({ update, effect }) => update.kind === "delete" && isInside(entry, locationOf(role, effect.cell)),
       );
       return (
-        effects.every(({ guards }) => guards.some((guard) => guard.name === name)) && isMadeElsewhere && !isDeleted
+        effects.every(({ guards }) => guards.some((guard) => guard.name === name)) && isCreatedElsewhere && !isDeleted
       );
     });
     return parking === undefined ? [] : [[handler.name, parking]];

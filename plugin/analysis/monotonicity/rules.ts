@@ -4,24 +4,24 @@
  * renaming of the key.
  */
 import { subterms, type Cell, type Term } from "../../model/term.ts";
-import { isAskedAt, mayChange, writtenGuards, type ComponentView } from "./component.ts";
+import { isTestedAt, mayChange, writtenGuards, type ComponentView } from "./component.ts";
 import { nameFormula, termsIn } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { locationOf, sameLocation } from "./terms/locations.ts";
 import { isFixed, nameTerm, simplify, type Binding } from "./terms/normaliseTerms.ts";
 import { bindKeys, findNotOfKey, isOfKey, nameAssumptions } from "./keyDetermined.ts";
-import type { Steering } from "./steering.ts";
-import { cellsAsked, type AskedCell } from "./monotoneGuards.ts";
+import type { ControlDependence } from "./controlDependence.ts";
+import { cellsTested, type TestedCell } from "./monotoneGuards.ts";
 import { impliedBy, type EffectView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 
 export interface Rule extends EffectView {
-  readonly steering: Steering;
+  readonly control: ControlDependence;
 }
 
 /** Lists the cells whose updates can make the rule's conditions true. */
-export function cellsOfRule({ growing }: ComponentView, { steering }: Rule): readonly AskedCell[] {
-  return [...steering.up, ...steering.exact].flatMap(({ formula }) => cellsAsked(formula, growing.meaning));
+export function cellsOfRule({ monotoneState }: ComponentView, { control }: Rule): readonly TestedCell[] {
+  return [...control.monotone, ...control.exact].flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning));
 }
 
 /**
@@ -33,7 +33,7 @@ function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
     const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
     return (left ?? "") < (right ?? "") ? -1 : 1;
   });
-  const keys = [...(rule.steering.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
+  const keys = [...(rule.control.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
   return bindKeys(keys.filter((key) => !isFixed(key))).filter(({ term }) => !isFixed(term));
 }
 
@@ -47,16 +47,16 @@ interface RuleName {
 
 export function nameRule(component: ComponentView, rule: Rule): RuleName {
   const bindings = bindingsOf(component, rule);
-  const { up, exact, once, filters } = rule.steering;
+  const { monotone, exact, once, filters } = rule.control;
   const ofKey = filters.filter((filter) => isOfRule(component, rule, filter));
   const key = (once?.keys ?? []).map((term) => nameTerm(term, bindings));
   const put = component.writes.filter(
-    ({ handler, growth, guards }) =>
+    ({ handler, update, guards }) =>
       handler === rule.handler &&
-      ["element", "value", "create"].includes(growth.kind) &&
+      ["element", "value", "create"].includes(update.kind) &&
       impliedBy(guards, writtenGuards(rule)),
   );
-  const conditions = [...up, ...exact, ...ofKey];
+  const conditions = [...monotone, ...exact, ...ofKey];
   const keySets = [...(once === undefined ? [] : [once.keys]), ...cellsOfRule(component, rule).map(({ keys }) => keys)];
   const terms = [...termsOf({ ...rule.effect, guard: [] }), ...conditions.flatMap(({ formula }) => termsIn(formula))];
   const assumed = nameAssumptions(rule.handler.handler, [...terms, ...keySets.flat()].flatMap(columnsIn), keySets);
@@ -99,7 +99,7 @@ function nameEffect({ effect }: EffectView, bindings: readonly Binding[]): strin
 }
 
 /** Finds the first write that may make the rule's conditions true without its handler testing them. */
-export function findUnasked(
+export function findUntestedWrite(
   component: ComponentView,
   rule: Rule,
   rules: readonly Rule[],
@@ -107,16 +107,16 @@ export function findUnasked(
   const name = nameRule(component, rule);
   const bindings = bindingsOf(component, rule);
   for (const cell of cellsOfRule(component, rule)) {
-    const asked = nameTerm({ kind: "read", cell }, bindings);
+    const tested = nameTerm({ kind: "read", cell }, bindings);
     for (const write of component.writes) {
       if (!mayChange(component, write, cell)) continue;
-      const isAsked = rules.some(
+      const isTested = rules.some(
         (other) =>
           other.handler === write.handler &&
-          asks(component, other, asked, write) &&
+          isEvaluatedAfter(component, other, tested, write) &&
           isSameRule(nameRule(component, other), name),
       );
-      if (!isAsked) return { cell, write };
+      if (!isTested) return { cell, write };
     }
   }
   return undefined;
@@ -127,39 +127,39 @@ export function findUnasked(
  * for an entry that the activation itself writes is equivalent to testing afterwards. Testing before the write is not,
  * because a duplicate message would find the entry.
  */
-function asks(component: ComponentView, rule: Rule, asked: string, write: ClassifiedWrite): boolean {
+function isEvaluatedAfter(component: ComponentView, rule: Rule, tested: string, write: ClassifiedWrite): boolean {
   const bindings = bindingsOf(component, rule);
-  const others = rule.steering.filters.filter((filter) => !isOfRule(component, rule, filter));
+  const others = rule.control.filters.filter((filter) => !isOfRule(component, rule, filter));
   if (!impliedBy(others, writtenGuards(write))) return false;
-  const asking = cellsOfRule(component, rule).filter((cell) => nameTerm({ kind: "read", cell }, bindings) === asked);
-  if (asking.length > 0)
-    return asking.every(
+  const matching = cellsOfRule(component, rule).filter((cell) => nameTerm({ kind: "read", cell }, bindings) === tested);
+  if (matching.length > 0)
+    return matching.every(
       (cell) =>
-        isAskedAt(cell.keys, write.effect.cell.keys) && write.handler.after(cell.observed ?? cell) > write.effect.id,
+        isTestedAt(cell.keys, write.effect.cell.keys) && write.handler.after(cell.observed ?? cell) > write.effect.id,
     );
   return (
     impliedBy(write.guards, writtenGuards(rule)) &&
-    nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings) === asked
+    nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings) === tested
   );
 }
 
 /** Tests whether a condition on the message has the same value in all activations with the rule's keys. */
-function isOfRule(component: ComponentView, rule: Rule, filter: Steering["filters"][number]): boolean {
-  const keys = [...(rule.steering.once?.keys ?? []), ...cellsOfRule(component, rule).flatMap((cell) => cell.keys)];
+function isOfRule(component: ComponentView, rule: Rule, filter: ControlDependence["filters"][number]): boolean {
+  const keys = [...(rule.control.once?.keys ?? []), ...cellsOfRule(component, rule).flatMap((cell) => cell.keys)];
   return !filter.readsState && termsIn(filter.formula).every((term) => isOfKey(rule.handler.handler, term, keys));
 }
 
 /** Finds a term in the rule's conditions or fire-once key that the keys of some tested cell do not determine. */
-export function findUndecided(
+export function findUndetermined(
   component: ComponentView,
   rule: Rule,
 ): { readonly cell: Cell; readonly term: Term } | undefined {
-  const { steering, handler } = rule;
+  const { control, handler } = rule;
   const cells = cellsOfRule(component, rule);
   const parts = [
     ...cells.flatMap(({ keys }) => keys),
-    ...(steering.once?.keys ?? []),
-    ...[...steering.up, ...steering.exact].flatMap(({ formula }) => termsIn(formula)).flatMap(valuesIn),
+    ...(control.once?.keys ?? []),
+    ...[...control.monotone, ...control.exact].flatMap(({ formula }) => termsIn(formula)).flatMap(valuesIn),
   ];
   for (const cell of cells) {
     for (const part of parts) {
@@ -185,21 +185,21 @@ function valuesIn(term: Term): readonly Term[] {
 /**
  * Finds marks at one location that guard different effects. The first to be set suppresses the effects of the other.
  */
-export function findRival(
+export function findConflictingMarks(
   component: ComponentView,
   rules: readonly Rule[],
 ): readonly { readonly mark: ClassifiedWrite; readonly other: ClassifiedWrite; readonly isBare: boolean }[] {
-  const used = rules.flatMap(({ steering }) => (steering.once === undefined ? [] : [steering.once.mark]));
+  const used = rules.flatMap(({ control }) => (control.once === undefined ? [] : [control.once.mark]));
   const isMarked = (write: ClassifiedWrite): boolean =>
     used.some((mark) =>
       sameLocation(locationOf(component.role, mark.effect.cell), locationOf(component.role, write.effect.cell)),
     );
   const marks = component.writes.filter(
-    (write) => ["element", "value", "create"].includes(write.growth.kind) && isMarked(write),
+    (write) => ["element", "value", "create"].includes(write.update.kind) && isMarked(write),
   );
   const group = (mark: ClassifiedWrite): readonly RuleName[] =>
     rules
-      .filter(({ effect, steering }) => effect === mark.effect || steering.once?.mark.effect === mark.effect)
+      .filter(({ effect, control }) => effect === mark.effect || control.once?.mark.effect === mark.effect)
       .map((rule) => nameRule(component, rule));
   const agree = (a: ClassifiedWrite, b: ClassifiedWrite): boolean => {
     const [left, right] = [group(a), group(b)];

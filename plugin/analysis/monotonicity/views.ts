@@ -7,7 +7,7 @@ import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { nameCell, readsState } from "./terms/normaliseTerms.ts";
 import type { Parking } from "./orderBlocker.ts";
-import { cellsAsked } from "./monotoneGuards.ts";
+import { cellsTested } from "./monotoneGuards.ts";
 
 export interface Guard {
   readonly formula: Formula;
@@ -52,14 +52,14 @@ export function viewHandler(
     if (stored !== undefined) return stored.after;
     const known = reads.filter((access) => access.cell === cell);
     const here = reads.filter((access) => nameCell({ ...access.cell, aspect: cell.aspect }) === nameCell(cell));
-    const asking = here.filter(({ cell: { aspect } }) => aspect === cell.aspect);
+    const matching = here.filter(({ cell: { aspect } }) => aspect === cell.aspect);
     const listing = here.filter(({ cell: { aspect } }) => cell.aspect === "size" && aspect === "order");
-    const alike = [known, asking, listing, here].find((accesses) => accesses.length > 0) ?? [];
+    const alike = [known, matching, listing, here].find((accesses) => accesses.length > 0) ?? [];
     return alike.length === 0 ? 0 : Math.min(...alike.map((access) => access.after ?? 0));
   };
   /** Counts, for each cell that a guard tests, the activation's earlier writes to that field. */
   const writtenBefore = ({ formula }: Guard): string =>
-    cellsAsked(formula, meaning)
+    cellsTested(formula, meaning)
       .map((cell) => {
         const seen = after(cell.observed ?? cell);
         const own = handler.body?.effects.filter(
@@ -74,9 +74,9 @@ export function viewHandler(
   const view: HandlerView = { handler, forwarded, effects, after, parking };
   const waits = parking === undefined ? undefined : nameOfPresence(parking);
   for (const effect of handler.body?.effects ?? []) {
-    const kept = [...written].filter(([, { by }]) => by.guard.every((one) => isAmong(one, effect.guard)));
+    const stored = [...written].filter(([, { by }]) => by.guard.every((one) => isAmong(one, effect.guard)));
     const guards = effect.guard.flatMap((condition) =>
-      guardsOf({ ...condition, term: asStored(condition.term, keptBeside(condition, kept)) }, meaning),
+      guardsOf({ ...condition, term: asStored(condition.term, storedRegardlessOf(condition, stored)) }, meaning),
     );
     const distinct = guards.filter(
       (guard, i) => guard.name !== waits && guards.findIndex((other) => isSameTest(other, guard)) === i,
@@ -115,8 +115,8 @@ function isAmong(condition: Condition, others: readonly Condition[]): boolean {
  * Selects the values that are stored whenever the condition is tested. A value that is stored only if the condition
  * holds is being compared with the old state.
  */
-function keptBeside(condition: Condition, kept: readonly (readonly [Term, Stored])[]): ReadonlyMap<Term, Stored> {
-  return new Map(kept.filter(([, { by }]) => !isAmong(condition, by.guard)));
+function storedRegardlessOf(condition: Condition, stored: readonly (readonly [Term, Stored])[]): ReadonlyMap<Term, Stored> {
+  return new Map(stored.filter(([, { by }]) => !isAmong(condition, by.guard)));
 }
 
 /** Replaces each stored value by a read of its cell, so that `++count === n` tests the updated counter. */

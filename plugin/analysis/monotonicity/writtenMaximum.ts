@@ -6,7 +6,7 @@ import { mayBeIncomparable } from "./mayBeIncomparable.ts";
 import { isOfType } from "./terms/isOfType.ts";
 import { leavesOf, type Leaf } from "./terms/leaves.ts";
 import { isOptional, locationOf, shapeAt } from "./terms/locations.ts";
-import { defaultsIn, findMaximum, isKept, type Maximum } from "./maximum.ts";
+import { defaultsIn, findMaximum, isStoredValue, type Maximum } from "./maximum.ts";
 import { isNeverNaN } from "./terms/notANumber.ts";
 import { isDefaultForUndefined, isSamePlace, nameTerm, readsState, sameKeys } from "./terms/normaliseTerms.ts";
 import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
@@ -15,7 +15,7 @@ export interface WrittenMaximum {
   /** Names the starting value and the order of the components. Writes that agree on it commute. */
   readonly of: string;
   /** The guards that implement the comparison. */
-  readonly asking: readonly Guard[];
+  readonly comparisons: readonly Guard[];
 }
 
 /**
@@ -30,17 +30,17 @@ export function writtenMaximum(
 ): WrittenMaximum | undefined {
   const { cell } = view.effect;
   if (value.kind === "pure" && value.name === "Math.max") {
-    const others = value.args.filter((arg) => !isKept(arg, { kept: cell }));
+    const others = value.args.filter((arg) => !isStoredValue(arg, { stored: cell }));
     if (others.length !== value.args.length - 1 || others.some(readsState) || leavesNull(role, value)) return undefined;
     if (typeAt(role, cell) !== "number") return undefined;
-    const parts = others.map((next) => ({ kept: cell, next }));
+    const parts = others.map((next) => ({ stored: cell, next }));
     if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
     const [start] = defaultsIn(value, parts);
     if (start === undefined && isOptional(role, cell)) return undefined;
     // No number is below minus infinity, so any first value is accepted.
     const isLowest = start !== undefined && nameTerm(start, []) === "-(Infinity())";
     const first = start === undefined ? "nothing" : isLowest ? "anything" : "larger";
-    return { of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first), asking: [] };
+    return { of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first), comparisons: [] };
   }
   const beside = view.handler.effects.filter(
     (other): other is WriteView =>
@@ -50,27 +50,27 @@ export function writtenMaximum(
       impliedBy(view.guards, other.guards),
   );
   const leaves = beside.map(({ effect }) => leavesOf(role, effect.cell, effect === view.effect ? value : effect.value));
-  const asks = (term: Term, { kept }: Leaf): boolean => cellsRead(term).some((one) => isSamePlace(one, kept));
-  const asking = view.guards.filter(({ formula }) =>
-    termsIn(formula).some((term) => leaves.flat().some((leaf) => leaf !== undefined && asks(term, leaf))),
+  const readsLeaf = (term: Term, { stored }: Leaf): boolean => cellsRead(term).some((one) => isSamePlace(one, stored));
+  const comparisons = view.guards.filter(({ formula }) =>
+    termsIn(formula).some((term) => leaves.flat().some((leaf) => leaf !== undefined && readsLeaf(term, leaf))),
   );
-  const formulas = [...asking, ...tests].map(({ formula }) => formula);
-  const asked = formulas.flatMap(termsIn);
-  if (asked.some((term) => leavesNull(role, term))) return undefined;
-  const group = leaves.map((parts) => (parts?.every((leaf) => asked.some((term) => asks(term, leaf))) ? parts : []));
+  const formulas = [...comparisons, ...tests].map(({ formula }) => formula);
+  const tested = formulas.flatMap(termsIn);
+  if (tested.some((term) => leavesNull(role, term))) return undefined;
+  const group = leaves.map((parts) => (parts?.every((leaf) => tested.some((term) => readsLeaf(term, leaf))) ? parts : []));
   const own = group[beside.findIndex(({ effect }) => effect === view.effect)] ?? [];
   const parts = group
     .flat()
-    .map((part) => ({ ...part, isOptional: isOptional(role, part.kept), orNull: mayBeNull(role, part.kept) }));
+    .map((part) => ({ ...part, isOptional: isOptional(role, part.stored), orNull: mayBeNull(role, part.stored) }));
   if (own.length === 0 || !parts.every((part) => isOrdered(role, view, part))) return undefined;
   if (parts.length > 1 && !belongTogether(role, parts)) return undefined;
   const maximum = findMaximum(parts, formulas);
   if (maximum === undefined) return undefined;
   const ordered = maximum.order.flatMap((i) => parts[i] ?? []);
-  const defaults = ordered.map((part) => distinct(asked.flatMap((term) => defaultsIn(term, [part]))));
+  const defaults = ordered.map((part) => distinct(tested.flatMap((term) => defaultsIn(term, [part]))));
   // With several defaults, the starting value is ambiguous.
   if (defaults.some((terms) => terms.length > 1)) return undefined;
-  return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), asking: [...asking, ...tests] };
+  return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), comparisons: [...comparisons, ...tests] };
 }
 
 /**
@@ -78,9 +78,9 @@ export function writtenMaximum(
  * meaningless.
  */
 function belongTogether(role: Role, parts: readonly Leaf[]): boolean {
-  const [first, ...others] = parts.map(({ kept }) => kept.keys.filter((_, i) => locationOf(role, kept)[i + 1] === "*"));
+  const [first, ...others] = parts.map(({ stored }) => stored.keys.filter((_, i) => locationOf(role, stored)[i + 1] === "*"));
   return (
-    !parts.some(({ kept }) => isOptional(role, kept)) &&
+    !parts.some(({ stored }) => isOptional(role, stored)) &&
     others.every((keys) => first !== undefined && sameKeys(keys, first))
   );
 }
@@ -93,30 +93,30 @@ function distinct(terms: readonly Term[]): readonly Term[] {
 function nameMaximum(role: Role, parts: readonly Leaf[], defaults: readonly Term[], first: Maximum["first"]): string {
   const start = { anything: ["or the first"], nothing: [], larger: defaults.map((term) => nameTerm(term, [])) };
   return [
-    ...parts.map(({ kept }) => locationOf(role, kept).join("")),
-    ...(parts.some(({ kept }) => mayLack(role, kept)) ? start[first] : []),
+    ...parts.map(({ stored }) => locationOf(role, stored).join("")),
+    ...(parts.some(({ stored }) => mayBeMissing(role, stored)) ? start[first] : []),
   ].join();
 }
 
 /** Tests whether a cell may have no value yet: it is inside an entry, or its type is optional. */
-function mayLack(role: Role, kept: Leaf["kept"]): boolean {
-  return locationOf(role, kept).includes("*") || isOptional(role, kept);
+function mayBeMissing(role: Role, stored: Leaf["stored"]): boolean {
+  return locationOf(role, stored).includes("*") || isOptional(role, stored);
 }
 
 /**
  * Tests whether all candidates for a cell are totally ordered. Mixed numbers and strings are not: 9 < 10, "10" < "9",
  * and "a" is neither below nor above a number. NaN and `undefined` are also unordered.
  */
-function isOrdered(role: Role, view: WriteView, { kept, next }: Leaf): boolean {
-  const type = typeAt(role, kept);
+function isOrdered(role: Role, view: WriteView, { stored, next }: Leaf): boolean {
+  const type = typeAt(role, stored);
   const columns = view.handler.handler.payload?.columns ?? [];
   return (
     type !== undefined && isNeverNaN(next) && !mayBeIncomparable(view, next) && isOfType(role, columns, next, type)
   );
 }
 
-function typeAt(role: Role, kept: Leaf["kept"]): Primitive | undefined {
-  const shape = shapeAt(role, kept);
+function typeAt(role: Role, stored: Leaf["stored"]): Primitive | undefined {
+  const shape = shapeAt(role, stored);
   return shape?.kind === "scalar" ? shape.gives : undefined;
 }
 
@@ -129,7 +129,7 @@ function leavesNull(role: Role, term: Term): boolean {
   );
 }
 
-function mayBeNull(role: Role, kept: Leaf["kept"]): boolean {
-  const shape = shapeAt(role, kept);
+function mayBeNull(role: Role, stored: Leaf["stored"]): boolean {
+  const shape = shapeAt(role, stored);
   return shape?.kind === "scalar" && shape.orNull === true;
 }

@@ -1,15 +1,15 @@
 /** The scope in which a handler's body is generated. */
 import type { Column, Statement, Term, Type } from "../protocolTree.ts";
-import type { Dice } from "./dice.ts";
+import type { Random } from "./random.ts";
 
 /** The pattern that a role's state follows, which decides which rules can apply. */
-export type Mood =
+export type RoleStyle =
   /** All state has the same key. */
   | "keyed"
   /** Unrestricted: counters, scans of whole collections, several keys. */
   | "loose"
   /** State is monotone and is read through thresholds. */
-  | "growing"
+  | "monotone"
   /** Entries are compared with one global epoch. */
   | "epochs";
 
@@ -32,8 +32,8 @@ const CONSTANTS: { readonly [T in Type]: readonly string[] } = {
 };
 
 export interface BodyOptions {
-  readonly dice: Dice;
-  readonly mood: Mood;
+  readonly random: Random;
+  readonly style: RoleStyle;
   /** The column that keys most of the role's state. */
   readonly key: Column;
   /** The terms for the message's columns, by name. */
@@ -48,8 +48,8 @@ export interface BodyOptions {
 }
 
 export class Body {
-  readonly dice: Dice;
-  readonly mood: Mood;
+  readonly random: Random;
+  readonly style: RoleStyle;
   readonly #learnt: Term[] = [];
   readonly #names: Set<string>;
 
@@ -57,8 +57,8 @@ export class Body {
     readonly options: BodyOptions,
     names: Set<string> = new Set<string>(),
   ) {
-    this.dice = options.dice;
-    this.mood = options.mood;
+    this.random = options.random;
+    this.style = options.style;
     this.#names = names;
   }
 
@@ -78,36 +78,36 @@ export class Body {
     }
   }
 
-  learn(type: Type, code: string, ...args: Term[]): void {
+  addValue(type: Type, code: string, ...args: Term[]): void {
     this.#learnt.push({ type, code, args });
   }
 
   /** Picks a value of the type: one read from state, a column or a constant. */
   value(type: Type): Term {
-    const { dice } = this;
+    const { random } = this;
     const learnt = this.#learnt.filter((term) => term.type === type);
     const given = [...this.options.given.values()].filter((term) => term.type === type);
     const { sender } = this.options;
-    if (learnt.length > 0 && dice.chance(0.45)) return dice.pick(learnt);
-    if (type === "string" && sender !== undefined && dice.chance(0.2)) return sender;
-    if (given.length > 0 && dice.chance(0.9)) return dice.pick(given);
-    if (type === "number" && dice.chance(0.25)) {
-      return { type, code: dice.pick(["#0 + #1", "Math.max(#0, #1)"]), args: [this.value(type), this.value(type)] };
+    if (learnt.length > 0 && random.chance(0.45)) return random.pick(learnt);
+    if (type === "string" && sender !== undefined && random.chance(0.2)) return sender;
+    if (given.length > 0 && random.chance(0.9)) return random.pick(given);
+    if (type === "number" && random.chance(0.25)) {
+      return { type, code: random.pick(["#0 + #1", "Math.max(#0, #1)"]), args: [this.value(type), this.value(type)] };
     }
-    return { type, code: dice.pick(CONSTANTS[type]) };
+    return { type, code: random.pick(CONSTANTS[type]) };
   }
 
   /** Picks a value for a reply, preferring one that was read from state. */
-  diagnostic(type: Type): Term {
+  replyValue(type: Type): Term {
     const learnt = this.#learnt.filter((term) => term.type === type);
-    return learnt.length > 0 && this.dice.chance(0.8) ? this.dice.pick(learnt) : this.value(type);
+    return learnt.length > 0 && this.random.chance(0.8) ? this.random.pick(learnt) : this.value(type);
   }
 
   /** Picks the key under which this handler accesses a field. */
   key({ form }: StateField): Term {
-    const { dice, options } = this;
+    const { random, options } = this;
     const usual = options.given.get(options.key.name) ?? this.value(options.key.type);
-    const strays = dice.chance(this.mood === "loose" ? 0.2 : 0.04);
+    const strays = random.chance(this.style === "loose" ? 0.2 : 0.04);
     const base = strays ? this.value(options.key.type) : usual;
     switch (form) {
       case "column":
@@ -132,15 +132,15 @@ export class Body {
   /** Generates a block that may access state and send. */
   block(): readonly Statement[] {
     const inner = this.nested();
-    const touched = inner.dice.chance(0.4) ? inner.options.touch(inner) : [];
-    const said =
-      inner.options.mayEnd && (touched.length === 0 || inner.dice.chance(0.8)) ? inner.options.respond(inner) : [];
-    return [...touched, ...said];
+    const touched = inner.random.chance(0.4) ? inner.options.touch(inner) : [];
+    const sends =
+      inner.options.mayEnd && (touched.length === 0 || inner.random.chance(0.8)) ? inner.options.respond(inner) : [];
+    return [...touched, ...sends];
   }
 
   /** Generates a block that returns from the handler. */
   ending(): readonly Statement[] {
     const inner = this.nested();
-    return [...(inner.dice.chance(0.8) ? inner.options.respond(inner) : []), { code: "return;" }];
+    return [...(inner.random.chance(0.8) ? inner.options.respond(inner) : []), { code: "return;" }];
   }
 }

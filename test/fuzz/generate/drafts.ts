@@ -1,16 +1,16 @@
 /** Chooses a protocol's roles, fields and messages before any handler is generated. */
-import type { Column, Handler, Helper, Promised, Type } from "../protocolTree.ts";
-import type { Mood, StateField } from "./body.ts";
+import type { Column, Handler, Helper, Assumption, Type } from "../protocolTree.ts";
+import type { RoleStyle, StateField } from "./body.ts";
 import { KEYS } from "./clients.ts";
-import type { Dice } from "./dice.ts";
+import type { Random } from "./random.ts";
 import { FIELD_KINDS } from "./idioms/fieldKinds.ts";
 import { formsFor } from "./keyForms.ts";
-import { promiseBetween } from "./promises.ts";
+import { pickAssumption } from "./assumptions.ts";
 
 export interface RoleDraft {
   readonly name: string;
   readonly nodes: number;
-  readonly mood: Mood;
+  readonly style: RoleStyle;
   readonly key: Column;
   readonly fields: readonly StateField[];
   readonly handlers: Handler[];
@@ -23,7 +23,7 @@ export interface MessageDraft {
   readonly name: string;
   readonly columns: readonly Column[];
   /** A dependency between two columns, which every sender must satisfy. */
-  readonly promise?: Promised | undefined;
+  readonly assumption?: Assumption | undefined;
   readonly fifo?: boolean;
   /** The receiver, or undefined for a client. */
   readonly role: RoleDraft | undefined;
@@ -51,21 +51,21 @@ const ANSWER_COLUMNS: { readonly [T in Type]: string } = {
   strings: "names",
 };
 
-export function draftRole(dice: Dice, name: string, key: Column): RoleDraft {
-  const mood = dice.weighted<Mood>([
+export function draftRole(random: Random, name: string, key: Column): RoleDraft {
+  const style = random.weighted<RoleStyle>([
     [9, "keyed"],
     [7, "loose"],
-    [6, "growing"],
+    [6, "monotone"],
     [4, "epochs"],
   ]);
-  const kinds = Array.from({ length: dice.between(1, 4) }, () =>
-    dice.weighted(FIELD_KINDS.map((kind) => [kind.weight[mood], kind] as const)),
+  const kinds = Array.from({ length: random.between(1, 4) }, () =>
+    random.weighted(FIELD_KINDS.map((kind) => [kind.weight[style], kind] as const)),
   );
-  if (mood === "epochs") kinds.push(...FIELD_KINDS.filter(({ kind }) => kind === "epoch"));
+  if (style === "epochs") kinds.push(...FIELD_KINDS.filter(({ kind }) => kind === "epoch"));
   const taken = new Set<string>();
-  const form = dice.weighted(formsFor(mood, key.type === "number" ? "number" : "string"));
+  const form = random.weighted(formsFor(style, key.type === "number" ? "number" : "string"));
   // Usually either all of a role's state is durable or none of it is.
-  const durability = dice.weighted([
+  const durability = random.weighted([
     [15, 0],
     [4, 1],
     [1, 0.5],
@@ -73,35 +73,35 @@ export function draftRole(dice: Dice, name: string, key: Column): RoleDraft {
   const fields = kinds.flatMap((kind): StateField[] => {
     const free = kind.names.filter((one) => !taken.has(one));
     if (free.length === 0) return [];
-    const field = dice.pick(free);
+    const field = random.pick(free);
     taken.add(field);
-    const forms = formsFor(mood, key.type === "number" ? "number" : "string");
-    const isKept = kind.kind !== "limit" && kind.kind !== "log" && dice.chance(durability);
-    const own = dice.chance(0.85) ? form : dice.weighted(forms);
-    const forget = dice.chance(0.12) ? kind.forget : undefined;
-    return [{ kind: kind.kind, name: field, form: own, durable: isKept, forget }];
+    const forms = formsFor(style, key.type === "number" ? "number" : "string");
+    const isDurable = kind.kind !== "limit" && kind.kind !== "log" && random.chance(durability);
+    const own = random.chance(0.85) ? form : random.weighted(forms);
+    const forget = random.chance(0.12) ? kind.forget : undefined;
+    return [{ kind: kind.kind, name: field, form: own, durable: isDurable, forget }];
   });
-  const nodes = dice.chance(0.3) ? 2 : 1;
-  return { name, nodes, mood, key, fields, handlers: [], helpers: [], timers: [], taken };
+  const nodes = random.chance(0.3) ? 2 : 1;
+  return { name, nodes, style, key, fields, handlers: [], helpers: [], timers: [], taken };
 }
 
 /** Returns the messages in causal order: a message can cause only later ones. */
-export function draftMessages(dice: Dice, roles: readonly RoleDraft[]): readonly MessageDraft[] {
-  const count = dice.between(roles.length, roles.length + 4);
+export function draftMessages(random: Random, roles: readonly RoleDraft[]): readonly MessageDraft[] {
+  const count = random.between(roles.length, roles.length + 4);
   const messages = MESSAGES.slice(0, count).map((name, i): MessageDraft => {
-    const role = i === 0 ? roles[0] : dice.pick(roles);
-    const isEntry = i === 0 || dice.chance(0.45);
+    const role = i === 0 ? roles[0] : random.pick(roles);
+    const isEntry = i === 0 || random.chance(0.45);
     const key = role?.key ?? OP;
-    const extra = dice.some(OTHERS, dice.between(0, 2));
-    const stray = dice.chance(0.05) ? [] : [key];
-    const second = dice.chance(0.12) ? KEYS.filter((one) => one !== key).slice(0, 1) : [];
-    const client = !isEntry || dice.chance(0.3) ? [CLIENT] : [];
+    const extra = random.some(OTHERS, random.between(0, 2));
+    const stray = random.chance(0.05) ? [] : [key];
+    const second = random.chance(0.12) ? KEYS.filter((one) => one !== key).slice(0, 1) : [];
+    const client = !isEntry || random.chance(0.3) ? [CLIENT] : [];
     const columns = [OP, ...client, ...stray, ...second, ...extra];
-    const promise = stray.length > 0 ? promiseBetween(dice, key, [...second, ...extra]) : undefined;
-    return { name, role, isEntry, senders: new Set(), columns, promise, fifo: dice.chance(0.08) };
+    const assumption = stray.length > 0 ? pickAssumption(random, key, [...second, ...extra]) : undefined;
+    return { name, role, isEntry, senders: new Set(), columns, assumption, fifo: random.chance(0.08) };
   });
-  const answers = ANSWERS.slice(0, dice.between(1, 4)).map((name): MessageDraft => {
-    const types = dice.weighted<readonly Type[]>([
+  const answers = ANSWERS.slice(0, random.between(1, 4)).map((name): MessageDraft => {
+    const types = random.weighted<readonly Type[]>([
       [1, []],
       [4, ["number"]],
       [4, ["string"]],
@@ -115,13 +115,13 @@ export function draftMessages(dice: Dice, roles: readonly RoleDraft[]): readonly
   });
   const [done, ...rest] = answers;
   const list = [...messages];
-  for (const answer of rest) list.splice(dice.between(1, list.length), 0, answer);
+  for (const answer of rest) list.splice(random.between(1, list.length), 0, answer);
   return done === undefined ? list : [...list, done];
 }
 
-export function freshIn(taken: Set<string>, wanted: string): string {
-  let name = wanted;
-  for (let i = 2; taken.has(name); i++) name = `${wanted}${String(i)}`;
+export function freshIn(taken: Set<string>, hint: string): string {
+  let name = hint;
+  for (let i = 2; taken.has(name); i++) name = `${hint}${String(i)}`;
   taken.add(name);
   return name;
 }

@@ -4,9 +4,9 @@
  */
 import { lower } from "../printProtocol.ts";
 import type { Answer, Field, Handler, ProtocolTree, Role, Statement, Term } from "../protocolTree.ts";
-import { addAlarms } from "./alarms.ts";
+import { addSpontaneousHandlers } from "./spontaneousHandlers.ts";
 import { clientSend, KEYS } from "./clients.ts";
-import { Dice } from "./dice.ts";
+import { Random } from "./random.ts";
 import { draftMessages, draftRole, ROLES, type MessageDraft, type RoleDraft } from "./drafts.ts";
 import { bodyOf } from "./handlerBodies.ts";
 import { kindOf } from "./idioms/fieldKinds.ts";
@@ -14,40 +14,40 @@ import { keyTypeOf } from "./keyForms.ts";
 import { respond } from "./responses.ts";
 
 export function generateProtocol(seed: number): ProtocolTree {
-  const dice = new Dice(seed);
-  const count = dice.weighted([
+  const random = new Random(seed);
+  const count = random.weighted([
     [4, 1],
     [5, 2],
     [2, 3],
   ]);
-  const key = dice.pick(KEYS);
-  const roles = ROLES.slice(0, count).map((name) => draftRole(dice, name, dice.chance(0.8) ? key : dice.pick(KEYS)));
-  const messages = draftMessages(dice, roles);
+  const key = random.pick(KEYS);
+  const roles = ROLES.slice(0, count).map((name) => draftRole(random, name, random.chance(0.8) ? key : random.pick(KEYS)));
+  const messages = draftMessages(random, roles);
   for (const [number, { role, isEntry, senders }] of messages.entries()) {
     if (role === undefined) continue;
     if (isEntry) senders.add("Client");
-    if (senders.size > 0) role.handlers.push(messageHandler(dice, messages, role, number));
+    if (senders.size > 0) role.handlers.push(messageHandler(random, messages, role, number));
   }
-  for (const role of roles) addAlarms(dice, messages, role);
-  const answers = messages.flatMap(({ role }, i) => (role === undefined ? [answer(dice, messages, i)] : []));
-  const requests = messages.filter(({ isEntry }) => isEntry).map((entry) => [clientSend(dice, entry, undefined)]);
+  for (const role of roles) addSpontaneousHandlers(random, messages, role);
+  const answers = messages.flatMap(({ role }, i) => (role === undefined ? [answer(random, messages, i)] : []));
+  const requests = messages.filter(({ isEntry }) => isEntry).map((entry) => [clientSend(random, entry, undefined)]);
   const used = roles.filter(({ handlers }) => handlers.some(({ trigger }) => trigger.kind === "message"));
-  const simulation = { clients: dice.between(2, 3), operations: dice.between(3, 5), faults: false };
+  const simulation = { clients: random.between(2, 3), operations: random.between(3, 5), faults: false };
   return { roles: used.map(finishRole), answers, requests, simulation };
 }
 
-function messageHandler(dice: Dice, messages: readonly MessageDraft[], role: RoleDraft, number: number): Handler {
+function messageHandler(random: Random, messages: readonly MessageDraft[], role: RoleDraft, number: number): Handler {
   const message = messages[number];
   if (message === undefined) throw new Error(`There is no message ${String(number)}.`);
-  const { name, columns, senders, promise, fifo } = message;
-  const isDestructured = dice.chance(0.2);
+  const { name, columns, senders, assumption, fifo } = message;
+  const isDestructured = random.chance(0.2);
   const given = new Map(
     columns.map((column): [string, Term] => [
       column.name,
       { type: column.type, code: isDestructured ? column.name : `m.${column.name}` },
     ]),
   );
-  const statements = bodyOf(dice, {
+  const statements = bodyOf(random, {
     role,
     given,
     sender: { type: "string", code: "from.id" },
@@ -55,18 +55,18 @@ function messageHandler(dice: Dice, messages: readonly MessageDraft[], role: Rol
   });
   const names = columns.map((column) => column.name).join(", ");
   const first: readonly Statement[] = isDestructured ? [{ code: `const { ${names} } = m;` }] : [];
-  const trigger = { kind: "message", columns, senders: [...senders], promise, fifo } as const;
+  const trigger = { kind: "message", columns, senders: [...senders], assumption, fifo } as const;
   return { name, trigger, body: [...first, ...statements] };
 }
 
 /** Generates a client's reaction to a reply: nothing, or a message with a higher number. */
-function answer(dice: Dice, messages: readonly MessageDraft[], number: number): Answer {
+function answer(random: Random, messages: readonly MessageDraft[], number: number): Answer {
   const { name = "", columns = [] } = messages[number] ?? {};
   const next = messages.slice(number + 1).filter(({ isEntry }) => isEntry);
-  const entry = next.length > 0 && dice.chance(0.6) ? dice.pick(next) : undefined;
-  const completes = entry === undefined || dice.chance(0.3);
-  const told = new Map(columns.map((column) => [column.name, column]));
-  return { name, columns, then: entry === undefined ? [] : [clientSend(dice, entry, told)], completes };
+  const entry = next.length > 0 && random.chance(0.6) ? random.pick(next) : undefined;
+  const completes = entry === undefined || random.chance(0.3);
+  const reply = new Map(columns.map((column) => [column.name, column]));
+  return { name, columns, then: entry === undefined ? [] : [clientSend(random, entry, reply)], completes };
 }
 
 /** Completes a role by declaring the peers and timers that its handlers use. */

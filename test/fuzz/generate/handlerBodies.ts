@@ -2,7 +2,7 @@
 import { printTerm } from "../printProtocol.ts";
 import type { Column, Statement, Term } from "../protocolTree.ts";
 import { Body, type StateField } from "./body.ts";
-import type { Dice } from "./dice.ts";
+import type { Random } from "./random.ts";
 import { freshIn, type RoleDraft } from "./drafts.ts";
 import type { FieldKind } from "./idioms/fieldKind.ts";
 import { kindOf } from "./idioms/fieldKinds.ts";
@@ -17,19 +17,19 @@ export interface BodyRequest {
   readonly respond: (body: Body) => readonly Statement[];
 }
 
-export function bodyOf(dice: Dice, { role, given, sender, respond }: BodyRequest): readonly Statement[] {
-  const isGlobal = dice.chance(0.35);
-  const used = dice.some(usable(dice, role, isGlobal), dice.between(1, 2));
+export function bodyOf(random: Random, { role, given, sender, respond }: BodyRequest): readonly Statement[] {
+  const isGlobal = random.chance(0.35);
+  const used = random.some(usable(random, role, isGlobal), random.between(1, 2));
   const touch = (body: Body): readonly Statement[] => touchField(body, role, used);
-  const body = new Body({ dice, mood: role.mood, key: role.key, given, sender, respond, touch, mayEnd: true });
+  const body = new Body({ random, style: role.style, key: role.key, given, sender, respond, touch, mayEnd: true });
   for (const { name } of role.fields) body.fresh(name);
-  const saysFirst = dice.chance(0.1) ? respond(body) : [];
-  const touches = [...saysFirst, ...Array.from({ length: dice.between(1, 3) }, () => touch(body)).flat()];
-  const responses = saysFirst.length === 0 || dice.chance(0.15) ? respond(body) : [];
-  if (dice.chance(0.12)) {
+  const sendsFirst = random.chance(0.1) ? respond(body) : [];
+  const touches = [...sendsFirst, ...Array.from({ length: random.between(1, 3) }, () => touch(body)).flat()];
+  const responses = sendsFirst.length === 0 || random.chance(0.15) ? respond(body) : [];
+  if (random.chance(0.12)) {
     const inner = body.nested();
     const other = [...touch(inner), ...respond(inner)];
-    const condition = dice.chance(0.5)
+    const condition = random.chance(0.5)
       ? body.value("boolean")
       : { type: "boolean" as const, code: "#0 > 1", args: [body.value("number")] };
     const isConstant = /^(true|false|\d)/.test(printTerm(condition));
@@ -40,24 +40,24 @@ export function bodyOf(dice: Dice, { role, given, sender, respond }: BodyRequest
 }
 
 /** Lists the fields that a handler may use. In a role with epochs, some handlers use only the epoch. */
-function usable(dice: Dice, role: RoleDraft, isGlobal: boolean): readonly StateField[] {
-  if (role.mood !== "epochs" || dice.chance(0.1)) return role.fields;
+function usable(random: Random, role: RoleDraft, isGlobal: boolean): readonly StateField[] {
+  if (role.style !== "epochs" || random.chance(0.1)) return role.fields;
   return isGlobal ? role.fields.filter(({ kind }) => kind === "epoch") : role.fields;
 }
 
 function touchField(body: Body, role: RoleDraft, used: readonly StateField[]): readonly Statement[] {
-  const { dice } = body;
-  const field = dice.pick(used.length > 0 ? used : role.fields);
+  const { random } = body;
+  const field = random.pick(used.length > 0 ? used : role.fields);
   const kind = kindOf(field);
-  const isWhole = dice.chance(role.mood === "loose" ? 0.12 : role.mood === "epochs" ? 0.08 : 0.02);
+  const isWhole = random.chance(role.style === "loose" ? 0.12 : role.style === "epochs" ? 0.08 : 0.02);
   const whole = isWhole ? WHOLE_USES[field.kind] : undefined;
-  if (whole !== undefined) return dice.pick(whole)(body, body.key(field), field);
-  const calm = role.mood === "growing" && !dice.chance(0.06);
-  const uses = kind.uses.filter(({ growing }) => !calm || growing === true);
-  const writesEpoch = field.kind === "epoch" && role.mood === "epochs" && used.length > 1;
-  const fitting = writesEpoch && !dice.chance(0.08) ? kind.uses.slice(1) : uses.length > 0 ? uses : kind.uses;
-  const use = dice.weighted(fitting.map((one) => [one.weight, one.use] as const));
-  if (kind.keyed && dice.chance(0.08)) return inHelper(body, role, field, use);
+  if (whole !== undefined) return random.pick(whole)(body, body.key(field), field);
+  const monotoneOnly = role.style === "monotone" && !random.chance(0.06);
+  const uses = kind.uses.filter(({ monotone }) => !monotoneOnly || monotone === true);
+  const writesEpoch = field.kind === "epoch" && role.style === "epochs" && used.length > 1;
+  const fitting = writesEpoch && !random.chance(0.08) ? kind.uses.slice(1) : uses.length > 0 ? uses : kind.uses;
+  const use = random.weighted(fitting.map((one) => [one.weight, one.use] as const));
+  if (kind.keyed && random.chance(0.08)) return inHelper(body, role, field, use);
   return use(body, body.key(field), field);
 }
 
@@ -87,7 +87,7 @@ function inHelper(
   });
   for (const { name } of role.fields) inner.fresh(name);
   const statements = use(inner, { type: key.type, code: "at" }, field);
-  const returns = body.dice.pick<"number" | "string">(["number", "string"]);
+  const returns = body.random.pick<"number" | "string">(["number", "string"]);
   const result = inner.value(returns);
   const isWorth = statements.length > 0 || printTerm(result).includes("this.");
   if (!isWorth) return use(body, key, field);
@@ -95,6 +95,6 @@ function inHelper(
   role.helpers.push({ name, parameters, returns, body: [...statements, { code: "return #0;", args: [result] }] });
   const local = body.fresh("kept");
   const args = [key, body.value("string")];
-  body.learn(returns, local);
+  body.addValue(returns, local);
   return [{ code: `const ${local} = this.${name}(#0, #1);`, args }];
 }

@@ -1,8 +1,8 @@
-import type { KeyForm, Mood } from "./body.ts";
+import type { KeyForm, RoleStyle } from "./body.ts";
 
 /** Lists the functions of a column that may key a field, with their weights. */
-export function formsFor(mood: Mood, keyType: "string" | "number"): readonly (readonly [number, KeyForm])[] {
-  const careful = mood !== "loose";
+export function formsFor(style: RoleStyle, keyType: "string" | "number"): readonly (readonly [number, KeyForm])[] {
+  const careful = style !== "loose";
   const common: readonly (readonly [number, KeyForm])[] = [
     [careful ? 24 : 14, "column"],
     [1, "sender"],

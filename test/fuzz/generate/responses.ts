@@ -3,10 +3,10 @@ import { lower } from "../printProtocol.ts";
 import type { Statement, Term } from "../protocolTree.ts";
 import type { Body } from "./body.ts";
 import { CLIENT, type MessageDraft, type RoleDraft } from "./drafts.ts";
-import { keepPromise } from "./promises.ts";
+import { satisfyAssumption } from "./assumptions.ts";
 import { record } from "./record.ts";
 
-export interface Speaker {
+export interface SendContext {
   readonly role: RoleDraft;
   /** The message being handled, or undefined in a timer, start or recovery handler. */
   readonly current: MessageDraft | undefined;
@@ -18,10 +18,10 @@ export interface Speaker {
 export function respond(
   body: Body,
   messages: readonly MessageDraft[],
-  { role, current, number }: Speaker,
+  { role, current, number }: SendContext,
 ): readonly Statement[] {
-  const { dice } = body;
-  const later = messages.slice(number + 1).filter((one) => one.role !== role || dice.chance(0.05));
+  const { random } = body;
+  const later = messages.slice(number + 1).filter((one) => one.role !== role || random.chance(0.05));
   const mayReach = (one: MessageDraft): boolean =>
     one.role === undefined || one.columns.includes(CLIENT) || !one.isEntry;
   // Timers are generated after the message handlers, whose sender types are fixed by then.
@@ -31,7 +31,7 @@ export function respond(
   if (reachable.length === 0) return [];
   const answers = reachable.filter((one) => one.role === undefined);
   const inner = reachable.filter((one) => one.role !== undefined);
-  const target = inner.length > 0 && (answers.length === 0 || dice.chance(0.4)) ? dice.pick(inner) : dice.pick(answers);
+  const target = inner.length > 0 && (answers.length === 0 || random.chance(0.4)) ? random.pick(inner) : random.pick(answers);
   return send(body, role, current, target);
 }
 
@@ -41,7 +41,7 @@ function send(
   current: MessageDraft | undefined,
   target: MessageDraft,
 ): readonly Statement[] {
-  const { dice } = body;
+  const { random } = body;
   const payload = payloadOf(body, target, current);
   const to = (whom: string, ...args: Term[]): Statement => ({
     code: shift(`${whom}.${target.name}(#0);`, args.length),
@@ -50,15 +50,15 @@ function send(
   const onlySender = current?.senders.size === 1 ? [...current.senders][0] : undefined;
   if (target.role === undefined) {
     const client = clientOf(body, current);
-    if (onlySender === "Client" && dice.chance(0.7)) return [to("from")];
-    if (client !== undefined && !dice.chance(0.04)) return [to("this.clients.at(#0)", client)];
+    if (onlySender === "Client" && random.chance(0.7)) return [to("from")];
+    if (client !== undefined && !random.chance(0.04)) return [to("this.clients.at(#0)", client)];
     const each = body.fresh("each");
     return [{ code: `for (const ${each} of this.clients) {{0}}`, blocks: [[to(each)]] }];
   }
   target.senders.add(role.name);
   const list = `this.${lower(target.role.name)}s`;
-  if (onlySender === target.role.name && dice.chance(0.8)) return [to("from")];
-  if (target.role.nodes > 1 && dice.chance(0.25)) {
+  if (onlySender === target.role.name && random.chance(0.8)) return [to("from")];
+  if (target.role.nodes > 1 && random.chance(0.25)) {
     const id: Term = {
       type: "string",
       code: `\`${lower(target.role.name)}-\${String((hash(#0) % 2) + 1)}\``,
@@ -71,36 +71,36 @@ function send(
 }
 
 function payloadOf(body: Body, target: MessageDraft, current: MessageDraft | undefined): Term {
-  const { dice } = body;
+  const { random } = body;
   const { given } = body.options;
   const columns = target.columns.map(({ name, type }): readonly [string, Term] => {
     const same = given.get(name);
     if (name === "op") return [name, same ?? { type, code: `""` }];
     if (name === "client") return [name, clientOf(body, current) ?? { type, code: `"client-1"` }];
-    if (target.role === undefined) return [name, body.diagnostic(type)];
-    return [name, same !== undefined && dice.chance(0.85) ? same : body.value(type)];
+    if (target.role === undefined) return [name, body.replyValue(type)];
+    return [name, same !== undefined && random.chance(0.85) ? same : body.value(type)];
   });
-  const kept = isPassedOn(columns, target, current, given) ? columns : keepPromise(target.promise, columns);
+  const completed = isPassedOn(columns, target, current, given) ? columns : satisfyAssumption(target.assumption, columns);
   const brought = current?.columns.map(({ name }) => name) ?? [];
-  const passed = kept.filter(([name, term]) => term === given.get(name));
+  const passed = completed.filter(([name, term]) => term === given.get(name));
   const isAll = passed.length === brought.length && brought.every((name) => given.get(name)?.code === `m.${name}`);
-  if (isAll && passed.length > 1 && dice.chance(0.4)) {
-    const added = kept.filter(([name, term]) => term !== given.get(name));
+  if (isAll && passed.length > 1 && random.chance(0.4)) {
+    const added = completed.filter(([name, term]) => term !== given.get(name));
     if (added.length === 0) return { type: "string", code: "m" };
     return record(["...m"], added);
   }
-  return record([], kept);
+  return record([], completed);
 }
 
 /** Tests whether the assumption's columns are copied from a message with the same assumption. */
 function isPassedOn(
   columns: readonly (readonly [string, Term])[],
-  { promise }: MessageDraft,
+  { assumption }: MessageDraft,
   current: MessageDraft | undefined,
   given: ReadonlyMap<string, Term>,
 ): boolean {
-  if (promise?.from !== current?.promise?.from || promise?.to !== current?.promise?.to) return false;
-  return columns.every(([name, term]) => (name !== promise?.from && name !== promise?.to) || term === given.get(name));
+  if (assumption?.from !== current?.assumption?.from || assumption?.to !== current?.assumption?.to) return false;
+  return columns.every(([name, term]) => (name !== assumption?.from && name !== assumption?.to) || term === given.get(name));
 }
 
 /** Renumbers the last `#0` hole to follow `by` other arguments. */

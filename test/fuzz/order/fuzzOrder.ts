@@ -1,6 +1,6 @@
 /** `npm run test:long -- fuzz-order`: see HELP. */
 import { parseArgs } from "node:util";
-import { judgeOrders } from "./judgeOrders.ts";
+import { checkOrders } from "./checkOrders.ts";
 
 const HELP = `Generates components, and runs those that the monotonicity analysis accepts on reordered inputs.
 
@@ -39,7 +39,7 @@ function main(): number {
   const wrong: string[] = [];
   let [components, accepted] = [0, 0];
   for (let seed = first; performance.now() < until; seed++) {
-    const result = judgeOrders(seed, runs);
+    const result = checkOrders(seed, runs);
     components += result.components;
     accepted += result.accepted;
     wrong.push(...result.wrong.map((text) => `seed ${String(seed)}\n${text}`));

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import ts from "typescript";
 import type { OrderSensitivity } from "../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { Term } from "../../../plugin/model/term.ts";
-import { handlerName, type MadeUp } from "./madeUp.ts";
+import { handlerName, type GeneratedComponent } from "./components.ts";
 import { FIELDS } from "./state.ts";
 
 export interface Input {
@@ -30,7 +30,7 @@ const message = fc.record(
   { requiredKeys: ["id", "client", "n", "ok"] },
 );
 
-export function twoOrders({ bodies, forwarded }: MadeUp): fc.Arbitrary<Orders> {
+export function twoOrders({ bodies, forwarded }: GeneratedComponent): fc.Arbitrary<Orders> {
   const input = fc.record({
     handler: fc.nat({ max: bodies.length - 1 }),
     m: message,
@@ -55,7 +55,7 @@ const MEMBERS = ["p", "q"];
  *
  * @param parks The parking that the analysis requires.
  */
-export function sendingsOf({ bodies }: MadeUp, parks: OrderSensitivity["parks"]): (inputs: readonly Input[]) => string {
+export function createRunner({ bodies }: GeneratedComponent, parks: OrderSensitivity["parks"]): (inputs: readonly Input[]) => string {
   const handlers = bodies.map((body) => {
     const { outputText } = ts.transpileModule(body, { compilerOptions: { target: ts.ScriptTarget.ES2022 } });
     return compileFunction(outputText, ["m", "from"]) as Handler;

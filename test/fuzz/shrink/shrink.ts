@@ -15,16 +15,16 @@ export interface Failing {
  * @param fails Tests whether a candidate still fails in the same way.
  * @param shouldContinue Called before each attempt.
  */
-export function shrink(failing: Failing, fails: (smaller: Failing) => boolean, mayGoOn: () => boolean): Failing {
+export function shrink(failing: Failing, fails: (smaller: Failing) => boolean, shouldContinue: () => boolean): Failing {
   let smallest = failing;
   // After a success, regenerate the candidates but resume at the same position, because earlier candidates will
   // probably be rejected again.
-  for (let isSmaller = true, from = 0; isSmaller && mayGoOn();) {
+  for (let isSmaller = true, from = 0; isSmaller && shouldContinue();) {
     isSmaller = false;
     let position = 0;
     for (const candidate of candidates(smallest)) {
       if (position++ < from) continue;
-      if (!mayGoOn()) break;
+      if (!shouldContinue()) break;
       if (!fails(candidate)) continue;
       smallest = candidate;
       isSmaller = true;

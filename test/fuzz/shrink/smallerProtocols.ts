@@ -65,7 +65,7 @@ function* withoutColumns(tree: ProtocolTree, role: Role, handler: Handler): Gene
       handlers: role.handlers.map((one) => (one === handler ? { ...one, trigger: changed } : one)),
     });
   if (trigger.fifo === true) yield withTrigger({ ...trigger, fifo: false });
-  if (trigger.promise !== undefined) yield withTrigger({ ...trigger, promise: undefined });
+  if (trigger.assumption !== undefined) yield withTrigger({ ...trigger, assumption: undefined });
   for (const column of trigger.columns) {
     const columns = trigger.columns.filter((one) => one !== column);
     const message = new RegExp(`\\.${name}\\(`);

@@ -37,16 +37,16 @@ function* smallerTerms(term: Term): Generator<Term> {
 }
 
 /** Removes the statements that match a pattern, at any depth. */
-export function withoutStatements(statements: readonly Statement[], says: RegExp): readonly Statement[] {
+export function withoutStatements(statements: readonly Statement[], pattern: RegExp): readonly Statement[] {
   return statements.flatMap((statement) => {
     const { code, args = [], blocks = [] } = statement;
-    if (says.test(code) || args.some((arg) => mentions(arg, says))) return [];
-    return [{ ...statement, blocks: blocks.map((block) => withoutStatements(block, says)) }];
+    if (pattern.test(code) || args.some((arg) => mentions(arg, pattern))) return [];
+    return [{ ...statement, blocks: blocks.map((block) => withoutStatements(block, pattern)) }];
   });
 }
 
-function mentions({ code, args = [] }: Term, says: RegExp): boolean {
-  return says.test(code) || args.some((arg) => mentions(arg, says));
+function mentions({ code, args = [] }: Term, pattern: RegExp): boolean {
+  return pattern.test(code) || args.some((arg) => mentions(arg, pattern));
 }
 
 /** Removes a column from the payloads of matching sends. */

@@ -5,7 +5,7 @@
 import type { Column, Role } from "../../../model/protocol.ts";
 import type { Primitive, Term } from "../../../model/term.ts";
 import { isUndefined } from "./normaliseTerms.ts";
-import { shapeOfPart } from "./payloadPaths.ts";
+import { payloadShapeOf } from "./payloadPaths.ts";
 
 /**
  * Tests whether the structure of a term proves that its value, if present, has `type`. For configuration, only the
@@ -25,7 +25,7 @@ export function isOfType(role: Role, columns: readonly Column[], term: Term, typ
   }
   if (term.kind === "element" && term.of.kind === "pure" && term.of.name === "array") return term.of.args.every(fits);
   if (term.kind === "configuration") return configuredType(role, term) === type;
-  const shape = shapeOfPart(columns, term);
+  const shape = payloadShapeOf(columns, term);
   return shape.kind === "scalar" && shape.gives === type;
 }
 

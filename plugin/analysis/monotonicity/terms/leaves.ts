@@ -5,7 +5,7 @@ import { simplify } from "./normaliseTerms.ts";
 
 /** One scalar in a written value: the cell that stores it, and its new value. */
 export interface Leaf {
-  readonly kept: Pick<Cell, "field" | "keys">;
+  readonly stored: Pick<Cell, "field" | "keys">;
   readonly next: Term;
 }
 
@@ -18,13 +18,13 @@ export function leavesOf(role: Role, cell: Cell, value: Term | undefined): reado
   return shape === undefined || value === undefined ? undefined : partsOf(shape, cell, simplify(value));
 }
 
-function partsOf(shape: Shape, kept: Leaf["kept"], next: Term): readonly Leaf[] | undefined {
-  if (shape.kind === "scalar") return [{ kept, next }];
+function partsOf(shape: Shape, stored: Leaf["stored"], next: Term): readonly Leaf[] | undefined {
+  if (shape.kind === "scalar") return [{ stored, next }];
   if (shape.kind !== "record") return undefined;
   const parts = Object.entries(shape.fields).map(([name, inside]) => {
     const value = propertyOf(next, name);
-    const keys: readonly Term[] = [...kept.keys, { kind: "literal", value: /^\d+$/.test(name) ? Number(name) : name }];
-    return value === undefined ? undefined : partsOf(inside, { field: kept.field, keys }, value);
+    const keys: readonly Term[] = [...stored.keys, { kind: "literal", value: /^\d+$/.test(name) ? Number(name) : name }];
+    return value === undefined ? undefined : partsOf(inside, { field: stored.field, keys }, value);
   });
   const known = parts.filter((part) => part !== undefined);
   return known.length < parts.length ? undefined : known.flat();

@@ -87,7 +87,7 @@ export function meaningOf(role: Role): CellMeaning {
     // An initial entry with another value is present without being marked.
     const initial = here.includes("*") ? initialValuesAt(role, here).filter((one) => !sameTerm(one, mark)) : [];
     if (isEntry && initial.length > 0) return undefined;
-    const before = [...initial, ...around.flatMap(({ at, value }) => partsAt(value, here.slice(at.length)))];
+    const before = [...initial, ...around.flatMap(({ at, value }) => valuesAt(value, here.slice(at.length)))];
     const isKnown = before.every((one) => one?.kind === "literal" && !sameTerm(one, mark));
     const isOptional = isEntry || (here.length === 2 && around.length > 0);
     return isKnown ? { mark, before: before as readonly Literal[], isOptional } : undefined;
@@ -127,7 +127,7 @@ interface Mark {
 }
 
 /** Lists the possible values at `path` inside a written value. An undefined element stands for an unknown value. */
-export function partsAt(value: Term | undefined, path: readonly string[]): readonly (Term | undefined)[] {
+export function valuesAt(value: Term | undefined, path: readonly string[]): readonly (Term | undefined)[] {
   const [name, ...rest] = path;
   if (name === undefined) return [value];
   switch (value?.kind) {
@@ -137,13 +137,13 @@ export function partsAt(value: Term | undefined, path: readonly string[]): reado
       return [];
     case "record": {
       const part = value.fields[name.slice(1)];
-      if (part !== undefined) return partsAt(part, rest);
+      if (part !== undefined) return valuesAt(part, rest);
       if (value.spreads.length > 0) return [undefined];
       const parts = Object.values(value.fields);
-      return name === "*" ? parts.flatMap((one) => partsAt(one, rest)) : [{ kind: "literal", value: undefined }];
+      return name === "*" ? parts.flatMap((one) => valuesAt(one, rest)) : [{ kind: "literal", value: undefined }];
     }
     case "pure":
-      if (value.name === "??" || value.name === "?:") return value.args.slice(-2).flatMap((one) => partsAt(one, path));
+      if (value.name === "??" || value.name === "?:") return value.args.slice(-2).flatMap((one) => valuesAt(one, path));
       return value.args.length === 0 ? [] : [undefined];
     default:
       return [undefined];

@@ -24,7 +24,7 @@ export function isNeverNaN(term: Term): boolean {
     case "choice":
       return term.of.every(isNeverNaN);
     case "pure":
-      return isHarmless(term.name, term.args) && term.args.every(isNeverNaN);
+      return cannotProduceNaN(term.name, term.args) && term.args.every(isNeverNaN);
     case "read":
     case "mixed":
     case "unknown":
@@ -36,7 +36,7 @@ export function isNeverNaN(term: Term): boolean {
  * Accepts selections, strings, and sums with a finite constant. An infinite number plus a finite one is infinite, not
  * NaN.
  */
-function isHarmless(name: string, args: readonly Term[]): boolean {
+function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
   if (name === "array" || name === "?:" || name === "??" || name === "String" || name.startsWith("`")) return true;
   if (name.startsWith(".")) return args.length === 1;
   return (

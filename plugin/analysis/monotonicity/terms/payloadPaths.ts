@@ -16,12 +16,12 @@ export function wholeOf(term: Term): { readonly whole: Term; readonly name?: str
 const UNKNOWN: Shape = { kind: "opaque" };
 
 /** Returns the shape that the message type declares for a term. */
-export function shapeOfPart(columns: readonly Column[], term: Term): Shape {
+export function payloadShapeOf(columns: readonly Column[], term: Term): Shape {
   const column = columns.find(({ path }) => sameTerm({ kind: "payload", path }, asPath(term)));
   if (column !== undefined) return shapeOfColumn(column);
   const part = wholeOf(term);
   if (part === undefined) return UNKNOWN;
-  const around = shapeOfPart(columns, part.whole);
+  const around = payloadShapeOf(columns, part.whole);
   if (part.name === undefined) return around.kind === "array" ? around.value : UNKNOWN;
   if (part.name in Object.prototype) return UNKNOWN;
   if (around.kind === "record") return around.fields[part.name] ?? UNKNOWN;

@@ -1,6 +1,6 @@
 /** An idiom for state: a kind of field, and the statements that typically use it. */
 import type { Statement, Term } from "../../protocolTree.ts";
-import type { Body, Mood, StateField } from "../body.ts";
+import type { Body, RoleStyle, StateField } from "../body.ts";
 
 export type Use = (body: Body, key: Term, field: StateField) => readonly Statement[];
 
@@ -11,15 +11,15 @@ export interface FieldKind {
   readonly code: string;
   readonly readonly: boolean;
   /** The relative frequency of the field in roles of each style. */
-  readonly weight: { readonly [M in Mood]: number };
+  readonly weight: { readonly [M in RoleStyle]: number };
   /** True for collections, false for scalars. */
   readonly keyed: boolean;
   /** A predicate for `@Forget`. */
   readonly forget?: string;
-  readonly uses: readonly { readonly weight: number; readonly growing?: boolean; readonly use: Use }[];
+  readonly uses: readonly { readonly weight: number; readonly monotone?: boolean; readonly use: Use }[];
 }
 
-export const say = (code: string, ...args: Term[]): Statement => ({ code, args });
+export const stmt = (code: string, ...args: Term[]): Statement => ({ code, args });
 
 /** Generates statements that use a fresh local name. */
 export function local(body: Body, hint: string, make: (name: string) => readonly Statement[]): readonly Statement[] {
@@ -36,4 +36,4 @@ export function unless(body: Body, code: string, ...args: Term[]): readonly Stat
 }
 
 /** The default weights of fields that have no key. */
-export const WHOLE = { keyed: 0, loose: 4, growing: 1, epochs: 0 } as const;
+export const WHOLE = { keyed: 0, loose: 4, monotone: 1, epochs: 0 } as const;

@@ -1,6 +1,6 @@
 /** Idioms for the library's lattices. */
 import type { Statement } from "../../protocolTree.ts";
-import { say, when, WHOLE, type FieldKind } from "./fieldKind.ts";
+import { stmt, when, WHOLE, type FieldKind } from "./fieldKind.ts";
 
 export const LATTICES: readonly FieldKind[] = [
   {
@@ -8,16 +8,16 @@ export const LATTICES: readonly FieldKind[] = [
     names: ["seen", "heard"],
     code: " = new GrowSet<KEY>()",
     readonly: true,
-    weight: { keyed: 1, loose: 2, growing: 3, epochs: 1 },
+    weight: { keyed: 1, loose: 2, monotone: 3, epochs: 1 },
     keyed: true,
     uses: [
-      { weight: 3, growing: true, use: (_, key, { name }) => [say(`this.${name}.add(#0);`, key)] },
+      { weight: 3, monotone: true, use: (_, key, { name }) => [stmt(`this.${name}.add(#0);`, key)] },
       {
         weight: 2,
-        growing: true,
+        monotone: true,
         use: (body, key, { name }) => when(`if (this.${name}.has(#0)) {{0}}`, [key], body.block()),
       },
-      { weight: 1, use: (body, _, { name }) => (body.learn("number", `this.${name}.size`), []) },
+      { weight: 1, use: (body, _, { name }) => (body.addValue("number", `this.${name}.size`), []) },
     ],
   },
   {
@@ -25,11 +25,11 @@ export const LATTICES: readonly FieldKind[] = [
     names: ["highest", "record"],
     code: " = new MaxReg<number>(0)",
     readonly: true,
-    weight: { ...WHOLE, loose: 2, growing: 2 },
+    weight: { ...WHOLE, loose: 2, monotone: 2 },
     keyed: false,
     uses: [
-      { weight: 3, growing: true, use: (body, _, { name }) => [say(`this.${name}.merge(#0);`, body.value("number"))] },
-      { weight: 2, use: (body, _, { name }) => (body.learn("number", `this.${name}.value`), []) },
+      { weight: 3, monotone: true, use: (body, _, { name }) => [stmt(`this.${name}.merge(#0);`, body.value("number"))] },
+      { weight: 2, use: (body, _, { name }) => (body.addValue("number", `this.${name}.value`), []) },
     ],
   },
   {
@@ -37,21 +37,21 @@ export const LATTICES: readonly FieldKind[] = [
     names: ["families", "replies"],
     code: " = new GrowMap<KEY, GrowSet<string>>(() => new GrowSet())",
     readonly: true,
-    weight: { keyed: 2, loose: 1, growing: 4, epochs: 1 },
+    weight: { keyed: 2, loose: 1, monotone: 4, epochs: 1 },
     keyed: true,
     forget: "(family: GrowSet<string>) => family.size >= 2",
     uses: [
       {
         weight: 3,
-        growing: true,
-        use: (body, key, { name }) => [say(`this.${name}.at(#0).add(#1);`, key, body.value("string"))],
+        monotone: true,
+        use: (body, key, { name }) => [stmt(`this.${name}.at(#0).add(#1);`, key, body.value("string"))],
       },
       {
         weight: 2,
-        growing: true,
+        monotone: true,
         use: (body, key, { name }) => when(`if (this.${name}.at(#0).size >= 2) {{0}}`, [key], body.block()),
       },
-      { weight: 1, use: (body, key, { name }) => (body.learn("number", `(this.${name}.get(#0)?.size ?? 0)`, key), []) },
+      { weight: 1, use: (body, key, { name }) => (body.addValue("number", `(this.${name}.get(#0)?.size ?? 0)`, key), []) },
     ],
   },
   {
@@ -59,19 +59,19 @@ export const LATTICES: readonly FieldKind[] = [
     names: ["acks", "votes"],
     code: " = new Tally<KEY>()",
     readonly: true,
-    weight: { keyed: 2, loose: 1, growing: 5, epochs: 1 },
+    weight: { keyed: 2, loose: 1, monotone: 5, epochs: 1 },
     keyed: true,
     forget: "(sources: ReadonlySet<string>) => sources.size >= 2",
     uses: [
       {
         weight: 4,
-        growing: true,
+        monotone: true,
         use: (body, key, { name }) => [
-          say(`this.${name}.add(#0, #1);`, key, body.value("string")),
+          stmt(`this.${name}.add(#0, #1);`, key, body.value("string")),
           ...when(`if (this.${name}.reached(#0, 2)) {{0}}`, [key], body.block()),
         ],
       },
-      { weight: 1, use: (body, key, { name }) => (body.learn("number", `this.${name}.count(#0)`, key), []) },
+      { weight: 1, use: (body, key, { name }) => (body.addValue("number", `this.${name}.count(#0)`, key), []) },
     ],
   },
   {
@@ -79,18 +79,18 @@ export const LATTICES: readonly FieldKind[] = [
     names: ["chosen", "decided"],
     code: " = new Once<KEY>()",
     readonly: true,
-    weight: { keyed: 1, loose: 1, growing: 5, epochs: 1 },
+    weight: { keyed: 1, loose: 1, monotone: 5, epochs: 1 },
     keyed: true,
     uses: [
       {
         weight: 3,
-        growing: true,
+        monotone: true,
         use: (body, key, { name }) => {
           const block = body.block();
           return block.some(containsReturn) ? [] : when(`this.${name}.do(#0, () => {{0}});`, [key], block);
         },
       },
-      { weight: 1, use: (body, key, { name }) => (body.learn("boolean", `this.${name}.has(#0)`, key), []) },
+      { weight: 1, use: (body, key, { name }) => (body.addValue("boolean", `this.${name}.has(#0)`, key), []) },
     ],
   },
   {
@@ -98,15 +98,15 @@ export const LATTICES: readonly FieldKind[] = [
     names: ["contributions", "stakes"],
     code: " = new GrowMap<KEY, Counter>(() => new Counter())",
     readonly: true,
-    weight: { keyed: 1, loose: 1, growing: 3, epochs: 0 },
+    weight: { keyed: 1, loose: 1, monotone: 3, epochs: 0 },
     keyed: true,
     forget: "(stake: Counter) => stake.value >= 2",
     uses: [
       {
         weight: 3,
-        growing: true,
+        monotone: true,
         use: (body, key, { name }) => [
-          say(`this.${name}.at(#0).add(#1, #2);`, key, body.value("string"), body.value("number")),
+          stmt(`this.${name}.at(#0).add(#1, #2);`, key, body.value("string"), body.value("number")),
           ...when(`if (this.${name}.at(#0).value >= 2) {{0}}`, [key], body.block()),
         ],
       },

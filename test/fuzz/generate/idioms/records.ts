@@ -1,5 +1,5 @@
 /** Idioms for entries that contain records, maps or lists. */
-import { local, say, unless, type FieldKind } from "./fieldKind.ts";
+import { local, stmt, unless, type FieldKind } from "./fieldKind.ts";
 
 export const RECORDS: readonly FieldKind[] = [
   {
@@ -7,7 +7,7 @@ export const RECORDS: readonly FieldKind[] = [
     names: ["entries", "jobs", "orders"],
     code: " = new Map<KEY, { count: number; last: string; open: boolean }>()",
     readonly: true,
-    weight: { keyed: 4, loose: 3, growing: 0, epochs: 3 },
+    weight: { keyed: 4, loose: 3, monotone: 0, epochs: 3 },
     keyed: true,
     forget: "(entry: { count: number; last: string; open: boolean }) => !entry.open",
     uses: [
@@ -16,13 +16,13 @@ export const RECORDS: readonly FieldKind[] = [
         use: (body, key, { name }) =>
           local(body, "entry", (entry) => {
             const last = body.value("string");
-            body.learn("number", `${entry}.count`);
-            body.learn("string", `${entry}.last`);
+            body.addValue("number", `${entry}.count`);
+            body.addValue("string", `${entry}.last`);
             return [
-              say(`const ${entry} = this.${name}.get(#0) ?? { count: 0, last: "", open: true };`, key),
-              say(`this.${name}.set(#0, ${entry});`, key),
-              say(`${entry}.count += 1;`),
-              say(`${entry}.last = #0;`, last),
+              stmt(`const ${entry} = this.${name}.get(#0) ?? { count: 0, last: "", open: true };`, key),
+              stmt(`this.${name}.set(#0, ${entry});`, key),
+              stmt(`${entry}.count += 1;`),
+              stmt(`${entry}.last = #0;`, last),
             ];
           }),
       },
@@ -32,15 +32,15 @@ export const RECORDS: readonly FieldKind[] = [
           local(body, "entry", (entry) => {
             if (!body.options.mayEnd) return [];
             const early = unless(body, `${entry} === undefined`);
-            body.learn("number", `${entry}.count`);
-            body.learn("boolean", `${entry}.open`);
-            return [say(`const ${entry} = this.${name}.get(#0);`, key), ...early, say(`${entry}.open = false;`)];
+            body.addValue("number", `${entry}.count`);
+            body.addValue("boolean", `${entry}.open`);
+            return [stmt(`const ${entry} = this.${name}.get(#0);`, key), ...early, stmt(`${entry}.open = false;`)];
           }),
       },
       {
         weight: 2,
         use: (body, key, { name }) => [
-          say(
+          stmt(
             `this.${name}.set(#0, { count: #1, last: #2, open: true });`,
             key,
             body.value("number"),
@@ -53,10 +53,10 @@ export const RECORDS: readonly FieldKind[] = [
         use: (body, key, { name }) =>
           local(body, "last", (last) => {
             const count = body.fresh("times");
-            body.learn("string", last);
-            body.learn("number", count);
+            body.addValue("string", last);
+            body.addValue("number", count);
             return [
-              say(`const { last: ${last}, count: ${count} } = this.${name}.get(#0) ?? { last: "", count: 0 };`, key),
+              stmt(`const { last: ${last}, count: ${count} } = this.${name}.get(#0) ?? { last: "", count: 0 };`, key),
             ];
           }),
       },
@@ -67,34 +67,34 @@ export const RECORDS: readonly FieldKind[] = [
     names: ["tables", "shelves"],
     code: " = new Map<KEY, Map<string, number>>()",
     readonly: true,
-    weight: { keyed: 3, loose: 2, growing: 0, epochs: 1 },
+    weight: { keyed: 3, loose: 2, monotone: 0, epochs: 1 },
     keyed: true,
     uses: [
       {
         weight: 3,
         use: (body, key, { name }) =>
           local(body, "row", (row) => [
-            say(`const ${row} = this.${name}.get(#0) ?? new Map<string, number>();`, key),
-            say(`${row}.set(#0, #1);`, body.value("string"), body.value("number")),
-            say(`this.${name}.set(#0, ${row});`, key),
+            stmt(`const ${row} = this.${name}.get(#0) ?? new Map<string, number>();`, key),
+            stmt(`${row}.set(#0, #1);`, body.value("string"), body.value("number")),
+            stmt(`this.${name}.set(#0, ${row});`, key),
           ]),
       },
       {
         weight: 3,
         use: (body, key, { name }) =>
           local(body, "cell", (cell) => {
-            body.learn("number", cell);
-            return [say(`const ${cell} = this.${name}.get(#0)?.get(#1) ?? 0;`, key, body.value("string"))];
+            body.addValue("number", cell);
+            return [stmt(`const ${cell} = this.${name}.get(#0)?.get(#1) ?? 0;`, key, body.value("string"))];
           }),
       },
       {
         weight: 2,
         use: (body, key, { name }) =>
           local(body, "total", (total) => {
-            body.learn("number", total);
+            body.addValue("number", total);
             return [
-              say(`let ${total} = 0;`),
-              say(`for (const amount of this.${name}.get(#0)?.values() ?? []) ${total} += amount;`, key),
+              stmt(`let ${total} = 0;`),
+              stmt(`for (const amount of this.${name}.get(#0)?.values() ?? []) ${total} += amount;`, key),
             ];
           }),
       },
@@ -105,7 +105,7 @@ export const RECORDS: readonly FieldKind[] = [
     names: ["queues", "notes"],
     code: " = new Map<KEY, string[]>()",
     readonly: true,
-    weight: { keyed: 3, loose: 2, growing: 0, epochs: 1 },
+    weight: { keyed: 3, loose: 2, monotone: 0, epochs: 1 },
     keyed: true,
     forget: "(list: string[]) => list.length >= 2",
     uses: [
@@ -114,11 +114,11 @@ export const RECORDS: readonly FieldKind[] = [
         use: (body, key, { name }) =>
           local(body, "list", (list) => {
             const item = body.value("string");
-            body.learn("strings", `[...${list}]`);
+            body.addValue("strings", `[...${list}]`);
             return [
-              say(`const ${list} = this.${name}.get(#0) ?? [];`, key),
-              say(`${list}.push(#0);`, item),
-              say(`this.${name}.set(#0, ${list});`, key),
+              stmt(`const ${list} = this.${name}.get(#0) ?? [];`, key),
+              stmt(`${list}.push(#0);`, item),
+              stmt(`this.${name}.set(#0, ${list});`, key),
             ];
           }),
       },
@@ -126,14 +126,14 @@ export const RECORDS: readonly FieldKind[] = [
         weight: 2,
         use: (body, key, { name }) =>
           local(body, "next", (next) => {
-            body.learn("string", next);
-            return [say(`const ${next} = this.${name}.get(#0)?.shift() ?? "none";`, key)];
+            body.addValue("string", next);
+            return [stmt(`const ${next} = this.${name}.get(#0)?.shift() ?? "none";`, key)];
           }),
       },
       {
         weight: 2,
         use: (body, key, { name }) => {
-          body.learn("number", `(this.${name}.get(#0)?.length ?? 0)`, key);
+          body.addValue("number", `(this.${name}.get(#0)?.length ?? 0)`, key);
           return [];
         },
       },
@@ -144,15 +144,15 @@ export const RECORDS: readonly FieldKind[] = [
     names: ["levels", "scores"],
     code: ": Record<string, number> = {}",
     readonly: true,
-    weight: { keyed: 2, loose: 1, growing: 0, epochs: 1 },
+    weight: { keyed: 2, loose: 1, monotone: 0, epochs: 1 },
     keyed: true,
     forget: "(level: number) => level >= 2",
     uses: [
-      { weight: 2, use: (_, key, { name }) => [say(`this.${name}[#0] = (this.${name}[#0] ?? 0) + 1;`, key)] },
+      { weight: 2, use: (_, key, { name }) => [stmt(`this.${name}[#0] = (this.${name}[#0] ?? 0) + 1;`, key)] },
       {
         weight: 2,
         use: (body, key, { name }) => {
-          body.learn("number", `(this.${name}[#0] ?? 0)`, key);
+          body.addValue("number", `(this.${name}[#0] ?? 0)`, key);
           return [];
         },
       },

@@ -1,5 +1,5 @@
 /** Idioms for fields that have no key. */
-import { say, unless, when, WHOLE, type FieldKind } from "./fieldKind.ts";
+import { stmt, unless, when, WHOLE, type FieldKind } from "./fieldKind.ts";
 
 export const SCALARS: readonly FieldKind[] = [
   {
@@ -7,22 +7,22 @@ export const SCALARS: readonly FieldKind[] = [
     names: ["total", "serial"],
     code: " = 0",
     readonly: false,
-    weight: { ...WHOLE, growing: 3 },
+    weight: { ...WHOLE, monotone: 3 },
     keyed: false,
     uses: [
       {
         weight: 4,
-        growing: true,
+        monotone: true,
         use: (body, _, { name }) => {
-          body.learn("number", `this.${name}`);
-          return [say(body.dice.pick([`this.${name} += 1;`, `this.${name}++;`]))];
+          body.addValue("number", `this.${name}`);
+          return [stmt(body.random.pick([`this.${name} += 1;`, `this.${name}++;`]))];
         },
       },
       { weight: 2, use: (body, _, { name }) => unless(body, `this.${name} >= #0`, { type: "number", code: "3" }) },
       {
         weight: 2,
         use: (body, _, { name }) => {
-          body.learn("number", `this.${name}`);
+          body.addValue("number", `this.${name}`);
           return [];
         },
       },
@@ -33,19 +33,19 @@ export const SCALARS: readonly FieldKind[] = [
     names: ["epoch", "ballot"],
     code: " = 0",
     readonly: false,
-    weight: { ...WHOLE, loose: 2, growing: 2, epochs: 0 },
+    weight: { ...WHOLE, loose: 2, monotone: 2, epochs: 0 },
     keyed: false,
     uses: [
       {
         weight: 3,
-        growing: true,
-        use: (body, _, { name }) => [say(`if (#0 > this.${name}) this.${name} = #0;`, body.value("number"))],
+        monotone: true,
+        use: (body, _, { name }) => [stmt(`if (#0 > this.${name}) this.${name} = #0;`, body.value("number"))],
       },
       { weight: 2, use: (body, _, { name }) => unless(body, `#0 < this.${name}`, body.value("number")) },
       {
         weight: 2,
         use: (body, _, { name }) => {
-          body.learn("number", `this.${name}`);
+          body.addValue("number", `this.${name}`);
           return [];
         },
       },
@@ -59,11 +59,11 @@ export const SCALARS: readonly FieldKind[] = [
     weight: { ...WHOLE, loose: 2 },
     keyed: false,
     uses: [
-      { weight: 3, use: (body, _, { name }) => [say(`this.${name} = #0;`, body.value("string"))] },
+      { weight: 3, use: (body, _, { name }) => [stmt(`this.${name} = #0;`, body.value("string"))] },
       {
         weight: 3,
         use: (body, _, { name }) => {
-          body.learn("string", `this.${name}`);
+          body.addValue("string", `this.${name}`);
           return [];
         },
       },
@@ -78,13 +78,13 @@ export const SCALARS: readonly FieldKind[] = [
     names: ["log", "audit"],
     code: " = journal<{ what: string; n: number }>()",
     readonly: true,
-    weight: { keyed: 1, loose: 1, growing: 0, epochs: 0 },
+    weight: { keyed: 1, loose: 1, monotone: 0, epochs: 0 },
     keyed: false,
     uses: [
       {
         weight: 1,
         use: (body, _, { name }) => [
-          say(`this.${name}.append({ what: #0, n: #1 });`, body.value("string"), body.value("number")),
+          stmt(`this.${name}.append({ what: #0, n: #1 });`, body.value("string"), body.value("number")),
         ],
       },
     ],
@@ -94,8 +94,8 @@ export const SCALARS: readonly FieldKind[] = [
     names: ["limit", "quota"],
     code: " = 2",
     readonly: true,
-    weight: { keyed: 1, loose: 1, growing: 1, epochs: 1 },
+    weight: { keyed: 1, loose: 1, monotone: 1, epochs: 1 },
     keyed: false,
-    uses: [{ weight: 1, growing: true, use: (body, _, { name }) => (body.learn("number", `this.${name}`), []) }],
+    uses: [{ weight: 1, monotone: true, use: (body, _, { name }) => (body.addValue("number", `this.${name}`), []) }],
   },
 ];

@@ -1,4 +1,4 @@
-import { componentOf, linesOf, sensitivityOf } from "./component.ts";
+import { componentOf, linesOf, sensitivityOf } from "./support/component.ts";
 
 const VOTES = `private readonly votes = new Map<string, Set<string>>(); private readonly done = new Set<string>();`;
 const DECIDE = `this.done.add(m.id); this.only.take({ id: m.id });`;

@@ -1,4 +1,4 @@
-import { testEach } from "./component.ts";
+import { testEach } from "./support/component.ts";
 
 const M = `m: { id: string; client: string; n: number }, from: Ref<Other>`;
 const VOTES = `private readonly votes = new Map<string, Set<string>>(); private readonly done = new Set<string>();`;

@@ -2,7 +2,7 @@ import { viewComponent } from "../../../../plugin/analysis/monotonicity/componen
 import { findConflicts, type ClassifiedWrite } from "../../../../plugin/analysis/monotonicity/joins.ts";
 import { nameTerm } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
 import { textAt } from "../../../support/protocolInMemory.ts";
-import { componentsOf, type Component } from "./component.ts";
+import { componentsOf, type Component } from "./support/component.ts";
 
 const STATE = `
   private readonly a = new Set<string>(); private readonly votes = new Map<string, Set<string>>(); private readonly limit = 7;
@@ -23,23 +23,23 @@ function writesOf({ role }: Component): readonly ClassifiedWrite[] {
 const plain = (name: string): string => name.replaceAll(/payload\["(\w+)"\]/g, "m.$1").replaceAll(/this\.\w+:/g, "");
 
 /** Describes a write's classification and its remaining guards. */
-function printWrite({ growth, guards }: ClassifiedWrite): string {
+function printWrite({ update, guards }: ClassifiedWrite): string {
   const about = (): string => {
-    switch (growth.kind) {
+    switch (update.kind) {
       case "create":
       case "value":
-        return ` ${plain(nameTerm(growth.value, []))}`;
+        return ` ${plain(nameTerm(update.value, []))}`;
       case "max":
-        return ` ${growth.of}`;
+        return ` ${update.of}`;
       case "count":
-        return ` by ${String(growth.by)} from ${growth.from || "the start"}`;
+        return ` by ${String(update.by)} from ${update.from || "the start"}`;
       case "blocker":
-        return growth.blocker.kind === "not-a-join" ? `: ${growth.blocker.why}` : `: ${growth.blocker.kind}`;
+        return update.blocker.kind === "not-a-join" ? `: ${update.blocker.why}` : `: ${update.blocker.kind}`;
       default:
         return "";
     }
   };
-  return [`${growth.kind}${plain(about())}`, ...guards.map(({ name }) => plain(name))].join(" if ");
+  return [`${update.kind}${plain(about())}`, ...guards.map(({ name }) => plain(name))].join(" if ");
 }
 
 const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [

@@ -1,5 +1,5 @@
 /** Pairs of nearly identical components, of which only one is insensitive to order. */
-import { componentsOf, linesOf, sensitivityOf } from "./component.ts";
+import { componentsOf, linesOf, sensitivityOf } from "./support/component.ts";
 
 const M = `m: {
   s: string; n: number; k: number; ok: boolean; also?: number; maybe?: number | null; more?: { n: number }; inner: { n: number };

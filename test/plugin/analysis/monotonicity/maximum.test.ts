@@ -1,11 +1,11 @@
 import type { Comparison, Formula } from "../../../../plugin/analysis/monotonicity/terms/formula.ts";
-import { findMaximum, isKept, type Maximum } from "../../../../plugin/analysis/monotonicity/maximum.ts";
+import { findMaximum, isStoredValue, type Maximum } from "../../../../plugin/analysis/monotonicity/maximum.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 
 const key: Term = { kind: "payload", path: ["key"] };
 const literal = (value: number | undefined): Term => ({ kind: "literal", value });
 const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
-const kept = (field: string): Term => ({ kind: "read", cell: { field, keys: [key], aspect: "value" } });
+const stored = (field: string): Term => ({ kind: "read", cell: { field, keys: [key], aspect: "value" } });
 const next = (name: string): Term => ({ kind: "payload", path: [name] });
 
 const compare = (left: Term, is: Comparison, right: Term): Formula => ({
@@ -26,8 +26,8 @@ const or = (...of: readonly Formula[]): Formula => ({ kind: "or", of });
 
 /** Builds a lexicographic comparison. */
 function isLarger([first = "", ...others]: readonly string[]): Formula {
-  const larger = compare(kept(first), "<", next(first));
-  return others.length === 0 ? larger : or(larger, and(compare(kept(first), "===", next(first)), isLarger(others)));
+  const larger = compare(stored(first), "<", next(first));
+  return others.length === 0 ? larger : or(larger, and(compare(stored(first), "===", next(first)), isLarger(others)));
 }
 
 const larger = isLarger(["a"]);
@@ -35,26 +35,26 @@ const larger = isLarger(["a"]);
 const inside = pure(
   "?:",
   { kind: "read", cell: { field: "a", keys: [], aspect: "value" } },
-  kept("a"),
+  stored("a"),
   literal(undefined),
 );
-const differs = compare(kept("a"), "!==", next("a"));
+const differs = compare(stored("a"), "!==", next("a"));
 
 const FOUND: readonly (readonly [name: string, parts: string, test: Formula, expected: Maximum])[] = [
   ["the stored value is smaller", "a", larger, { order: [0], first: "nothing" }],
-  ["the stored value is not larger", "a", compare(kept("a"), "<=", next("a")), { order: [0], first: "nothing" }],
-  ["larger, with the candidate on the left", "a", compare(next("a"), ">", kept("a")), { order: [0], first: "nothing" }],
-  ["unless it is smaller", "a", unless(kept("a"), "<", next("a")), { order: [0], first: "anything" }],
+  ["the stored value is not larger", "a", compare(stored("a"), "<=", next("a")), { order: [0], first: "nothing" }],
+  ["larger, with the candidate on the left", "a", compare(next("a"), ">", stored("a")), { order: [0], first: "nothing" }],
+  ["unless it is smaller", "a", unless(stored("a"), "<", next("a")), { order: [0], first: "anything" }],
   [
     "unless it is smaller than the default",
     "a",
-    unless(pure("??", kept("a"), literal(0)), "<", next("a")),
+    unless(pure("??", stored("a"), literal(0)), "<", next("a")),
     { order: [0], first: "larger" },
   ],
   [
     "larger, or the first value",
     "a",
-    or(compare(kept("a"), "===", literal(undefined)), larger),
+    or(compare(stored("a"), "===", literal(undefined)), larger),
     { order: [0], first: "anything" },
   ],
   [
@@ -64,17 +64,17 @@ const FOUND: readonly (readonly [name: string, parts: string, test: Formula, exp
     { order: [0], first: "anything" },
   ],
   ["larger, or no entry yet", "a", or(has("a", true), larger), { order: [0], first: "anything" }],
-  ["unless the candidate is smaller", "a", unless(next("a"), ">", kept("a")), { order: [0], first: "anything" }],
+  ["unless the candidate is smaller", "a", unless(next("a"), ">", stored("a")), { order: [0], first: "anything" }],
   [
     "at least as large, with a default",
     "a",
-    compare(pure("??", kept("a"), literal(0)), "<=", next("a")),
+    compare(pure("??", stored("a"), literal(0)), "<=", next("a")),
     { order: [0], first: "larger" },
   ],
   [
     "different and not smaller",
     "a",
-    and(differs, unless(kept("a"), "<=", next("a"))),
+    and(differs, unless(stored("a"), "<=", next("a"))),
     { order: [0], first: "anything" },
   ],
   ["pairs", "a b", isLarger(["a", "b"]), { order: [0, 1], first: "nothing" }],
@@ -82,19 +82,19 @@ const FOUND: readonly (readonly [name: string, parts: string, test: Formula, exp
   [
     "pairs, by >",
     "a b",
-    or(compare(next("a"), ">", kept("a")), and(compare(next("a"), "===", kept("a")), isLarger(["b"]))),
+    or(compare(next("a"), ">", stored("a")), and(compare(next("a"), "===", stored("a")), isLarger(["b"]))),
     { order: [0, 1], first: "nothing" },
   ],
   [
     "pairs, by >=",
     "a b",
-    and(compare(next("a"), ">=", kept("a")), or(differs, isLarger(["b"]))),
+    and(compare(next("a"), ">=", stored("a")), or(differs, isLarger(["b"]))),
     { order: [0, 1], first: "nothing" },
   ],
   [
     "pairs, by <=",
     "a b",
-    and(compare(kept("a"), "<=", next("a")), or(differs, isLarger(["b"]))),
+    and(compare(stored("a"), "<=", next("a")), or(differs, isLarger(["b"]))),
     { order: [0, 1], first: "nothing" },
   ],
   [
@@ -111,11 +111,11 @@ test.each(FOUND)("recognises a maximum: %s", (_, parts, formula, expected) => {
 });
 
 const NONE: readonly (readonly [name: string, parts: string, test: Formula])[] = [
-  ["smaller", "a", compare(kept("a"), ">", next("a"))],
-  ["larger by two", "a", compare(pure("+", kept("a"), literal(1)), "<", next("a"))],
-  ["larger than a function of it", "a", compare(pure("f", key, kept("a"), literal(undefined)), "<", next("a"))],
-  ["larger, or after three", "a", or(compare(kept("a"), "===", literal(3)), larger)],
-  ["larger, or smaller than another value", "a", or(larger, compare(kept("a"), "<", next("x")))],
+  ["smaller", "a", compare(stored("a"), ">", next("a"))],
+  ["larger by two", "a", compare(pure("+", stored("a"), literal(1)), "<", next("a"))],
+  ["larger than a function of it", "a", compare(pure("f", key, stored("a"), literal(undefined)), "<", next("a"))],
+  ["larger, or after three", "a", or(compare(stored("a"), "===", literal(3)), larger)],
+  ["larger, or smaller than another value", "a", or(larger, compare(stored("a"), "<", next("x")))],
   ["larger, or another field is absent", "a", or(has("x", true), larger)],
   ["larger, or another key is absent", "a", or(has("a", true, next("x")), larger)],
   ["a pair by its first component only", "a b", larger],
@@ -124,8 +124,8 @@ const NONE: readonly (readonly [name: string, parts: string, test: Formula])[] =
     "pairs with a default for one component",
     "a b",
     or(
-      compare(pure("??", kept("a"), literal(0)), "<", next("a")),
-      and(compare(pure("??", kept("a"), literal(0)), "===", next("a")), unless(kept("b"), "<", next("b"))),
+      compare(pure("??", stored("a"), literal(0)), "<", next("a")),
+      and(compare(pure("??", stored("a"), literal(0)), "===", next("a")), unless(stored("b"), "<", next("b"))),
     ),
   ],
   ["a pair by either component", "a b", or(larger, isLarger(["b"]))],
@@ -143,7 +143,7 @@ test.each(NONE)("rejects: %s", (_, parts, formula) => {
 });
 
 function componentsOf(parts: string): Parameters<typeof findMaximum>[0] {
-  return parts.split(" ").map((field) => ({ kept: { field, keys: [key] }, next: next(field) }));
+  return parts.split(" ").map((field) => ({ stored: { field, keys: [key] }, next: next(field) }));
 }
 
 test("accepts an optional value only if no comparison observes it while missing", () => {
@@ -151,9 +151,9 @@ test("accepts an optional value only if no comparison observes it while missing"
   const find = (formula: Formula): Maximum | undefined =>
     part === undefined ? undefined : findMaximum([{ ...part, isOptional: true }], [formula]);
   expect(find(larger)).toBeUndefined();
-  expect(find(unless(kept("a"), "<", next("a")))).toBeUndefined();
-  expect(find(or(compare(kept("a"), "===", literal(undefined)), larger))).toEqual({ order: [0], first: "anything" });
-  const byDefault = compare(pure("??", kept("a"), literal(0)), "<", next("a"));
+  expect(find(unless(stored("a"), "<", next("a")))).toBeUndefined();
+  expect(find(or(compare(stored("a"), "===", literal(undefined)), larger))).toEqual({ order: [0], first: "anything" });
+  const byDefault = compare(pure("??", stored("a"), literal(0)), "<", next("a"));
   expect(find(byDefault)).toEqual({ order: [0], first: "larger" });
   expect(find(and(larger, byDefault))).toBeUndefined();
   const [first, second] = componentsOf("a b");
@@ -164,10 +164,10 @@ test("accepts an optional value only if no comparison observes it while missing"
 test("rejects a nullable value that is tested for undefined", () => {
   const [first, second] = componentsOf("a b");
   if (first === undefined || second === undefined) throw new Error("There are two.");
-  const begins = compare(kept("a"), "===", literal(undefined));
+  const begins = compare(stored("a"), "===", literal(undefined));
   expect(findMaximum([first, { ...second, orNull: true }], [or(begins, isLarger(["a", "b"]))])).toBeUndefined();
   expect(
-    findMaximum([{ ...first, orNull: true }], [or(begins, larger), unless(kept("a"), "<=", next("a"))]),
+    findMaximum([{ ...first, orNull: true }], [or(begins, larger), unless(stored("a"), "<=", next("a"))]),
   ).toBeUndefined();
 });
 
@@ -178,7 +178,7 @@ describe("a read of a stored property", () => {
     cell: { field, keys, aspect: "value" },
   });
   const [entry, value, nothing] = [at("rows", key), at("rows", key, name), literal(undefined)];
-  const place = { kept: { field: "rows", keys: [key, name] } };
+  const place = { stored: { field: "rows", keys: [key, name] } };
 
   test.each<[string, Term]>([
     ["it", value],
@@ -187,7 +187,7 @@ describe("a read of a stored property", () => {
     ["a configured default", pure("??", value, { kind: "configuration", field: "limit", path: "this.limit" })],
     ["a default of minus infinity", pure("??", value, pure("-", pure("Infinity")))],
   ])("matches %s", (_, term) => {
-    expect(isKept(term, place)).toBe(true);
+    expect(isStoredValue(term, place)).toBe(true);
   });
 
   test.each<[string, Term]>([
@@ -207,6 +207,6 @@ describe("a read of a stored property", () => {
     ["a default of null", pure("??", value, { kind: "literal", value: null })],
     ["a default from the message", pure("??", value, key)],
   ])("does not match %s", (_, term) => {
-    expect(isKept(term, place)).toBe(false);
+    expect(isStoredValue(term, place)).toBe(false);
   });
 });

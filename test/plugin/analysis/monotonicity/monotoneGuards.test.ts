@@ -1,8 +1,8 @@
 import { viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
 import { nameCell } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
-import { cellsAsked, exactSize, isMonotoneGuard } from "../../../../plugin/analysis/monotonicity/monotoneGuards.ts";
+import { cellsTested, exactSize, isMonotoneGuard } from "../../../../plugin/analysis/monotonicity/monotoneGuards.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
-import { componentOf } from "./component.ts";
+import { componentOf } from "./support/component.ts";
 
 const STATE = `
   private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly votes = new Map<string, Set<string>>();
@@ -158,14 +158,14 @@ describe("conditions on monotone state", () => {
       `@On() ask${i}(m: { id: string; n: number; ok: boolean; ids: readonly string[] }) { if (${condition}) this.only.take({ id: m.id }); }`,
   );
   const { role } = componentOf([STATE, ...asking].join("\n"));
-  const { handlers, growing } = viewComponent(role, [], {});
+  const { handlers, monotoneState } = viewComponent(role, [], {});
 
   test.each(ALL)("%s", (condition) => {
     const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
     const guards = view?.effects.at(-1)?.guards ?? [];
     expect(guards).not.toEqual([]);
-    expect(guards.every(({ formula }) => isMonotoneGuard(formula, growing))).toBe(STAY.includes(condition));
-    expect(guards.some(({ formula }) => exactSize(formula, growing) !== undefined)).toBe(EXACT.includes(condition));
+    expect(guards.every(({ formula }) => isMonotoneGuard(formula, monotoneState))).toBe(STAY.includes(condition));
+    expect(guards.some(({ formula }) => exactSize(formula, monotoneState) !== undefined)).toBe(EXACT.includes(condition));
   });
 
   test.each<[string, ...(readonly string[])]>([
@@ -178,14 +178,14 @@ describe("conditions on monotone state", () => {
     ["this.a.has(this.text)", "has of a[value of text]"],
   ])("lists the cells that %s tests", (condition, ...expected) => {
     const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
-    const cells = view?.effects.at(-1)?.guards.flatMap(({ formula }) => cellsAsked(formula, growing.meaning)) ?? [];
+    const cells = view?.effects.at(-1)?.guards.flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning)) ?? [];
     expect(cells.map((cell) => nameCell(cell).replaceAll(/payload\["(\w+)"\]/g, "m.$1"))).toEqual(expected);
   });
 
   test("finds tested cells in every subterm", () => {
     const read = (field: string): Term => ({ kind: "read", cell: { field, keys: [], aspect: "value" } });
     const term: Term = { kind: "record", spreads: [read("a")], fields: { b: read("b") } };
-    const asked = cellsAsked({ kind: "test", test: { kind: "truth", term, negated: false } }, growing.meaning);
+    const asked = cellsTested({ kind: "test", test: { kind: "truth", term, negated: false } }, monotoneState.meaning);
     expect(asked.map(({ field }) => field)).toEqual(["a", "b"]);
   });
 });

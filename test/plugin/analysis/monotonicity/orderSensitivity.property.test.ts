@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
-import { classOf, programs, type Program } from "./handlers.ts";
-import { outputsOf, type Input, type Waits } from "./running.ts";
+import { classOf, programs, type Program } from "./support/programs.ts";
+import { outputsOf, type Input, type Waits } from "./support/runProgram.ts";
 
 const OTHER = `@Role() export class Other { @On() take(m: { id: string }): void {} }\n`;
 const PROGRAMS = 20;

@@ -1,4 +1,4 @@
-import { testEach, type Case } from "./component.ts";
+import { testEach, type Case } from "./support/component.ts";
 
 const VOTES = `private readonly votes = new Map<string, Set<string>>(); private readonly done = new Set<string>();`;
 const VOTE = `const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id));`;

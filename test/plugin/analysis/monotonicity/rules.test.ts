@@ -1,5 +1,5 @@
 /** Any message may be the last to arrive, so every handler that can make a condition true must test it. */
-import { componentOf, sensitivityOf, testEach } from "./component.ts";
+import { componentOf, sensitivityOf, testEach } from "./support/component.ts";
 
 const M = `m: { id: string; client: string; n: number }, from: Ref<Other>`;
 const VOTES = `private readonly votes = new Map<string, Set<string>>(); private readonly done = new Set<string>();`;

@@ -1,4 +1,4 @@
-import { testEach } from "./component.ts";
+import { testEach } from "./support/component.ts";
 
 const M = `m: { id: string; s: string; n: number; k: number; also?: number; maybe: number | null; both?: number | string; more?: { n: number } }, from: Ref<Other>`;
 const HIGH = "private high = 0;";

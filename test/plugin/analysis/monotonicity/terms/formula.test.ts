@@ -1,7 +1,7 @@
 import { viewComponent } from "../../../../../plugin/analysis/monotonicity/component.ts";
 import { formulaOf } from "../../../../../plugin/analysis/monotonicity/terms/formula.ts";
 import type { Aspect, Term } from "../../../../../plugin/model/term.ts";
-import { componentOf } from "../component.ts";
+import { componentOf } from "../support/component.ts";
 
 const STATE = `
   private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly members = ["p", "q"];

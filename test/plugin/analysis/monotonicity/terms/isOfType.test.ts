@@ -1,6 +1,6 @@
 import { isOfType } from "../../../../../plugin/analysis/monotonicity/terms/isOfType.ts";
 import type { Primitive, Term } from "../../../../../plugin/model/term.ts";
-import { componentOf } from "../component.ts";
+import { componentOf } from "../support/component.ts";
 
 const { role } = componentOf("constructor(private readonly shirt: { size: string }) {} @On() h(m: { n: number }) {}");
 const TYPES: readonly Primitive[] = ["string", "number", "bigint", "boolean"];

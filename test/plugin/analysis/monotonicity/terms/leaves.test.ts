@@ -21,7 +21,7 @@ function object(fields: { readonly [name: string]: Term }, ...spreads: readonly 
 /** Lists each leaf's path below the field, and its new value. */
 function leaves(shape: Shape, value: Term | undefined): readonly (readonly [readonly Term[], Term])[] | undefined {
   const field = { ...mapField("ballot", 0), is: { kind: "state", shape } } as const;
-  return leavesOf(role([field], []), cell("ballot", []), value)?.map(({ kept, next }) => [kept.keys, next]);
+  return leavesOf(role([field], []), cell("ballot", []), value)?.map(({ stored, next }) => [stored.keys, next]);
 }
 
 function key(value: string | number): Term {

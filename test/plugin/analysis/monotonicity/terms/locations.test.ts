@@ -1,6 +1,6 @@
-import { meaningOf, partsAt, shapeAt } from "../../../../../plugin/analysis/monotonicity/terms/locations.ts";
+import { meaningOf, valuesAt, shapeAt } from "../../../../../plugin/analysis/monotonicity/terms/locations.ts";
 import type { Cell, Term } from "../../../../../plugin/model/term.ts";
-import { componentOf } from "../component.ts";
+import { componentOf } from "../support/component.ts";
 
 type Constant = string | number | boolean | null;
 type Meaning = "present" | "absent" | undefined;
@@ -168,5 +168,5 @@ test.each<[string, Term | undefined, readonly string[], readonly (Term | undefin
   ["a property of a written-back value", { kind: "read", cell: cellAt("es.*") }, [".a"], []],
   ["a property of a deleted value", undefined, [".a"], []],
 ])("finds the values at a path: %s", (_, value, path, expected) => {
-  expect(partsAt(value, path)).toStrictEqual(expected);
+  expect(valuesAt(value, path)).toStrictEqual(expected);
 });

@@ -1,4 +1,4 @@
-import { componentOf, sensitivityOf, testEach } from "./component.ts";
+import { componentOf, sensitivityOf, testEach } from "./support/component.ts";
 
 const M = `m: { id: string; client: string; n: number; ok: boolean }, from: Ref<Other>`;
 const S = (name: string): string => `private readonly ${name} = new Set<string>();`;

@@ -1,7 +1,7 @@
 import { streamsOf } from "../../../tools/simulator/index.ts";
 
 /** A seeded source of random choices. */
-export class Dice {
+export class Random {
   /** Returns an integer from 0 to `n - 1`. */
   readonly below: (n: number) => number;
 

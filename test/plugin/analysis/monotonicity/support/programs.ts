@@ -26,7 +26,7 @@ const often = <T>(weight: number, ...values: readonly T[]): fc.WeightedArbitrary
   arbitrary: fc.constantFrom(...values),
 });
 
-const growth = fc.oneof(
+const update = fc.oneof(
   often(
     6,
     "{ const v = this.votes.get(m.id) ?? new Set(); this.votes.set(m.id, v.add(from.id)); }",
@@ -130,7 +130,7 @@ const stopping = fc.constantFrom(
 );
 
 const statement = fc.oneof(
-  { weight: 8, arbitrary: growth },
+  { weight: 8, arbitrary: update },
   { weight: 7, arbitrary: once },
   { weight: 1, arbitrary: careless },
   { weight: 1, arbitrary: returning },
@@ -145,7 +145,7 @@ const body = fc
 const different = fc.array(body, { minLength: 1, maxLength: 2 });
 /** Generates handlers that update different state and end with the same statement. */
 const alike = fc
-  .tuple(fc.array(growth, { minLength: 2, maxLength: 3 }), once)
+  .tuple(fc.array(update, { minLength: 2, maxLength: 3 }), once)
   .map(([ways, last]) =>
     ways.map((way) => `${way.replace(/\b(v|e|f|k)\b(?!')/g, "$10")}\n${last.replace(/\b(v|e|f|k)\b(?!')/g, "$11")}`),
   );

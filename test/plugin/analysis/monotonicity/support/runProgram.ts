@@ -1,5 +1,5 @@
 /** Runs handler bodies as plain code, to observe the effects of order and repetition. */
-import { FIELDS, type Program } from "./handlers.ts";
+import { FIELDS, type Program } from "./programs.ts";
 
 export interface Input {
   readonly handler: number;

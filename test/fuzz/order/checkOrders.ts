@@ -5,13 +5,13 @@
 import fc from "fast-check";
 import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import { readSource, roleOf } from "../../support/protocolInMemory.ts";
-import { handlerName, madeUpComponent, printRoles, roleName, type MadeUp } from "./madeUp.ts";
-import { sendingsOf, twoOrders, type Input } from "./replay.ts";
+import { handlerName, arbitraryComponent, printRoles, roleName, type GeneratedComponent } from "./components.ts";
+import { createRunner, twoOrders, type Input } from "./replay.ts";
 
 /** The number of components per seed. */
 export const BATCH = 60;
 
-export interface Judged {
+export interface OrderCheck {
   readonly components: number;
   readonly accepted: number;
   /** The number of accepted components that sent at least one message. */
@@ -21,12 +21,12 @@ export interface Judged {
 }
 
 /** @param runs The number of pairs of orders for each accepted component. */
-export function judgeOrders(seed: number, runs: number): Judged {
-  return judgeComponents(fc.sample(madeUpComponent(), { seed, numRuns: BATCH }), seed, runs);
+export function checkOrders(seed: number, runs: number): OrderCheck {
+  return checkComponents(fc.sample(arbitraryComponent(), { seed, numRuns: BATCH }), seed, runs);
 }
 
 /** @param seed The seed for the inputs. */
-export function judgeComponents(components: readonly MadeUp[], seed: number, runs: number): Judged {
+export function checkComponents(components: readonly GeneratedComponent[], seed: number, runs: number): OrderCheck {
   const { protocol } = readSource(printRoles(components));
   const wrong: string[] = [];
   let [accepted, sending] = [0, 0];
@@ -35,13 +35,13 @@ export function judgeComponents(components: readonly MadeUp[], seed: number, run
     const { blockers, parks } = inferOrderSensitivity(roleOf(protocol, roleName(i)), { forwarded });
     if (blockers.length > 0) continue;
     accepted += 1;
-    const sendings = sendingsOf(component, parks);
+    const run = createRunner(component, parks);
     let sent = 0;
     const outcome = fc.check(
       fc.property(twoOrders(component), ({ one, other }) => {
-        const result = sendings(one);
+        const result = run(one);
         if (result !== "") sent += 1;
-        return result === sendings(other);
+        return result === run(other);
       }),
       { seed, numRuns: runs },
     );
@@ -53,7 +53,7 @@ export function judgeComponents(components: readonly MadeUp[], seed: number, run
   return { components: components.length, accepted, sending, wrong };
 }
 
-function describe({ bodies, forwarded }: MadeUp): readonly string[] {
+function describe({ bodies, forwarded }: GeneratedComponent): readonly string[] {
   return bodies.map(
     (body, h) => `${handlerName(h)}${forwarded[h] === true ? ", forwarded" : ""}: ${body.replaceAll("\n", " ")}`,
   );

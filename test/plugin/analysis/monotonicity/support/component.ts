@@ -1,8 +1,8 @@
 /** Builds components from TypeScript source for tests of the monotonicity analysis. */
-import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
-import type { OrderSensitivity } from "../../../../plugin/analysis/monotonicity/orderBlocker.ts";
-import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
-import { readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
+import { inferOrderSensitivity } from "../../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
+import type { OrderSensitivity } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
+import type { Protocol, Role } from "../../../../../plugin/model/protocol.ts";
+import { readSource, roleOf, textAt } from "../../../../support/protocolInMemory.ts";
 
 const AROUND = `import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "riven";
 @Role({ external: true })

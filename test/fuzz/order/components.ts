@@ -4,7 +4,7 @@ import { CONDITIONS, ONCE } from "./conditions.ts";
 import { FIELDS } from "./state.ts";
 import { WRITES } from "./writes.ts";
 
-export interface MadeUp {
+export interface GeneratedComponent {
   /** The body of each handler. */
   readonly bodies: readonly string[];
   /** For each handler, true if its messages are at-least-once forwards. */
@@ -12,7 +12,7 @@ export interface MadeUp {
 }
 
 /** Generates a component that focuses on one or two fields, because independent statements would rarely interact. */
-export function madeUpComponent(): fc.Arbitrary<MadeUp> {
+export function arbitraryComponent(): fc.Arbitrary<GeneratedComponent> {
   return fc
     .shuffledSubarray(Object.keys(FIELDS), { minLength: 1, maxLength: 2 })
     .chain((fields) => bodiesAbout(fields))
@@ -30,16 +30,16 @@ function bodiesAbout(fields: readonly string[]): fc.Arbitrary<readonly string[]>
   const writes = (least: number): fc.Arbitrary<readonly string[]> =>
     fc.array(write, { minLength: least, maxLength: 2 });
   const once = sendOnce(condition);
-  const always = fc.tuple(condition, content).map(([asked, sent]) => `if (${asked}) ${send(sent)}`);
+  const always = fc.tuple(condition, content).map(([guard, sent]) => `if (${guard}) ${send(sent)}`);
   const several = <T>(one: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> =>
     fc.array(one, { minLength: 1, maxLength: 3 });
-  const allAsk = fc
+  const allTest = fc
     .tuple(several(writes(1)), once)
     .map(([all, last]) => all.map((statements) => [...statements, last].join("\n")));
-  const someAsk = several(
+  const someTest = several(
     fc.tuple(writes(0), fc.option(fc.oneof(once, always))).map(([all, last]) => [...all, last ?? ""].join("\n")),
   );
-  return fc.oneof({ weight: 3, arbitrary: allAsk }, { weight: 1, arbitrary: someAsk });
+  return fc.oneof({ weight: 3, arbitrary: allTest }, { weight: 1, arbitrary: someTest });
 }
 
 function mostlyAbout(fields: readonly string[], all: readonly string[]): fc.Arbitrary<string> {
@@ -90,7 +90,7 @@ function sendOnce(condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
 }
 
 /** Prints all components as roles of one file, because reading a file costs more than analysing it. */
-export function printRoles(components: readonly MadeUp[]): string {
+export function printRoles(components: readonly GeneratedComponent[]): string {
   const classes = components.map(({ bodies }, i) =>
     [
       `@Role() export class ${roleName(i)} {`,

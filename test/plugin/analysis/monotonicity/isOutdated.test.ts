@@ -1,5 +1,5 @@
 /** Reads that an activation relies on after its own writes may have made them stale. */
-import { testEach } from "./component.ts";
+import { testEach } from "./support/component.ts";
 
 const M = `m: { id: string; client: string; n: number; k: number; ok: boolean }, from: Ref<Other>`;
 const HIGH = "private high = 0;";

@@ -1,16 +1,16 @@
 /** Checks the blockers of the regression cases in test/fuzz/order. */
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
-import { KNOWN } from "../../../fuzz/order/known.ts";
-import { handlerName, printRoles, roleName } from "../../../fuzz/order/madeUp.ts";
+import { REGRESSIONS } from "../../../fuzz/order/regressions.ts";
+import { handlerName, printRoles, roleName } from "../../../fuzz/order/components.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
-import { linesOf } from "./component.ts";
+import { linesOf } from "./support/component.ts";
 
-const { protocol } = readSource(printRoles(KNOWN));
+const { protocol } = readSource(printRoles(REGRESSIONS));
 
-test.each(KNOWN.map((known, i) => [known.bodies.join(" | "), known, i] as const))("%s", (_, known, i) => {
+test.each(REGRESSIONS.map((known, i) => [known.bodies.join(" | "), known, i] as const))("%s", (_, known, i) => {
   const role = roleOf(protocol, roleName(i));
   const forwarded = known.forwarded.flatMap((is, h) => (is ? [handlerName(h)] : []));
   const sensitivity = inferOrderSensitivity(role, { forwarded });
   const waiting = Object.keys(sensitivity.parks).map((name) => `${name} waits`);
-  expect([...linesOf({ protocol, role }, sensitivity), ...waiting]).toEqual(known.found);
+  expect([...linesOf({ protocol, role }, sensitivity), ...waiting]).toEqual(known.expected);
 });

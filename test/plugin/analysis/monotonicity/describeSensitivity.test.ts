@@ -1,6 +1,6 @@
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import { printTerm } from "../../../../plugin/model/term.ts";
-import { componentOf, linesOf, sensitivityOf } from "./component.ts";
+import { componentOf, linesOf, sensitivityOf } from "./support/component.ts";
 
 const COLLECT = `private readonly votes = new Map<string, Set<string>>(); private readonly decided = new Set<string>();
   @On() voted(m: { id: string; client: string }, from: Ref<Other>) {

@@ -3,7 +3,7 @@ import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell } from "../../model/term.ts";
 import { cellsTouched, writtenGuards, type ComponentView } from "./component.ts";
-import { countOf, growsByOne } from "./counting.ts";
+import { countOf, increasesByOne } from "./counting.ts";
 import { termsIn } from "./terms/formula.ts";
 import { elementsOf, isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
@@ -14,9 +14,9 @@ import type { OrderBlocker } from "./orderBlocker.ts";
 import { exactSize, isMonotoneGuard, type MonotoneState } from "./monotoneGuards.ts";
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
 
-export interface Steering {
+export interface ControlDependence {
   /** Guards that stay true once they are true. */
-  readonly up: readonly Guard[];
+  readonly monotone: readonly Guard[];
   /** Exact thresholds, which hold for one activation per key or until the next element arrives. */
   readonly exact: readonly Guard[];
   readonly once: Once | undefined;
@@ -25,26 +25,26 @@ export interface Steering {
   readonly blocker: OrderBlocker | undefined;
 }
 
-export function steeringOf(component: ComponentView, item: EffectView): Steering {
-  const growing: MonotoneState = {
-    ...component.growing,
-    missing: (cell) => (isCertain(component, item, cell) ? undefined : component.growing.missing(cell)),
+export function controlDependenceOf(component: ComponentView, item: EffectView): ControlDependence {
+  const monotoneState: MonotoneState = {
+    ...component.monotoneState,
+    missing: (cell) => (isDefinitelyPresent(component, item, cell) ? undefined : component.monotoneState.missing(cell)),
   };
-  const up: Guard[] = [];
+  const monotone: Guard[] = [];
   const exact: Guard[] = [];
   const skipped: { readonly guard: Guard; readonly cell: Cell; readonly mark: ClassifiedWrite }[] = [];
   const filters: Guard[] = [];
   let once: Once | undefined;
   const own = component.writes.find(({ effect }) => effect === item.effect);
   if (own !== undefined && isMarking(own)) once = { keys: own.effect.cell.keys, mark: own };
-  const done = (blocker?: OrderBlocker): Steering => ({ up, exact, once, filters, blocker });
+  const done = (blocker?: OrderBlocker): ControlDependence => ({ monotone, exact, once, filters, blocker });
   const guards = item.guards.filter((guard) => !isEnsured(component, item, guard));
   for (const guard of guards) {
     const { formula } = guard;
     const absent = absentCell(formula);
     if (!guard.readsState) filters.push(guard);
-    else if (isMonotoneGuard(formula, growing)) up.push(guard);
-    else if (exactSize(formula, growing) !== undefined) exact.push(guard);
+    else if (isMonotoneGuard(formula, monotoneState)) monotone.push(guard);
+    else if (exactSize(formula, monotoneState) !== undefined) exact.push(guard);
     else if (absent === undefined) return done(notMonotone(item, guard));
     else {
       const mark = findMark(component, item, absent);
@@ -73,7 +73,7 @@ export function steeringOf(component: ComponentView, item: EffectView): Steering
   const [first, ...others] = exact;
   if (first !== undefined) {
     once ??= countOf(component, item, guards, first);
-    if (once === undefined || others.length > 0 || up.length > 0 || !growsByOne(component, item, first))
+    if (once === undefined || others.length > 0 || monotone.length > 0 || !increasesByOne(component, item, first))
       return done(notMonotone(item, first));
   }
   return done();
@@ -94,8 +94,8 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
 
 /** Tests whether a presence guard is redundant, because this activation creates the entry if it is absent. */
 function isEnsured(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
-  return component.writes.some(({ handler, effect, growth, guards }) => {
-    if (handler !== item.handler || growth.kind !== "create" || !isPresenceOf(formula, effect.cell)) return false;
+  return component.writes.some(({ handler, effect, update, guards }) => {
+    if (handler !== item.handler || update.kind !== "create" || !isPresenceOf(formula, effect.cell)) return false;
     if (!impliedBy(guards, item.guards)) return false;
     if (formula.kind !== "test" || formula.test.kind !== "present") return false;
     if (handler.after(formula.test.observed ?? formula.test.cell) > effect.id) return true;
@@ -115,28 +115,28 @@ function isEnsured(component: ComponentView, item: EffectView, { formula }: Guar
  * Tests whether a cell must be present when it is read. This holds if the activation has tested for or written the
  * cell, or an entry that always contains it.
  */
-function isCertain(component: ComponentView, item: EffectView, cell: Cell): boolean {
+function isDefinitelyPresent(component: ComponentView, item: EffectView, cell: Cell): boolean {
   const { handler } = item;
   const { parking } = handler;
   const guards = writtenGuards(item);
-  const isThere = (place: Pick<Cell, "field" | "keys">): boolean =>
+  const isPresent = (place: Pick<Cell, "field" | "keys">): boolean =>
     (parking !== undefined && isSamePlace({ field: parking.field, keys: [parking.key] }, place)) ||
     guards.some(({ formula }) => isPresenceOf(formula, place)) ||
     component.writes.some((write) => {
       const { field, keys } = write.effect.cell;
       return (
         write.handler === handler &&
-        write.growth.kind !== "delete" &&
+        write.update.kind !== "delete" &&
         isSamePlace({ field, keys: keys.slice(0, place.keys.length) }, place) &&
         handler.after(cell) > write.effect.id &&
         // A write of a maximum may have rejected its candidate, so its own test counts as a guard here.
-        impliedBy(write.growth.kind === "max" ? [...writtenGuards(write), ...write.guards] : write.guards, guards)
+        impliedBy(write.update.kind === "max" ? [...writtenGuards(write), ...write.guards] : write.guards, guards)
       );
     });
   const entry = locationOf(component.role, cell).lastIndexOf("*");
   return (
-    isThere(cell) ||
-    (entry > 0 && !isOptional(component.role, cell) && isThere({ field: cell.field, keys: cell.keys.slice(0, entry) }))
+    isPresent(cell) ||
+    (entry > 0 && !isOptional(component.role, cell) && isPresent({ field: cell.field, keys: cell.keys.slice(0, entry) }))
   );
 }
 
@@ -160,11 +160,11 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
   return component.handlers.every(({ effects }) =>
     effects.every((view) => {
       const own = isWrite(view) ? [view.effect.cell] : [];
-      const asked = cellsTouched(component, view);
+      const tested = cellsTouched(component, view);
       const found = [
         ...own.filter((one) => touches(one, false)),
-        ...asked.filter((one) => touches(one, one.aspect === "size")),
-        ...asked.filter(
+        ...tested.filter((one) => touches(one, one.aspect === "size")),
+        ...tested.filter(
           (one) => (one.aspect === "order" || one.aspect === "entries") && isInside(here, locationOf(role, one)),
         ),
       ];

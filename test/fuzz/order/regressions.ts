@@ -2,25 +2,25 @@
  * Regression cases, each of which kills a mutant of the analysis that no other test detects (`npm run test:long --
  * mutation`). The accepted ones also run in different orders.
  */
-import type { MadeUp } from "./madeUp.ts";
+import type { GeneratedComponent } from "./components.ts";
 
-export interface Known extends MadeUp {
+export interface Regression extends GeneratedComponent {
   /** The expected blockers and parked handlers. */
-  readonly found: readonly string[];
+  readonly expected: readonly string[];
 }
 
-export const KNOWN: readonly Known[] = [
+export const REGRESSIONS: readonly Regression[] = [
   {
     bodies: [
       "{ const e = this.entries.get(m.id) ?? { votes: new Set<string>(), open: true, n: 0, st: 'a' as const }; this.entries.set(m.id, e); e.votes.add(from.id); } if (this.count === 2 && this.entries.get(m.id)?.open) { { const z = this.entries.get(m.id); if (z) z.open = false; } this.only.take({ id: m.id }); }",
     ],
     forwarded: [true],
-    found: [],
+    expected: [],
   },
   {
     bodies: ["this.votes.get(m.id)?.add(from.id);", "this.votes.delete(m.id);"],
     forwarded: [false, false],
-    found: [
+    expected: [
       "not-of-key in h0: this.votes.get(m.id)?.add(from.id) / this.votes.get(m.id)",
       "deletes in h1: this.votes.delete(m.id) / this.votes.get(m.id)?.add(from.id)",
     ],
@@ -28,12 +28,12 @@ export const KNOWN: readonly Known[] = [
   {
     bodies: ["this.ready.add(m.client); if (this.ready.has(m.id)) this.over.add(m.id);"],
     forwarded: [false],
-    found: ["edge-triggered in h0: this.ready.has(m.id) / this.ready.add(m.client)"],
+    expected: ["edge-triggered in h0: this.ready.has(m.id) / this.ready.add(m.client)"],
   },
   {
     bodies: ["if (m.id > this.text) this.text = m.id; if (m.id > this.text) this.text = m.id;"],
     forwarded: [false],
-    found: [
+    expected: [
       "not-a-join in h0: this.text = m.id / this.text = m.id",
       "not-a-join in h0: this.text = m.id / this.text = m.id",
     ],
@@ -41,12 +41,12 @@ export const KNOWN: readonly Known[] = [
   {
     bodies: ["this.off = false; if (this.off) this.only.take({ id: 'x' });", "this.off = false;"],
     forwarded: [false, true],
-    found: ["not-a-join in h1: this.off = false / this.off = false"],
+    expected: ["not-a-join in h1: this.off = false / this.off = false"],
   },
   {
     bodies: ["if (this.ready.has(m.id)) this.over.add(m.id); if (!this.over.has(m.id)) this.ready.add(m.id);"],
     forwarded: [false],
-    found: [
+    expected: [
       "edge-triggered in h0: this.ready.has(m.id) / this.ready.add(m.id)",
       "not-monotone in h0: !this.over.has(m.id) / this.ready.add(m.id)",
     ],
@@ -56,14 +56,14 @@ export const KNOWN: readonly Known[] = [
       "if (this.opt === undefined || m.n > this.opt) this.opt = m.n; if (this.opt !== undefined && m.n > this.opt) this.opt = m.n;",
     ],
     forwarded: [true],
-    found: ["not-a-join in h0: this.opt = m.n / this.opt = m.n"],
+    expected: ["not-a-join in h0: this.opt = m.n / this.opt = m.n"],
   },
   {
     bodies: [
       "this.flags.set(m.id, true); if (this.off) { if (this.flags.get(m.id) !== true) { this.off = false; this.only.take({ id: 'x' }); } }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "not-monotone in h0: this.flags.get(m.id) !== true / this.off = false",
       "not-monotone in h0: this.flags.get(m.id) !== true / this.only.take({ id: 'x' })",
     ],
@@ -73,14 +73,14 @@ export const KNOWN: readonly Known[] = [
       "this.flag = true; if (!(this.flag === true) || !(this.state !== 'gone')) return; this.only.take({ id: m.id }); this.state = 'gone';",
     ],
     forwarded: [false],
-    found: ["not-of-key in h0: this.only.take({ id: m.id }) / this.state = 'gone'"],
+    expected: ["not-of-key in h0: this.only.take({ id: m.id }) / this.state = 'gone'"],
   },
   {
     bodies: [
       "if ((this.ready.has(m.id) ? true : this.over.has(m.id)) && !this.over.has('all')) { this.over.add('all'); this.only.take({ id: 'x' }); }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "edge-triggered in h0: (this.ready.has(m.id) ? true : this.over.has(m.id)) && !this.over.has('all') / this.over.add('all')",
       "edge-triggered in h0: (this.ready.has(m.id) ? true : this.over.has(m.id)) && !this.over.has('all') / this.over.add('all')",
     ],
@@ -90,7 +90,7 @@ export const KNOWN: readonly Known[] = [
       "if (!(m.client in this.rec)) { if (this.rec[m.id] !== undefined && m.id in this.rec) { this.rec[m.client] = true; this.only.take({ id: 'x' }); } }",
     ],
     forwarded: [true],
-    found: [
+    expected: [
       "not-of-key in h0: this.rec[m.client] = true / this.rec[m.id] !== undefined && m.id in this.rec",
       "not-of-key in h0: this.only.take({ id: 'x' }) / this.rec[m.id] !== undefined && m.id in this.rec",
     ],
@@ -100,7 +100,7 @@ export const KNOWN: readonly Known[] = [
       "if (!(this.ballots.has(m.id)) || !(!this.names.has(m.id))) return; this.only.take({ id: String(this.names.get(m.id)) }); this.names.set(m.id, 'x');",
     ],
     forwarded: [false],
-    found: ["state-in-output in h0: this.only.take({ id: String(this.names.get(m.id)) }) / this.names.get(m.id)"],
+    expected: ["state-in-output in h0: this.only.take({ id: String(this.names.get(m.id)) }) / this.names.get(m.id)"],
   },
   {
     bodies: [
@@ -108,7 +108,7 @@ export const KNOWN: readonly Known[] = [
       "this.count += 2; if (!(this.count === 2) || !(!this.done.has(m.id))) return; this.only.take({ id: m.id }); this.done.add(m.id);",
     ],
     forwarded: [false, false],
-    found: [
+    expected: [
       "not-monotone in h1: return; / this.only.take({ id: m.id })",
       "not-monotone in h1: return; / this.done.add(m.id)",
     ],
@@ -118,7 +118,7 @@ export const KNOWN: readonly Known[] = [
       "this.count += 1; if (!this.over.has('all')) { if ((this.flags.get(m.id) ?? true) && this.count >= 2) { this.over.add('all'); this.only.take({ id: 'x' }); } }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "not-of-key in h0: this.over.add('all') / this.count += 1",
       "not-of-key in h0: this.only.take({ id: 'x' }) / this.count += 1",
     ],
@@ -129,7 +129,7 @@ export const KNOWN: readonly Known[] = [
       "this.ready.add(m.id); if (this.ready.has(m.id)) this.over.add(m.id);",
     ],
     forwarded: [false, true],
-    found: [
+    expected: [
       "edge-triggered in h0: this.ready.has(m.id) / this.ready.add(m.id)",
       "edge-triggered in h1: this.ready.has(m.id) / this.ready.add(m.id)",
     ],
@@ -139,7 +139,7 @@ export const KNOWN: readonly Known[] = [
       "this.ready.add(m.ok ? m.id : m.client); if (!this.flags.has(m.id)) { if (Boolean(this.ready.has(m.id))) { this.flags.set(m.id, true); this.only.take({ id: 'x' }); } }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "edge-triggered in h0: Boolean(this.ready.has(m.id)) / this.ready.add(m.ok ? m.id : m.client)",
       "edge-triggered in h0: Boolean(this.ready.has(m.id)) / this.ready.add(m.ok ? m.id : m.client)",
     ],
@@ -150,7 +150,7 @@ export const KNOWN: readonly Known[] = [
       "this.ready.delete(m.id); if (!(this.ready.size === 0) || !(!this.over.has(m.id))) return; this.only.take({ id: 'x' }); this.over.add(m.id);",
     ],
     forwarded: [true, false],
-    found: [
+    expected: [
       "deletes in h1: this.ready.delete(m.id) / this.ready.add(m.id)",
       "not-monotone in h1: return; / this.only.take({ id: 'x' })",
       "not-monotone in h1: return; / this.over.add(m.id)",
@@ -161,14 +161,14 @@ export const KNOWN: readonly Known[] = [
       "if (m.n > 1) this.flag = true; if (!(this.flag === false) || !(!this.ready.has(m.id))) return; this.only.take({ id: String(this.names.get(m.id)) }); this.ready.add(m.id);",
     ],
     forwarded: [false],
-    found: ["not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })"],
+    expected: ["not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })"],
   },
   {
     bodies: [
       "if (m.n > this.pair[0]) this.pair = [m.n, m.id]; if (this.opt === undefined) { if (this.pair[0] >= 2 && this.pair[0] >= 2) { this.opt = 1; this.only.take({ id: m.id }); } }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "not-a-join in h0: this.pair = [m.n, m.id]",
       "not-monotone in h0: this.opt === undefined / this.opt = 1",
       "not-monotone in h0: this.opt === undefined / this.only.take({ id: m.id })",
@@ -179,7 +179,7 @@ export const KNOWN: readonly Known[] = [
       "if (this.state !== 'gone') this.state = 'gone'; if (this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy') { this.state = 'busy'; this.only.take({ id: 'x' }); }",
     ],
     forwarded: [true],
-    found: [
+    expected: [
       "not-monotone in h0: this.state !== 'gone' / this.state = 'gone'",
       "not-monotone in h0: this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy' / this.state = 'busy'",
       "not-monotone in h0: this.state !== 'busy' && this.state === 'idle' && this.state !== 'busy' / this.only.take({ id: 'x' })",
@@ -192,7 +192,7 @@ export const KNOWN: readonly Known[] = [
       "if (this.ready.size === this.over.size && !this.seen.has(from.id)) { this.seen.add(from.id); this.only.take({ id: 'x' }); }",
     ],
     forwarded: [true, false],
-    found: [
+    expected: [
       "not-of-key in h1: this.seen.add(from.id) / this.ready.size === this.over.size && !this.seen.has(from.id)",
       "not-of-key in h1: this.only.take({ id: 'x' }) / this.ready.size === this.over.size && !this.seen.has(from.id)",
     ],
@@ -203,7 +203,7 @@ export const KNOWN: readonly Known[] = [
       "this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1);",
     ],
     forwarded: [false, true],
-    found: [
+    expected: [
       "not-monotone in h0: this.counts.get(m.id)! >= 2 / this.only.take({ id: 'x' })",
       "counts in h1: this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1)",
     ],
@@ -213,14 +213,14 @@ export const KNOWN: readonly Known[] = [
       "{ const e = this.entries.get(m.id) ?? { votes: new Set<string>(), open: false, n: 0, st: 'a' as const }; this.entries.set(m.id, e); } { const e = this.entries.get(m.id); if (e) e.st = 'b'; }",
     ],
     forwarded: [true],
-    found: [],
+    expected: [],
   },
   {
     bodies: [
       "if (!this.flags.has(m.id)) this.flags.set(m.id, false); if (this.flags.get(m.id) === undefined) { if ((this.ready.has(m.id) || !this.over.has(m.id))) { this.flags.set(m.id, true); this.only.take({ id: m.id }); } }",
     ],
     forwarded: [true],
-    found: [
+    expected: [
       "not-a-join in h0: this.flags.set(m.id, true) / this.flags.set(m.id, false)",
       "not-a-join in h0: this.flags.set(m.id, true) / this.flags.set(m.id, false)",
     ],
@@ -230,7 +230,7 @@ export const KNOWN: readonly Known[] = [
       "this.names.set(m.id, 'x'); if (!(this.names.has(m.id) && (this.flags.get(m.id) ?? false)) || !(this.names.get(m.id) === undefined)) return; this.only.take({ id: String(this.names.get(m.id)) }); this.names.set(m.id, 'x');",
     ],
     forwarded: [true],
-    found: [
+    expected: [
       "not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })",
       "edge-triggered in h0: return; / this.names.set(m.id, 'x')",
       "not-a-join in h0: this.names.set(m.id, 'x') / this.names.set(m.id, 'x')",
@@ -241,7 +241,7 @@ export const KNOWN: readonly Known[] = [
       "if (this.entries.get(m.id)?.st === 'a') { if (this.high > m.n && this.entries.get(m.id)?.st === 'a') { { const z = this.entries.get(m.id); if (z) z.st = 'b'; } this.only.take({ id: String(this.entries.get(m.id)?.n) }); } }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "not-monotone in h0: this.entries.get(m.id)?.st === 'a' / z.st = 'b'",
       "state-in-output in h0: this.only.take({ id: String(this.entries.get(m.id)?.n) }) / this.entries.get(m.id)?.n",
     ],
@@ -252,7 +252,7 @@ export const KNOWN: readonly Known[] = [
       "if (m.n > this.ballot.n) this.ballot.n = m.n;",
     ],
     forwarded: [false, false],
-    found: [
+    expected: [
       "not-of-key in h0: z.open = false / this.ballot.n >= 2 && this.ballot.n >= 2",
       "not-of-key in h0: this.only.take({ id: 'x' }) / this.ballot.n >= 2 && this.ballot.n >= 2",
     ],
@@ -262,7 +262,7 @@ export const KNOWN: readonly Known[] = [
       "{ const e = this.entries.get(m.id); if (e?.open) e.votes.add(from.id); } { const e = this.entries.get(m.id); if (e) e.votes.add(from.id); } if (this.entries.get(m.id)?.open === false && this.entries.get(m.id)?.open) { { const z = this.entries.get(m.id); if (z) z.open = false; } this.only.take({ id: m.id }); }",
     ],
     forwarded: [false],
-    found: [
+    expected: [
       "not-monotone in h0: e?.open / e.votes.add(from.id)",
       "not-of-key in h0: e.votes.add(from.id) / e",
       "edge-triggered in h0: this.entries.get(m.id)?.open === false && this.entries.get(m.id)?.open / z.open = false",
@@ -274,7 +274,7 @@ export const KNOWN: readonly Known[] = [
       "{ const o = this.nested.get(m.id) ?? new Map<string, Set<string>>(); this.nested.set(m.id, o); const i = o.get(m.client) ?? new Set<string>(); o.set(m.client, i); i.add(from.id); } if ((this.nested.get(m.id)?.get(m.client)?.size ?? 0) >= 2 && this.flags.get(m.id) !== true) { this.flags.set(m.id, true); this.only.take({ id: 'x' }); }",
     ],
     forwarded: [true],
-    found: [
+    expected: [
       "not-of-key in h0: this.flags.set(m.id, true) / (this.nested.get(m.id)?.get(m.client)?.size ?? 0) >= 2 && this.flags.get(m.id) !== true",
       "not-of-key in h0: this.only.take({ id: 'x' }) / (this.nested.get(m.id)?.get(m.client)?.size ?? 0) >= 2 && this.flags.get(m.id) !== true",
     ],
@@ -285,7 +285,7 @@ export const KNOWN: readonly Known[] = [
       "{ const e = this.entries.get(m.id); if (e) e.open = false; } if (!((this.entries.get(m.id)?.votes.size ?? 0) >= 2 && this.entries.get(m.id)?.open === true) || !(this.flags.get('all') === undefined)) return; this.only.take({ id: 'x' }); this.flags.set('all', true);",
     ],
     forwarded: [false, true],
-    found: [
+    expected: [
       "not-monotone in h1: return; / this.only.take({ id: 'x' })",
       "not-monotone in h1: return; / this.flags.set('all', true)",
     ],
@@ -296,7 +296,7 @@ export const KNOWN: readonly Known[] = [
       "this.state = 'gone'; if (this.state === 'gone' && this.state === 'gone' && this.names.get(m.id) === undefined) { this.names.set(m.id, 'x'); this.only.take({ id: 'x' }); }",
     ],
     forwarded: [false, false],
-    found: [
+    expected: [
       "not-monotone in h0: return; / this.only.take({ id: 'x' })",
       "not-monotone in h0: return; / this.names.set('all', 'x')",
       "not-of-key in h1: this.names.set(m.id, 'x') / this.state === 'gone' && this.state === 'gone' && this.names.get(m.id) === undefined",
@@ -309,7 +309,7 @@ export const KNOWN: readonly Known[] = [
       "{ const e = this.entries.get(m.id); if (e) e.st = 'b'; }",
     ],
     forwarded: [true, false],
-    found: [
+    expected: [
       "not-monotone in h0: this.state === 'idle' / this.state = 'busy'",
       "not-monotone in h0: this.entries.get(m.id)?.open !== false && this.entries.get(m.id)?.open / this.off = false",
       "not-monotone in h0: this.entries.get(m.id)?.open !== false && this.entries.get(m.id)?.open / this.only.take({ id: m.id })",

@@ -1,5 +1,5 @@
 /** Starting values and thresholds of counters, maxima and sizes. */
-import { testEach, type Case } from "./component.ts";
+import { testEach, type Case } from "./support/component.ts";
 
 const ONCE = `this.done.add(m.id); this.only.take({ id: m.id });`;
 const M = `m: { id: string; client: string; n: number }, from: Ref<Other>`;

@@ -1,5 +1,5 @@
-import { isAskedAt, mayChange, viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
-import type { Growth } from "../../../../plugin/analysis/monotonicity/joins.ts";
+import { isTestedAt, mayChange, viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
+import type { Update } from "../../../../plugin/analysis/monotonicity/joins.ts";
 import type { Field, Handler, Role, Shape } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
 import type { Cell, Term } from "../../../../plugin/model/term.ts";
@@ -65,10 +65,10 @@ const [N, VOTES] = [literal("n"), literal("votes")];
 
 const cell = (aspect: Cell["aspect"], name: string, ...keys: readonly Term[]): Cell => ({ field: name, keys, aspect });
 const at = (name: string, ...keys: readonly Term[]): Cell => cell("value", name, ...keys);
-const value = (of: Term): Growth => ({ kind: "value", replacesInitial: false, value: of });
-const ELEMENT: Growth = { kind: "element" };
+const value = (of: Term): Update => ({ kind: "value", replacesInitial: false, value: of });
+const ELEMENT: Update = { kind: "element" };
 
-it.each<[what: string, growth: Growth, written: Cell, asked: Cell, expected: boolean]>([
+it.each<[what: string, update: Update, written: Cell, asked: Cell, expected: boolean]>([
   ["a write-back", { kind: "nothing" }, at("votes", ID), cell("has", "votes", ID), false],
   ["a deletion", { kind: "delete" }, at("votes", ID), cell("has", "votes", ID), false],
 
@@ -119,12 +119,12 @@ it.each<[what: string, growth: Growth, written: Cell, asked: Cell, expected: boo
   ["a property of an entry, all entries", value(A), at("rows", ID, N), cell("entries", "rows"), true],
   ["the object that encloses the entries", value(A), at("votes"), cell("order", "votes", ID), true],
   ["other entries", value(A), at("grid", ID), cell("entries", "votes"), false],
-])("mayChange: %s", (_what, growth, written, asked, expected) => {
+])("mayChange: %s", (_what, update, written, asked, expected) => {
   const component = viewComponent(ROLE, [], {});
   const [handler] = component.handlers;
   if (handler === undefined) throw new Error("The role has a handler.");
   const effect = { kind: "write", id: 0, span: SPAN, guard: [], reads: [], operation: "set" } as const;
-  const write = { handler, guards: [], growth, effect: { ...effect, cell: written, value: undefined } };
+  const write = { handler, guards: [], update, effect: { ...effect, cell: written, value: undefined } };
   expect(mayChange(component, write, asked)).toBe(expected);
 });
 
@@ -139,5 +139,5 @@ it.each<[what: string, asked: readonly Term[], written: readonly Term[], expecte
   ["each element of a list in the message", [each(X)], [ID], false],
   ["one literal key", [A], [ID], false],
 ])("isTestedAt: %s", (_what, asked, written, expected) => {
-  expect(isAskedAt(asked, written)).toBe(expected);
+  expect(isTestedAt(asked, written)).toBe(expected);
 });

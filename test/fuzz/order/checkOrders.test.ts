@@ -1,16 +1,16 @@
 /** A short run of `npm run test:long -- fuzz-order`. */
-import { judgeComponents, judgeOrders } from "./judgeOrders.ts";
-import { KNOWN } from "./known.ts";
+import { checkComponents, checkOrders } from "./checkOrders.ts";
+import { REGRESSIONS } from "./regressions.ts";
 
 it.each([1, 2, 3])("accepted components send the same messages in every order (seed %d)", (seed) => {
-  const { accepted, sending, wrong } = judgeOrders(seed, 200);
+  const { accepted, sending, wrong } = checkOrders(seed, 200);
   expect(wrong).toEqual([]);
   expect(accepted).toBeGreaterThan(3);
   expect(sending).toBeGreaterThan(1);
 });
 
 it("accepted regression cases send the same messages in every order", () => {
-  const { accepted, wrong } = judgeComponents(KNOWN, 1, 300);
+  const { accepted, wrong } = checkComponents(REGRESSIONS, 1, 300);
   expect(wrong).toEqual([]);
-  expect(accepted).toBe(KNOWN.filter(({ found }) => found.every((line) => line.endsWith(" waits"))).length);
+  expect(accepted).toBe(REGRESSIONS.filter(({ expected }) => expected.every((line) => line.endsWith(" waits"))).length);
 });

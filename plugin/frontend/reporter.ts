@@ -5,8 +5,8 @@ import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Span } from "../model/span.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 
-/** What a diagnostic may have beside its message; related places and edits are given by their nodes. */
-export interface MoreToSay {
+/** The optional details of a diagnostic. Related locations are given as nodes. */
+export interface ReportDetails {
   readonly label?: string;
   readonly related?: readonly { readonly message: string; readonly at: Node }[];
   readonly scenario?: readonly string[];
@@ -14,10 +14,10 @@ export interface MoreToSay {
   readonly fixes?: readonly Fix[];
 }
 
-/** Says what is wrong with a piece of source, at that piece. */
-export type Report = (code: Code, message: string, place: Node | Span, more?: MoreToSay) => void;
+/** Reports a diagnostic at a node or span. */
+export type Report = (code: Code, message: string, place: Node | Span, more?: ReportDetails) => void;
 
-/** Collects diagnostics about the sources of one project. Two diagnostics of one code at one place are one. */
+/** Collects the diagnostics of one project, dropping duplicates with the same code and span. */
 export class Reporter {
   readonly diagnostics: Diagnostic[] = [];
   readonly #root: string;

@@ -33,7 +33,7 @@ export function unreadableCode(open: OpenProject, language: readonly Diagnostic[
   if (typeErrors.length === 0) return [];
   const checker = program.getTypeChecker();
   const hasUnresolved = open.sources.some(({ compilerNode: file }) =>
-    typeErrorsIn(file, program, open.kept?.errorsIn(file, program)).some(({ start, end }) =>
+    typeErrorsIn(file, program, open.cache?.errorsIn(file, program)).some(({ start, end }) =>
       isUnresolved(nodeAt(file, start, end), checker),
     ),
   );
@@ -46,7 +46,7 @@ function nodeAt(node: ts.Node, start: number, end: number): ts.Node {
   return child === undefined ? node : nodeAt(child, start, end);
 }
 
-/** Tells whether a node is a name or a module specifier without a declaration. */
+/** Tests whether a node is a name or a module specifier without a declaration. */
 function isUnresolved(node: ts.Node, checker: ts.TypeChecker): boolean {
   const { parent } = node as Partial<ts.Node>;
   if (parent === undefined) return false;

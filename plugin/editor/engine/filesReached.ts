@@ -5,7 +5,7 @@ import type { OpenProject } from "../../frontend/project/project.ts";
  * Returns the files that can affect a protocol's analysis: its own files and their transitive imports. Returns
  * undefined, meaning all files, if one of them declares global types (a script, or `declare global`).
  */
-export function filesReached({ folder, sources, plan, kept }: OpenProject): ReadonlySet<string> | undefined {
+export function filesReached({ folder, sources, plan, cache: kept }: OpenProject): ReadonlySet<string> | undefined {
   const find = (): ReadonlySet<string> | undefined => reach(sources, new Set());
   const reached = kept === undefined ? find() : kept.filesReached.get(folder, find);
   // A plan's imports have usually been reached already.

@@ -1,4 +1,4 @@
-/** What belongs to a protocol, on disk or in memory. */
+/** Decides which files belong to a protocol, on disk or in memory. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 
@@ -7,9 +7,9 @@ export const PLAN_FILE = "riven.plan.ts";
 /** Matches the extensions of TypeScript sources. */
 const EXTENSION = /\.[cm]?ts$/;
 
-/** Tells whether a file name is `wanted`, which ends with `.ts`, or its `.mts` or `.cts` variant. */
-export function isNamed(name: string, wanted: string): boolean {
-  return name.replace(EXTENSION, ".ts") === wanted;
+/** Tests whether a file name equals the given `.ts` name, or is its `.mts` or `.cts` variant. */
+export function isNamed(name: string, expected: string): boolean {
+  return name.replace(EXTENSION, ".ts") === expected;
 }
 
 /** Lists the paths that a module may have in a folder, given its name with `.ts`. */
@@ -26,13 +26,13 @@ export function findModule(
   return variantsOf(folder, name).find((path) => exists(path));
 }
 
-/** Folders whose contents are not part of a protocol: what Riven or a compiler generated, and what others wrote. */
+/** Folders that hold generated or third-party code. */
 const FOREIGN_FOLDERS = new Set(["node_modules", "rewritten", "dist"]);
 
 /**
- * Whether a file belongs to the protocol: neither its plan, nor about it, nor a test, nor generated.
+ * Tests whether a file is a protocol source, as opposed to a plan, a test, a harness or generated code.
  *
- * @param path Relative to the folder of the protocol, with forward slashes.
+ * @param path Relative to the protocol's folder, with forward slashes.
  */
 export function isProtocolFile(path: string): boolean {
   const parts = path.split("/");
@@ -45,10 +45,10 @@ export function isProtocolFile(path: string): boolean {
   );
 }
 
-/** Systems to be run and measured, and what must hold of them. What they import takes longer to read than most protocols. */
+/** Files that run, measure or check the protocol. Their imports take longer to read than most protocols. */
 const ABOUT_PROTOCOL = ["run.ts", "bench.ts", "invariants.ts"];
 
-/** Whether the files below a folder, given by the names on the way to it, may belong to the protocol. */
+/** Tests whether the folder with these path segments may contain protocol sources. */
 export function isProtocolFolder(names: readonly string[]): boolean {
   return !names.some((name) => FOREIGN_FOLDERS.has(name) || name.startsWith("."));
 }

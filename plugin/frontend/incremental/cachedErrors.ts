@@ -1,6 +1,6 @@
 /**
- * TypeScript's errors in the files of a protocol. When nothing is different but the bodies of some methods, these are checked,
- * and not the files that they are in.
+ * Caches TypeScript's errors for the files of a protocol. If only method bodies changed, only those bodies are checked
+ * again.
  */
 import { ts } from "ts-morph";
 import { asDeclared } from "../config/compilerOptions.ts";
@@ -22,7 +22,7 @@ interface Found {
 export class CachedErrors {
   readonly #found = new Map<string, Found>();
 
-  /** Somebody else's code looks different now, and there may be errors anywhere. */
+  /** Handles a change to visible code, which may cause errors anywhere. */
   forget(): void {
     this.#found.clear();
   }
@@ -37,7 +37,7 @@ export class CachedErrors {
   }
 }
 
-/** TypeScript's errors in a file, what it cannot parse first. */
+/** Lists TypeScript's errors in a file, syntax errors first. */
 export function typeErrorsIn(
   file: ts.SourceFile,
   program: ts.Program,
@@ -62,7 +62,7 @@ function describe(diagnostics: readonly ts.Diagnostic[]): readonly TypeError[] {
     }));
 }
 
-/** The errors of before, with those in the bodies that have changed found anew; undefined when that is not possible. */
+/** Updates the previous errors by rechecking the changed bodies. Returns undefined if a full check is needed. */
 function again(
   file: ts.SourceFile,
   program: CheckOfParts,
@@ -75,20 +75,20 @@ function again(
   if (methods.length > 0 && !(canCheckParts(program.getCompilerOptions(), file) && methods.every(isPlain))) {
     return undefined;
   }
-  const kept = before.errors.flatMap((error) => {
-    // Whether a body returns what it should is said at the type.
+  const cached = before.errors.flatMap((error) => {
+    // TypeScript reports a missing return value at the return type.
     if (changed.some(({ then }) => then.typeStart <= error.start && error.start < then.end)) return [];
     const [start, end] = [error.start, error.end].map((at) => sources.offset(before.sources, file.fileName, at));
     return start === undefined || end === undefined ? [] : [{ ...error, start, end }];
   });
-  if (methods.length === 0) return kept;
+  if (methods.length === 0) return cached;
   const found = describe(program.getSemanticDiagnostics(file, undefined, methods)).filter(({ start }) =>
     changed.some(({ now }) => now.typeStart <= start && start < now.end),
   );
-  return [...kept, ...found].sort((a, b) => a.start - b.start);
+  return [...cached, ...found].sort((a, b) => a.start - b.start);
 }
 
-/** TypeScript's own language service names the parts that it wants checked; the types of a program do not say so. */
+/** TypeScript's language service can check selected nodes, but the public types of `Program` omit that parameter. */
 interface CheckOfParts extends Pick<ts.Program, "getCompilerOptions"> {
   getSemanticDiagnostics(
     file: ts.SourceFile,
@@ -97,7 +97,7 @@ interface CheckOfParts extends Pick<ts.Program, "getCompilerOptions"> {
   ): readonly ts.Diagnostic[];
 }
 
-/** What is not used, or not wrong where it is expected to be, shows only when all of a file is checked. */
+/** Unused declarations and unmet error expectations are reported only by a check of the whole file. */
 function canCheckParts(options: ts.CompilerOptions, { text }: ts.SourceFile): boolean {
   return (
     options.noUnusedLocals !== true &&
@@ -107,7 +107,7 @@ function canCheckParts(options: ts.CompilerOptions, { text }: ts.SourceFile): bo
   );
 }
 
-/** In the type of a function, names that are given to parts of a parameter are errors, which show only with the whole file. */
+/** Renaming a destructured parameter in a function type is an error that only a check of the whole file reports. */
 function isPlain(method: ts.MethodDeclaration): boolean {
   const patterns: ts.Node[] = [];
   visitTree(method, (node) => {

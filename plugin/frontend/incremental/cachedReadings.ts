@@ -1,7 +1,7 @@
 /**
- * What is kept between two readings of a protocol: lowered handlers, TypeScript's errors, and what was asked of types.
- * Most edits are inside of one handler. What a handler becomes depends on its own text and on that of the members that it
- * uses, on what is known of the fields, and on everything of the program but the hidden bodies of others.
+ * Caches lowered handlers, TypeScript's errors and type queries between readings of a protocol. Most edits fall inside
+ * one handler. A lowered handler depends on its own text, the members that it uses, the facts about the fields, and the
+ * rest of the program except other hidden bodies.
  */
 import type { ClassDeclaration, Node, ts } from "ts-morph";
 import type { HandlerBody } from "../../model/effect.ts";
@@ -17,16 +17,16 @@ import { PieceFacts } from "./pieceFacts.ts";
 import { SeenSources } from "./seenSources.ts";
 import { VisibleFacts } from "./visibleFacts.ts";
 
-interface Kept {
+interface CacheEntry {
   readonly key: string;
   readonly body: HandlerBody;
-  /** The sources that the places in the body are of. */
+  /** The sources to which the spans in the body refer. */
   readonly sources: SeenSources;
 }
 
 export class CachedReadings {
   #sources: SeenSources | undefined;
-  readonly #bodies = new Map<string, Kept>();
+  readonly #bodies = new Map<string, CacheEntry>();
   readonly #writes = new Map<string, { readonly key: string; readonly writes: HandlerWrites }>();
   readonly #errors = new CachedErrors();
   readonly #answers = new PieceFacts<boolean>();
@@ -37,7 +37,7 @@ export class CachedReadings {
   readonly fields = new VisibleFacts<FieldFacts>();
   readonly filesReached = new VisibleFacts<ReadonlySet<string> | undefined>();
 
-  /** Is told of the program before its handlers are lowered. */
+  /** Registers the current program. Call it before lowering the program's handlers. */
   look(program: ts.Program): void {
     const sources = new SeenSources(program);
     if (this.#sources !== undefined && sources.looksLike(this.#sources)) {
@@ -53,7 +53,7 @@ export class CachedReadings {
     this.#sources = sources;
   }
 
-  /** TypeScript's errors in a file, without those of its syntax. */
+  /** Lists TypeScript's errors in a file, except syntax errors. */
   errorsIn(file: ts.SourceFile, program: ts.Program): readonly TypeError[] | undefined {
     return this.#sources === undefined ? undefined : this.#errors.in(file, program, this.#sources);
   }
@@ -72,24 +72,24 @@ export class CachedReadings {
     return found[0] ?? nodesAt(root, places);
   };
 
-  /** What `lower` makes of a handler, or made of it when nothing was different but places. */
+  /** Lowers a handler, or reuses the cached result if only positions have changed. */
   lower(source: HandlerSource, root: string, lower: () => HandlerBody): HandlerBody {
     const sources = this.#sources;
     if (sources === undefined) return lower();
     const [name, key] = [nameOf(source), keyOf(source, sources)];
-    const kept = this.#bodies.get(name);
-    const body = (kept?.key === key ? moved(kept, sources, root) : undefined) ?? lower();
+    const cached = this.#bodies.get(name);
+    const body = (cached?.key === key ? moved(cached, sources, root) : undefined) ?? lower();
     this.#bodies.set(name, { key, body, sources });
     return body;
   }
 
-  /** As {@link lower}, for what has no places. */
+  /** Like {@link lower}, for results that contain no spans. */
   lowerWrites(source: HandlerSource, lower: () => HandlerWrites): HandlerWrites {
     const sources = this.#sources;
     if (sources === undefined) return lower();
     const [name, key] = [nameOf(source), keyOf(source, sources)];
-    const kept = this.#writes.get(name);
-    const writes = kept?.key === key ? kept.writes : lower();
+    const cached = this.#writes.get(name);
+    const writes = cached?.key === key ? cached.writes : lower();
     this.#writes.set(name, { key, writes });
     return writes;
   }
@@ -99,8 +99,8 @@ function nameOf({ owner, method }: HandlerSource): string {
   return [owner.getSourceFile().getFilePath(), owner.getName(), method.getName()].join("\0");
 }
 
-/** The body with its places as they are now; undefined when one of them is no more. */
-function moved({ body, sources: earlier }: Kept, sources: SeenSources, root: string): HandlerBody | undefined {
+/** Returns the body with updated spans, or undefined if one of them no longer exists. */
+function moved({ body, sources: earlier }: CacheEntry, sources: SeenSources, root: string): HandlerBody | undefined {
   if (earlier === sources) return body;
   const lost: Span[] = [];
   const result = moveSpans(body, (span) => {
@@ -117,7 +117,7 @@ function keyOf({ owner, method, fields, senderRoles, first, members }: HandlerSo
   return JSON.stringify([
     classPlace(owner),
     hidden.filter(({ member }) => used.has(member)).map(({ text }) => text),
-    // How often a helper is called in the class is known of its body.
+    // The lowered body records how often the class calls each helper.
     [...used].map((name) => hidden.reduce((count, { words }) => count + (words.get(name) ?? 0), 0)),
     printFields(fields),
     senderRoles,
@@ -125,14 +125,14 @@ function keyOf({ owner, method, fields, senderRoles, first, members }: HandlerSo
   ]);
 }
 
-/** Two classes of a file may have one name while it is being typed. */
+/** Two classes in a file may share a name during editing. */
 function classPlace(owner: ClassDeclaration): number {
   return owner.getSourceFile().getClasses().indexOf(owner);
 }
 
 const printed = new WeakMap<HandlerSource["fields"], string>();
 
-/** The handlers of a role have one object for what is known of its fields. */
+/** The handlers of a role share one object of field facts. */
 function printFields(fields: HandlerSource["fields"]): string {
   const text = printed.get(fields) ?? JSON.stringify([...fields].map(([name, facts]) => [name, printFacts(facts)]));
   printed.set(fields, text);

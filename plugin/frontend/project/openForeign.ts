@@ -1,8 +1,8 @@
 /**
- * Reads a protocol from a program that somebody else has made: an editor's, which has everything parsed and checked already.
+ * Reads a protocol from an existing program, such as an editor's, which is already parsed and checked.
  *
- * The program has to come from the TypeScript that ts-morph runs on: engines number kinds of types differently, and nothing
- * would notice.
+ * The program must come from the TypeScript version that ts-morph uses. Versions number their type flags differently,
+ * and a mismatch would go undetected.
  */
 import { posix } from "node:path";
 import { createWrappedNode, Node, SymbolFlags, type SourceFile, type ts } from "ts-morph";
@@ -11,16 +11,16 @@ import { programLike } from "../config/programLike.ts";
 import { PLAN_FILE } from "../config/protocolFolder.ts";
 import type { OpenProject } from "./project.ts";
 
-/** Where a protocol is: absolute paths with forward slashes. */
+/** The location of a protocol, as absolute paths with forward slashes. */
 export interface ProtocolPlace {
-  /** The folder that the files of diagnostics are relative to. */
+  /** The folder to which file names in diagnostics are relative. */
   readonly root: string;
   readonly folder: string;
   readonly files: readonly string[];
   readonly plan: string | undefined;
 }
 
-/** Opens a protocol in a program. The program is not changed; it stays usable, and is used, as long as the result is. */
+/** Opens a protocol in an existing program. The result uses the program but does not modify it. */
 export function openForeign(program: ts.Program, place: ProtocolPlace): OpenProject {
   const files = place.plan === undefined ? place.files : [...place.files, place.plan];
   const isWhole =
@@ -31,9 +31,9 @@ export function openForeign(program: ts.Program, place: ProtocolPlace): OpenProj
 }
 
 /**
- * Opens a protocol in a program that was made as Riven reads protocols, and has all of its files.
+ * Opens a protocol in a program that has the analysis options and all of the protocol's files.
  *
- * @param change Makes a program like another one, with other texts or more files, by absolute path.
+ * @param change Derives a program with replaced or added files, keyed by absolute path.
  */
 export function openProgram(
   program: ts.Program,
@@ -63,24 +63,25 @@ export function openProgram(
 }
 
 /**
- * Gives the syntax trees of a program to ts-morph. It wraps a node at a time, each in a world of its own, where one class
- * would not be the same as seen from another file; but it follows symbols within a world, so that is how it gets to each file.
+ * Wraps the syntax trees of a program for ts-morph. Wrapping each file separately would create separate contexts, in
+ * which one class has several identities. This function therefore reaches every file by following symbols from one
+ * context.
  */
 function wrapperFor(program: ts.Program): (file: ts.SourceFile) => SourceFile | undefined {
   const [checker, compilerOptions] = [program.getTypeChecker(), program.getCompilerOptions()];
-  let wanted: ts.Symbol | undefined;
+  let requested: ts.Symbol | undefined;
   const typeChecker: ts.TypeChecker = {
     ...checker,
-    getSymbolsInScope: (node, meaning) => (wanted === undefined ? checker.getSymbolsInScope(node, meaning) : [wanted]),
+    getSymbolsInScope: (node, meaning) => (requested === undefined ? checker.getSymbolsInScope(node, meaning) : [requested]),
   };
   let world: Node | undefined;
   return (file) => {
-    wanted = checker.getSymbolAtLocation(file);
-    // A script can import nothing, so there is no role in it, and nobody follows a symbol there.
-    if (wanted === undefined) return createWrappedNode(file, { typeChecker, compilerOptions });
+    requested = checker.getSymbolAtLocation(file);
+    // A script has no imports, so it declares no role and no symbol leads to it.
+    if (requested === undefined) return createWrappedNode(file, { typeChecker, compilerOptions });
     world ??= createWrappedNode(file, { typeChecker, compilerOptions });
     const [module] = world.getSymbolsInScope(SymbolFlags.Module);
-    wanted = undefined;
+    requested = undefined;
     return module
       ?.getDeclarations()
       .filter(Node.isSourceFile)
@@ -90,7 +91,7 @@ function wrapperFor(program: ts.Program): (file: ts.SourceFile) => SourceFile | 
 
 /** Creates a program of some files and what they need, with the options of the analysis. */
 function programOf(program: ts.Program, files: readonly string[], texts: ReadonlyMap<string, string>): ts.Program {
-  // What a project declares for everybody is there for these files too.
+  // The project's global declarations also apply to these files.
   const declarations = program.getRootFileNames().filter((name) => /\.d\.[cm]?ts$/.test(name));
   const rootNames = [...new Set([...declarations, ...files])];
   return programLike(program, rootNames, withStrictTypes(program.getCompilerOptions()), texts);

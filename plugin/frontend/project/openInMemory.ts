@@ -1,9 +1,9 @@
 /**
- * Protocols that exist as strings only, for tests of the compiler.
+ * Opens protocols from strings, for tests of the compiler.
  *
- * All of them live in one ts-morph project, each in a folder of its own, because what takes the time is reading
- * TypeScript's library and binding it; in a project that has done so, opening and checking another protocol takes tens
- * of milliseconds. The oldest protocols are dropped, so that a long test run does not grow.
+ * All protocols share one ts-morph project, each in its own folder, because parsing and binding TypeScript's library
+ * dominates the cost. Each further protocol takes tens of milliseconds. The oldest protocols are evicted to bound
+ * memory.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,18 +12,18 @@ import { hostDeclarations } from "../config/hostDeclarations.ts";
 import { isProtocolFile, PLAN_FILE } from "../config/protocolFolder.ts";
 import type { EditableProject } from "./project.ts";
 
-/** How many protocols stay usable: opening one more forgets the nodes of the oldest. */
-const KEPT = 24;
+/** Opening more protocols than this invalidates the nodes of the oldest. */
+const MAX_OPEN = 24;
 
 let shared: Project | undefined;
 let opened = 0;
 const open: (readonly SourceFile[])[] = [];
 
 /**
- * Opens a protocol whose files are given by path (`protocol.ts`, `riven.plan.ts`) and text. `riven` is the real thing,
- * and what generated code names of `riven/runtime` too; Node's globals and modules are sketched. Nothing is checked: not that there is a role, nor that the text is TypeScript.
+ * Opens a protocol from file contents keyed by path (`protocol.ts`, `riven.plan.ts`), without checking it. `riven` and
+ * the runtime types that generated code uses are real; Node's globals and modules are stubs.
  *
- * The nodes of a protocol can be used until {@link KEPT} more have been opened.
+ * The nodes of a protocol remain valid until {@link MAX_OPEN} more protocols have been opened.
  */
 export function openInMemory(files: { readonly [path: string]: string }): EditableProject {
   const project = (shared ??= createProject());
@@ -34,7 +34,7 @@ export function openInMemory(files: { readonly [path: string]: string }): Editab
     file: project.createSourceFile(`${folder}/${path}`, text),
   }));
   open.push(created.map(({ file }) => file));
-  if (open.length > KEPT) for (const file of open.shift() ?? []) file.forget();
+  if (open.length > MAX_OPEN) for (const file of open.shift() ?? []) file.forget();
   return {
     root: folder,
     folder,
@@ -76,7 +76,7 @@ function createProject(): Project {
   return project;
 }
 
-/** What generated components need of the runtime, for their types. */
+/** The runtime declarations that generated components need to type-check. */
 const NAMED_BY_GENERATED_CODE = [
   "runtime/system/system.ts",
   "runtime/routing/routingTable.ts",
@@ -84,7 +84,7 @@ const NAMED_BY_GENERATED_CODE = [
 ];
 const RUNTIME = `export type * from "./system/system.ts";\nexport type * from "./routing/routingTable.ts";\nexport type * from "../decorators/schema.ts";\n`;
 
-/** The folder of this repository, upwards from the working directory. */
+/** Finds the root of this repository, searching upwards from the working directory. */
 function repositoryFolder(): string {
   for (let folder = process.cwd(); ; folder = dirname(folder)) {
     if (existsSync(join(folder, "decorators/markers.ts"))) return folder;

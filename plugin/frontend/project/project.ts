@@ -12,20 +12,20 @@ export interface OpenProject {
   readonly sources: readonly SourceFile[];
   /** `riven.plan.ts`, when there is one. */
   readonly plan: SourceFile | undefined;
-  /** What earlier readings of the protocol have left, where it stays open while it is edited. */
-  readonly kept?: CachedReadings;
+  /** Results of earlier readings, present when the protocol stays open during editing. */
+  readonly cache?: CachedReadings;
 }
 
-/** A protocol in a project of our own, whose texts can be changed for good. */
+/** A protocol in a project that Riven owns and may modify. */
 export interface EditableProject extends OpenProject {
   readonly project: Project;
 }
 
-/** A program that somebody else has made, such as an editor. It is only read; others can be made like it. */
+/** A read-only program that a host such as an editor owns. Modified copies can be derived from it. */
 export interface ForeignProject {
   /** @param path Absolute. */
   getSourceFile(path: string): SourceFile | undefined;
   getProgram(): { readonly compilerObject: ts.Program };
-  /** The same protocol with other texts, or more files, by absolute path. All other files are shared. */
+  /** Derives the protocol with replaced or added files, keyed by absolute path. All other files are shared. */
   withTexts(texts: ReadonlyMap<string, string>): OpenProject;
 }

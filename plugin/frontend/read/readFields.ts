@@ -20,17 +20,17 @@ import { visitTree } from "../syntax/walk.ts";
 /** A declaration that makes a field: a property, or a constructor parameter with a modifier. */
 export type FieldDeclaration = PropertyDeclaration | ParameterDeclaration;
 
-/** The instance fields of a class, in the order of the source, and then those that it inherits. */
+/** Lists the instance fields of a class in source order, followed by the inherited ones. */
 export function fieldDeclarations(owner: ClassDeclaration): readonly FieldDeclaration[] {
   return [...nearest(owner, declaredFields).values()].filter((field) => !isAbstractField(field));
 }
 
-/** Also what a nearer class has declared anew: markers of a field hold for it all the same. */
+/** Includes declarations that a subclass overrides, because their decorators still apply. */
 export function everyFieldDeclaration(owner: ClassDeclaration): readonly FieldDeclaration[] {
   return lineageOf(owner).classes.flatMap(declaredFields);
 }
 
-/** The instance fields that a class itself declares. */
+/** Lists the instance fields that the class itself declares. */
 export function declaredFields(node: ClassDeclaration): readonly FieldDeclaration[] {
   const parameters = node
     .getConstructors()
@@ -45,7 +45,7 @@ function isAbstractField(field: FieldDeclaration): boolean {
   return Node.isPropertyDeclaration(field) && field.isAbstract();
 }
 
-/** The conditions of `@Forget`. What is not an arrow function written there is refused by the validation. */
+/** Collects the conditions of `@Forget`. Validation rejects any that is not an inline arrow function. */
 export function readForgetConditions(owner: ClassDeclaration): ForgetConditions {
   return new Map(
     [...everyFieldDeclaration(owner)].reverse().flatMap((field) => {
@@ -57,25 +57,25 @@ export function readForgetConditions(owner: ClassDeclaration): ForgetConditions 
 }
 
 /**
- * What each field is, before it is known which of them handlers write: all that may be state is taken for state.
+ * Classifies the fields before their writers are known, so every field that may be state counts as state.
  *
- * @param kept What is known of the declarations from earlier readings.
+ * @param cache Facts about the declarations from earlier readings.
  */
 export function readFieldFacts(
   owner: ClassDeclaration,
-  kept: VisibleFacts<FieldFacts> | undefined,
+  cache: VisibleFacts<FieldFacts> | undefined,
 ): ReadonlyMap<string, FieldFacts> {
   const reassigned = reassignedFields(owner);
   return new Map(
     fieldDeclarations(owner).map((declaration) => {
       const name = declaration.getName();
-      const facts = visible(kept, declaration, () => declaredFacts(declaration));
+      const facts = visible(cache, declaration, () => declaredFacts(declaration));
       return [name, facts.kind === "state" ? { ...facts, reassigned: reassigned.has(name) } : facts];
     }),
   );
 }
 
-/** What the declaration of a field says of it. */
+/** Classifies a field by its declaration. */
 function declaredFacts(declaration: FieldDeclaration): FieldFacts {
   return (
     boundTo(declaration) ??
@@ -89,14 +89,17 @@ function declaredFacts(declaration: FieldDeclaration): FieldFacts {
   );
 }
 
-/** A pattern in a field that nobody may assign, unless it is one that remembers where it stopped. */
+/** Tests for a readonly regular expression that has no mutable `lastIndex`. */
 function unchanging(declaration: FieldDeclaration): FieldFacts | undefined {
   return declaration.isReadonly() && isStatelessPattern(declaration.getInitializer())
     ? { kind: "configuration" }
     : undefined;
 }
 
-/** What a field is bound to by `peers(() => Other)`, `peer(() => Other)`, `self()`, `journal<T>()` or `timers<"name">()`. */
+/**
+ * Reads the binding of a field to `peers(() => Other)`, `peer(() => Other)`, `self()`, `journal<T>()` or
+ * `timers<"name">()`.
+ */
 function boundTo(declaration: FieldDeclaration): FieldFacts | undefined {
   const initializer = declaration.getInitializer();
   if (!Node.isCallExpression(initializer)) return undefined;
@@ -110,7 +113,7 @@ function boundTo(declaration: FieldDeclaration): FieldFacts | undefined {
   return role === undefined ? undefined : { kind: name, role };
 }
 
-/** The names of the timers of a field: what its type has one timer for each of. */
+/** Lists the timer names in the type of a field. */
 export function timerNames(declaration: FieldDeclaration): readonly string[] {
   return declaration
     .getType()
@@ -118,7 +121,7 @@ export function timerNames(declaration: FieldDeclaration): readonly string[] {
     .map((property) => property.getName());
 }
 
-/** `() => Other` names the class Other, through imports. */
+/** Resolves `() => Other` to the class `Other`, following imports. */
 function roleNamed(thunk: Node | undefined): string | undefined {
   const body = Node.isArrowFunction(thunk) ? thunk.getBody() : undefined;
   if (!Node.isIdentifier(body)) return undefined;
@@ -128,7 +131,7 @@ function roleNamed(thunk: Node | undefined): string | undefined {
   return Node.isClassDeclaration(declaration) ? (declaration.getName() ?? "default") : undefined;
 }
 
-/** Fields that are assigned outside of the constructor, at any depth of the class: `this.f = …`, `this.f++`. */
+/** Finds the fields that are assigned anywhere outside the constructor, as in `this.f = …` or `this.f++`. */
 function reassignedFields(owner: ClassDeclaration): ReadonlySet<string> {
   const found = new Set<string>();
   const note = (target: ts.Expression): void => {

@@ -8,7 +8,7 @@ import { membersOf } from "../syntax/lineage.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 import { visitTree } from "../syntax/walk.ts";
 
-/** The members of a class as text, inherited ones included, with what each of them uses. */
+/** Reads the text and the dependencies of each class member, including inherited ones. */
 export function readMembers(
   owner: ClassDeclaration,
   handlers: ReadonlySet<string>,
@@ -39,7 +39,7 @@ export function readMembers(
     });
 }
 
-/** The members that these use, directly or through other members. */
+/** Returns the members that the given ones use, directly or transitively. */
 export function closeOverMembers(members: readonly Member[], start: readonly string[]): readonly string[] {
   const found = new Set<string>();
   const visit = (name: string): void => {
@@ -51,30 +51,30 @@ export function closeOverMembers(members: readonly Member[], start: readonly str
   return [...found];
 }
 
-/** The names declared at the top of a module (or imported into it) that a node uses, in types as well as in values. */
+/** Lists the top-level and imported names that a node uses, in types or values. */
 export function moduleNamesUsed(node: Node, checker: ts.TypeChecker, ask: AskNames): readonly string[] {
-  const names = inParts(node, "uses of its module", ask, (part, apart) => moduleNamesIn(part, checker, apart));
+  const names = inParts(node, "uses of its module", ask, (part, excluded) => moduleNamesIn(part, checker, excluded));
   return [...names].sort();
 }
 
-/** What is found in a node, of which each body is asked about by itself. */
+/** Collects names from a node, querying each body separately so that the results can be cached. */
 function inParts(
   node: Node,
   question: string,
   ask: AskNames,
-  find: (part: ts.Node, apart: ReadonlySet<ts.Node>) => readonly string[],
+  find: (part: ts.Node, excluded: ReadonlySet<ts.Node>) => readonly string[],
 ): Set<string> {
   const bodies = bodiesIn(node);
-  const apart = new Set<ts.Node>(bodies.map(({ compilerNode }) => compilerNode));
+  const excluded = new Set<ts.Node>(bodies.map(({ compilerNode }) => compilerNode));
   const inBodies = bodies.flatMap((body) => ask(body, question, () => find(body.compilerNode, new Set())));
-  return new Set([...find(node.compilerNode, apart), ...inBodies]);
+  return new Set([...find(node.compilerNode, excluded), ...inBodies]);
 }
 
-function moduleNamesIn(node: ts.Node, checker: ts.TypeChecker, apart: ReadonlySet<ts.Node>): readonly string[] {
+function moduleNamesIn(node: ts.Node, checker: ts.TypeChecker, excluded: ReadonlySet<ts.Node>): readonly string[] {
   const names = new Set<string>();
   const file = node.getSourceFile();
   const declared = namesAtTop(file);
-  for (const identifier of identifiersOf(node, file, apart)) {
+  for (const identifier of identifiersOf(node, file, excluded)) {
     const { parent, text } = identifier;
     if (!declared.has(text) || names.has(text) || isNameOfMember(identifier)) continue;
     const symbol = ts.isShorthandPropertyAssignment(parent)
@@ -85,19 +85,19 @@ function moduleNamesIn(node: ts.Node, checker: ts.TypeChecker, apart: ReadonlySe
   return [...names];
 }
 
-/** The identifiers in a node, and those that its documentation links to: TypeScript counts these as used. */
-function identifiersOf(root: ts.Node, file: ts.SourceFile, apart: ReadonlySet<ts.Node>): readonly ts.Identifier[] {
+/** Lists the identifiers in a node, including documentation links, which TypeScript counts as uses. */
+function identifiersOf(root: ts.Node, file: ts.SourceFile, excluded: ReadonlySet<ts.Node>): readonly ts.Identifier[] {
   const found: ts.Identifier[] = [];
   const hasLinks = /@(link|see)/.test(root.getFullText(file));
   const visit = (node: ts.Node): void => {
     if (ts.isIdentifier(node)) found.push(node);
     if (hasLinks) for (const text of ts.getJSDocCommentsAndTags(node)) if (text.parent === node) visitTree(text, visit);
   };
-  visitTree(root, visit, apart);
+  visitTree(root, visit, excluded);
   return found;
 }
 
-/** Names of members lead to no declaration at the top of a module, and asking where they lead takes the types of everything. */
+/** A member name never resolves to a top-level declaration, and resolving it requires type checking. */
 function isNameOfMember(identifier: ts.Identifier): boolean {
   const { parent } = identifier;
   if (ts.isPropertyAccessExpression(parent)) return parent.name === identifier;
@@ -108,7 +108,7 @@ function isNameOfMember(identifier: ts.Identifier): boolean {
 
 const namesOfFile = new WeakMap<ts.SourceFile, ReadonlySet<string>>();
 
-/** All names that may be declared at the top of a module: asking for the symbol of every other identifier takes long. */
+/** Lists the candidate top-level names, to avoid a slow symbol lookup for every other identifier. */
 function namesAtTop(file: ts.SourceFile): ReadonlySet<string> {
   const known = namesOfFile.get(file);
   if (known !== undefined) return known;
@@ -143,10 +143,10 @@ function membersUsed(member: ClassMemberTypes, all: readonly string[], ask: AskN
   return [...names];
 }
 
-/** Stands for all members of the class, which are others where the code is inherited. */
+/** Stands for all members of the class, which differ between the subclasses that inherit the code. */
 const EVERY = "*";
 
-function membersIn(root: ts.Node, apart: ReadonlySet<ts.Node>): readonly string[] {
+function membersIn(root: ts.Node, excluded: ReadonlySet<ts.Node>): readonly string[] {
   const names = new Set<string>();
   const file = root.getSourceFile();
   const others: ts.Node[] = [];
@@ -156,8 +156,9 @@ function membersIn(root: ts.Node, apart: ReadonlySet<ts.Node>): readonly string[
     const isSelf = node.kind === SyntaxKind.ThisKeyword || node.kind === SyntaxKind.ThisType;
     if (isSelf && !ts.isPropertyAccessExpression(node.parent)) others.push(node);
   };
-  visitTree(root, visit, apart);
-  // `const { votes } = this` and `this["votes"]` name members too; anything less plain uses all of them.
+  visitTree(root, visit, excluded);
+  // `const { votes } = this` and `this["votes"]` also name members. Any other use of `this` counts as using all of
+  // them.
   if (others.length > 0) names.add(EVERY);
   return [...names];
 }
@@ -190,12 +191,12 @@ function markersOf(member: ClassMemberTypes): readonly Decorator[] {
   return decorators.filter(({ name }) => name !== "Forget").map(({ node }) => node);
 }
 
-/** The word `override`: components extend nothing. */
+/** Locates the `override` keyword, which must be removed because components have no base class. */
 function overrideOf(member: ClassMemberTypes): readonly Node[] {
   return Node.isModifierable(member) ? member.getModifiers().filter((word) => word.getText() === "override") : [];
 }
 
-/** From the first comment that belongs to a node to the end of what follows it on its last line. */
+/** Covers a node from its first leading comment to the end of the trailing text on its last line. */
 export function wholeSpan(node: Node, root: string): Span {
   const start = node.getLeadingCommentRanges()[0]?.getPos() ?? node.getStart(true);
   const trailing = node.getTrailingCommentRanges();

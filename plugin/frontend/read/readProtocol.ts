@@ -1,4 +1,4 @@
-/** From sources to the model: roles, their handlers and state, and what each handler does. */
+/** Builds the model from the sources: roles, their state, and their lowered handlers. */
 import { Node, type MethodDeclaration, type ParameterDeclaration, type Type } from "ts-morph";
 import type { HandlerBody } from "../../model/effect.ts";
 import type {
@@ -39,10 +39,10 @@ import { instanceMethods, lineageOf } from "../syntax/lineage.ts";
 import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
-/** Reads every role of a project. What the language forbids is the business of `validateLanguage`. */
+/** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject): Protocol {
   const program = open.project.getProgram().compilerObject;
-  open.kept?.look(program);
+  open.cache?.look(program);
   const declarations = roleDeclarations(open.sources);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
@@ -59,12 +59,12 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
   const methods = handlerMethods(declaration, root);
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const members = readMembers(owner, new Set(methods.map((m) => m.method.getName())), root, checker, askNamesOf(open));
-  const guessed = readFieldFacts(owner, open.kept?.fields);
+  const guessed = readFieldFacts(owner, open.cache?.fields);
   const forgets = readForgetConditions(owner);
   const writesOf = (handler: HandlerMethod): HandlerWrites => {
     const source = sourceOf(declaration, handler, { facts: guessed, members, forgets }, open);
     const now = (): HandlerWrites => lowerWrites(source, span);
-    return open.kept === undefined ? now() : open.kept.lowerWrites(source, now);
+    return open.cache === undefined ? now() : open.cache.lowerWrites(source, now);
   };
   // Which fields handlers write is known only after lowering; those that none writes are configuration.
   const facts = declaration.external ? guessed : settle(guessed, methods.map(writesOf));
@@ -88,7 +88,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
         is: known === undefined ? { kind: "configuration" } : fieldRole(known),
         durable: durable.has(field.getName()),
         initial: readInitialValue(field, span(field)),
-        type: visible(open.kept?.typeTexts, field, () => typeText(field.getType(), field)),
+        type: visible(open.cache?.typeTexts, field, () => typeText(field.getType(), field)),
         span: span(field),
         nameSpan: span(field.getNameNode()),
       };
@@ -136,7 +136,7 @@ function settle(
   const written = handlers.flatMap(({ writes }) => writes);
   const settled = (name: string, facts: FieldFacts): FieldFacts => {
     const writes = written.filter(({ field }) => field === name);
-    if (facts.kind !== "state" || "lattice" in facts.shape) return facts; // a lattice is nothing but state
+    if (facts.kind !== "state" || "lattice" in facts.shape) return facts; // a lattice is always state
     return writes.length === 0
       ? { kind: "configuration" }
       : {
@@ -148,12 +148,12 @@ function settle(
   return new Map([...guessed].map(([name, facts]) => [name, settled(name, facts)]));
 }
 
-/** Who knows what is written. */
+/** Opaque code may write any field. */
 function anyDepth(facts: FieldFacts): FieldFacts {
   return facts.kind === "state" ? { ...facts, depths: new Set([Infinity]) } : facts;
 }
 
-/** The containers inside of a record that none of these writes replaces. */
+/** Finds the containers inside a record that none of these writes replaces. */
 function fixedContainers(shape: Shape, writes: readonly Cell[]): ReadonlySet<string> {
   const mayReplace = ({ keys }: Cell, path: readonly string[]): boolean =>
     keys.length <= path.length && keys.every((key, i) => [undefined, path[i]].includes(writtenKey(key)));
@@ -182,7 +182,7 @@ function handlerMethods(declaration: RoleDeclaration, root: string): readonly Ha
       const trigger = externalTrigger(method);
       return trigger === undefined ? [] : [{ method, trigger }];
     }
-    // What overrides a handler is a handler, marked or not.
+    // An override of a handler is a handler, even without a decorator.
     const declared = classes.flatMap((node) => node.getInstanceMethod(name) ?? []);
     const trigger = declared.map((one) => triggerOf(one, method, root)).find((found) => found !== undefined);
     return trigger === undefined ? [] : [{ method, trigger }];
@@ -245,11 +245,11 @@ function sourceOf(
   };
 }
 
-function askOf({ kept }: OpenProject): Ask {
+function askOf({ cache: kept }: OpenProject): Ask {
   return kept?.ask ?? askAnew;
 }
 
-function askNamesOf({ kept }: OpenProject): AskNames {
+function askNamesOf({ cache: kept }: OpenProject): AskNames {
   return kept?.askNames ?? askNamesAnew;
 }
 
@@ -259,7 +259,7 @@ function readHandler(
   known: KnownOfRole,
   open: OpenProject,
 ): Handler {
-  const { root, kept } = open;
+  const { root, cache: kept } = open;
   const { method, trigger } = handler;
   const span = (node: Node): Span => spanOf(node, root);
   const [payload, from] = trigger.kind === "message" ? method.getParameters() : [];
@@ -284,7 +284,7 @@ function readHandler(
   };
 }
 
-/** What `@Determines` says, literally; what else it may say is refused by the validation. */
+/** Reads the literal arguments of `@Determines`. Validation rejects any others. */
 function promisesOf(method: MethodDeclaration): Pick<Handler, "determines"> {
   const determines = rivenDecorators(method).flatMap(({ name, arguments: [from, to] }) =>
     name === "Determines" && typeof from === "string" && typeof to === "string" ? [{ from, to }] : [],
@@ -300,7 +300,7 @@ function parameter(node: ParameterDeclaration, root: string): Parameter {
   };
 }
 
-/** The roles in `Ref<A | B>`. */
+/** Lists the roles in `Ref<A | B>`. */
 function rolesOf(type: Type): readonly string[] {
   const argument = type.getAliasTypeArguments()[0];
   const refs =

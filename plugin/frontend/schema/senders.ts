@@ -67,7 +67,7 @@ function findSends(
     .map(({ from, to }): Send => ({ sender: from.role, ...to, span: from.span }));
   if (opaque.size === 0) return { sends: analysed, opaque };
   // In opaque code the types still show the sends. Missing one would open its handler to external roles.
-  const code = new SearchedCode(open.kept?.search ?? searchAnew);
+  const code = new SearchedCode(open.cache?.search ?? searchAnew);
   const typed = roleDeclarations(open.sources)
     .filter(({ name }) => opaque.has(name))
     .flatMap((role) =>

@@ -1,10 +1,7 @@
 import { Node, ts } from "ts-morph";
 import { isInvariant } from "./riven/isInvariant.ts";
 
-/**
- * Visits a node and everything in it that is evaluated: not types, not decorators, which are read and not run, and not
- * invariants, which no node runs.
- */
+/** Visits a node and its evaluated descendants. Skips types, decorators and invariants, which no handler runs. */
 export function walk(root: Node, visit: (node: Node) => void): void {
   if (isNotEvaluated(root)) return;
   visit(root);
@@ -17,12 +14,12 @@ export function isNotEvaluated(node: Node): boolean {
   return ts.isTypeNode(node.compilerNode) || ts.isDecorator(node.compilerNode) || isInvariant(node);
 }
 
-/** Whether a node, or anything evaluated in it, passes a test. */
+/** Tests whether a node or any evaluated descendant satisfies a predicate. */
 export function someNode(root: Node, test: (node: Node) => boolean): boolean {
   return evaluatedIn(root).some(test);
 }
 
-/** A node and everything in it that is evaluated, functions inside included, in the order of the source. */
+/** Lists a node and its evaluated descendants in source order, including nested functions. */
 export function evaluatedIn(root: Node): readonly Node[] {
   const nodes: Node[] = [];
   walk(root, (node) => {
@@ -31,7 +28,7 @@ export function evaluatedIn(root: Node): readonly Node[] {
   return nodes;
 }
 
-/** As {@link evaluatedIn}, less the functions inside: what is evaluated when this node is. */
+/** Like {@link evaluatedIn}, but skips nested functions. */
 export function ownIn(root: Node): readonly Node[] {
   const nodes: Node[] = [];
   const visit = (node: Node): void => {
@@ -43,7 +40,7 @@ export function ownIn(root: Node): readonly Node[] {
   return nodes;
 }
 
-/** A node and everything in it, in the order of the source. What else ts-morph offers makes nodes for every comma too. */
+/** Lists a node and its descendants in source order. ts-morph's own methods also wrap every token. */
 export function nodesIn(root: Node): readonly Node[] {
   const nodes: Node[] = [];
   const visit = (node: Node): void => {
@@ -55,41 +52,41 @@ export function nodesIn(root: Node): readonly Node[] {
 }
 
 /**
- * As {@link nodesIn}, on the compiler's own nodes, for what needs no more than them: that takes a tenth of the time.
+ * Like {@link nodesIn}, but on raw compiler nodes, which is ten times faster.
  *
- * @param apart Nodes that are left out, with all that is in them.
+ * @param excluded Subtrees to skip.
  */
-export function visitTree(root: ts.Node, visit: (node: ts.Node) => void, apart?: ReadonlySet<ts.Node>): void {
-  if (apart?.has(root) === true) return;
+export function visitTree(root: ts.Node, visit: (node: ts.Node) => void, excluded?: ReadonlySet<ts.Node>): void {
+  if (excluded?.has(root) === true) return;
   visit(root);
   ts.forEachChild(root, (child) => {
-    visitTree(child, visit, apart);
+    visitTree(child, visit, excluded);
   });
 }
 
-/** What is evaluated in a node and passes a test of the compiler's own nodes; see {@link nodesWhere}. */
+/** Lists the evaluated nodes that satisfy a predicate on raw compiler nodes; see {@link nodesWhere}. */
 export function evaluatedWhere(root: Node, test: (node: ts.Node) => boolean): readonly Node[] {
   return nodesWhere(root, test, isNotEvaluated);
 }
 
 /**
- * The nodes in a tree that pass a test of the compiler's own nodes, in the order of the source. Only these, what is around them
- * and what stands beside that are made nodes of ts-morph, which takes longer than any test.
+ * Lists the nodes that satisfy a predicate on raw compiler nodes, in source order. Wrapping costs more than any
+ * predicate, so only the matches, their ancestors and the siblings of both become ts-morph nodes.
  *
- * @param isLeftOut Says of a node whether to leave it out, with all that is in it.
- * @param apart Nodes that are left out without being asked about.
+ * @param isSkipped Tests whether to skip a subtree.
+ * @param excluded Subtrees to skip without testing them.
  */
 export function nodesWhere(
   root: Node,
   test: (node: ts.Node) => boolean,
-  isLeftOut: (node: Node) => boolean,
-  apart?: ReadonlySet<ts.Node>,
+  isSkipped: (node: Node) => boolean,
+  excluded?: ReadonlySet<ts.Node>,
 ): readonly Node[] {
-  const [wanted, around] = [new Set<ts.Node>(), new Set<ts.Node>()];
+  const [matches, around] = [new Set<ts.Node>(), new Set<ts.Node>()];
   const look = (node: ts.Node): boolean => {
-    if (apart?.has(node) === true) return false;
+    if (excluded?.has(node) === true) return false;
     let isAround = test(node);
-    if (isAround) wanted.add(node);
+    if (isAround) matches.add(node);
     ts.forEachChild(node, (child) => {
       isAround = look(child) || isAround;
     });
@@ -99,8 +96,8 @@ export function nodesWhere(
   look(root.compilerNode);
   const found: Node[] = [];
   const collect = (node: Node): void => {
-    if (!around.has(node.compilerNode) || isLeftOut(node)) return;
-    if (wanted.has(node.compilerNode)) found.push(node);
+    if (!around.has(node.compilerNode) || isSkipped(node)) return;
+    if (matches.has(node.compilerNode)) found.push(node);
     node.forEachChild(collect);
   };
   collect(root);

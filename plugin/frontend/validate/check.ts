@@ -7,18 +7,18 @@ import type { Mutations } from "../syntax/mutations.ts";
 import type { Origins } from "./origins.ts";
 import type { RoleCode } from "./roleCode.ts";
 
-/** What a check of the language looks at, and whom it tells. */
+/** The context that all validators share. */
 export interface Check {
   readonly open: OpenProject;
   readonly roles: readonly RoleCode[];
-  /** The code of all roles: classes, and what they use of their modules; each once. */
+  /** The classes of all roles and the top-level declarations that they use, without duplicates. */
   readonly units: readonly Node[];
-  /** Everything in these units that is evaluated and passes a test; see `SearchedCode.find`. */
+  /** Finds the evaluated nodes in `units` that satisfy a predicate; see `SearchedCode.find`. */
   readonly find: (question: string, test: (node: Node) => boolean) => readonly Node[];
   readonly mutations: Mutations;
   readonly mutated: MutatedDeclarations;
   readonly origins: Origins;
-  /** For questions about types in the bodies of methods. */
+  /** Answers cached type queries about method bodies. */
   readonly ask: Ask;
   readonly report: Report;
 }
@@ -27,17 +27,17 @@ export interface Check {
 export type Validator = (check: Check) => void;
 
 /**
- * Looks at everything that is evaluated, one node after the other.
+ * Runs `inspect` on every evaluated node.
  *
- * @param question One text for each way to look, which may see what a test of `SearchedCode.find` may.
+ * @param question A unique cache key. `inspect` has the same restrictions as a predicate of `SearchedCode.find`.
  */
-export function checkEach(check: Check, question: string, look: (node: Node, check: Check) => void): void {
-  let objections = 0;
-  const listening: Check = { ...check, report: () => (objections += 1) };
-  const isObjectionable = (node: Node): boolean => {
-    const before = objections;
-    look(node, listening);
-    return objections > before;
+export function checkEach(check: Check, question: string, inspect: (node: Node, check: Check) => void): void {
+  let reports = 0;
+  const counting: Check = { ...check, report: () => (reports += 1) };
+  const isReported = (node: Node): boolean => {
+    const before = reports;
+    inspect(node, counting);
+    return reports > before;
   };
-  for (const node of check.find(question, isObjectionable)) look(node, check);
+  for (const node of check.find(question, isReported)) inspect(node, check);
 }

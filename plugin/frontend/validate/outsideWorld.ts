@@ -1,10 +1,10 @@
-/** What of JavaScript's and Node's surroundings a role must not touch. */
+/** Lists the JavaScript and Node APIs that a role must not use. */
 import { isBuiltin } from "node:module";
 import type { Code } from "../../diagnostics/catalog.ts";
 import type { ExternalName } from "../syntax/externalName.ts";
 
-/** Why something outside is out of bounds: the code, and what it does (fits behind its name). */
-export interface Objection {
+/** The diagnostic code for a forbidden API, and a verb phrase that follows its name in the headline. */
+export interface Restriction {
   readonly code: Extract<Code, "RVN102" | "RVN103" | "RVN104" | "RVN105" | "RVN128">;
   readonly because: string;
 }
@@ -16,8 +16,8 @@ const machine = "differs between processes";
 const outside = "performs I/O";
 const code = "runs code that the compiler cannot analyse";
 
-/** Globals, by the path that leads to them; a longer path wins. */
-const GLOBALS: { readonly [path: string]: Objection } = {
+/** Forbidden globals by property path. The longest matching path applies. */
+const GLOBALS: { readonly [path: string]: Restriction } = {
   "Date.now": { code: "RVN102", because: clock },
   performance: { code: "RVN102", because: clock },
   "Math.random": { code: "RVN102", because: chance },
@@ -63,19 +63,22 @@ const HARMLESS_MODULES = new Set([
   "util",
 ]);
 
-/** Of `node:crypto`, what draws random numbers. Digests, ciphers and signatures are functions of their arguments. */
+/**
+ * Matches the members of `node:crypto` that draw random numbers. Digests, ciphers and signatures count as
+ * deterministic.
+ */
 const RANDOM_CRYPTO =
   /^(random|getRandom|generate|createDiffieHellman|createECDH|pseudoRandom|prng|rng|webcrypto|subtle)/;
 
 const CLOCK_MODULES = new Set(["perf_hooks", "timers", "timers/promises"]);
 
-/** What there is against the use of something that the project does not define; undefined when nothing is known. */
-export function objectionTo(name: ExternalName): Objection | undefined {
+/** Returns the restriction on an external name, if there is one. */
+export function restrictionOn(name: ExternalName): Restriction | undefined {
   if (name.module === undefined) return ofGlobal(name.path);
   return isBuiltin(name.module) ? ofModule(name.module, name.path[0]) : undefined;
 }
 
-function ofGlobal(path: readonly string[]): Objection | undefined {
+function ofGlobal(path: readonly string[]): Restriction | undefined {
   for (let length = path.length; length > 0; length -= 1) {
     const key = path.slice(0, length).join(".");
     if (Object.hasOwn(GLOBALS, key)) return GLOBALS[key];
@@ -83,7 +86,7 @@ function ofGlobal(path: readonly string[]): Objection | undefined {
   return undefined;
 }
 
-function ofModule(module: string, member: string | undefined): Objection | undefined {
+function ofModule(module: string, member: string | undefined): Restriction | undefined {
   if (HARMLESS_MODULES.has(module)) return undefined;
   if (CLOCK_MODULES.has(module)) return { code: "RVN102", because: clock };
   if (module === "crypto") {

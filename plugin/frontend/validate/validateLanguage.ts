@@ -1,4 +1,4 @@
-/** What the language does not allow, or what it allows and a rewrite cannot use. */
+/** Checks that roles stay within the language, and reports legal code that prevents rewrites. */
 import { Node } from "ts-morph";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -52,19 +52,18 @@ const validators: readonly Validator[] = [
 ];
 
 /**
- * Every diagnostic about the language in the roles of a protocol, sorted by place. An error means that the class may not
- * behave as the runtime promises, or that an analysis of it would be void; a warning, that it runs but cannot be
- * rewritten; a hint, that something is probably not what was meant.
+ * Returns the language diagnostics of a protocol, sorted by position. An error means that the runtime's guarantees or
+ * the analysis would not hold. A warning means that the role runs but may not be rewritable. A hint marks a likely bug.
  */
 export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const { report, diagnostics } = new Reporter(open.root);
-  const search = open.kept?.search ?? searchAnew;
+  const search = open.cache?.search ?? searchAnew;
   const code = new SearchedCode(search);
   const roles = roleDeclarations(open.sources).map((role) => roleCode(role, code));
   const units = [...new Set(roles.filter(({ role }) => !role.external).flatMap((role) => role.units))];
   const files = new Set([...open.sources, ...units.map((unit) => unit.getSourceFile())]);
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));
-  const ask = open.kept?.ask ?? askAnew;
+  const ask = open.cache?.ask ?? askAnew;
   const mutations = new Mutations(ask, search);
   const check: Check = {
     open,

@@ -1,4 +1,4 @@
-/** The fix for a field that keeps references: keep their ids, where every use of the field allows that. */
+/** Builds the fix that stores ids instead of `Ref`s in a field. */
 import { Node, type Expression, type PropertyDeclaration, type SourceFile } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { isOnlyRef } from "../../syntax/riven/rivenTypes.ts";
@@ -19,10 +19,10 @@ const TAKES_ELEMENT: ReadonlySet<string> = new Set([
 const HARMLESS: ReadonlySet<string> = new Set(["size", "length", "clear"]);
 
 /**
- * Replaces `Ref<...>` by `string` in the declaration of a field, and `ref` by `ref.id` wherever one goes in. Undefined
- * when something uses the references that come out: what that should become is not mechanical.
+ * Replaces `Ref<...>` with `string` in the field's declaration, and `ref` with `ref.id` wherever one is stored. Returns
+ * undefined if code uses a stored `Ref`, because that use cannot be rewritten mechanically.
  */
-export function keepIdsFix(field: PropertyDeclaration, sources: readonly SourceFile[], root: string): Fix | undefined {
+export function storeIdsFix(field: PropertyDeclaration, sources: readonly SourceFile[], root: string): Fix | undefined {
   const types = field.getDescendants().filter((node) => Node.isTypeReference(node) && isOnlyRef(node.getType()));
   if (types.length === 0) return undefined;
   const edits: Edit[] = types.map((node) => ({ span: spanOf(node, root), newText: "string" }));

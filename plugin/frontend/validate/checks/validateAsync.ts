@@ -10,11 +10,11 @@ import { externalName } from "../../syntax/externalName.ts";
 import { evaluatedIn } from "../../syntax/walk.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 
-/** RVN101: whatever would let a handler be interrupted, or finish later than it returns. */
+/** Reports code that could suspend a handler or outlive it (RVN101). */
 export const validateAsync: Validator = (check) => {
-  checkEach(check, "goes on later", (node, told) => {
-    if (isFunction(node) && node.isAsync()) reportAsync(node, told);
-    else if (Node.isNewExpression(node) || Node.isPropertyAccessExpression(node)) checkPromise(node, told);
+  checkEach(check, "goes on later", (node, context) => {
+    if (isFunction(node) && node.isAsync()) reportAsync(node, context);
+    else if (Node.isNewExpression(node) || Node.isPropertyAccessExpression(node)) checkPromise(node, context);
   });
   for (const { method } of check.roles.flatMap(({ entries }) => entries)) {
     const star = method.getAsteriskToken();

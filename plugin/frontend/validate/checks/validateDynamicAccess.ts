@@ -2,10 +2,10 @@ import { Node, type ElementAccessExpression } from "ts-morph";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
-/** RVN129: members and fields that are chosen at run time. */
+/** Reports members that are selected at run time (RVN129). */
 export const validateDynamicAccess: Validator = (check) => {
-  checkEach(check, "chooses a member", (node, told) => {
-    if (Node.isElementAccessExpression(node)) checkAccess(node, told);
+  checkEach(check, "chooses a member", (node, context) => {
+    if (Node.isElementAccessExpression(node)) checkAccess(node, context);
   });
 };
 

@@ -5,7 +5,7 @@ import { addModifier } from "../../syntax/source/modifierEdits.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 
-/** RVN144: a lattice is in a field of its own, where its initialiser makes it, and stays there. */
+/** Checks that each lattice is created by the initializer of its own readonly field (RVN144). */
 export const validateLattices: Validator = (check) => {
   for (const { role, classes } of check.roles) {
     if (role.external) continue;
@@ -15,8 +15,8 @@ export const validateLattices: Validator = (check) => {
       for (const parameter of parameters) if (parameter.isParameterProperty()) checkParameter(parameter, check);
     }
   }
-  checkEach(check, "makes a lattice", (node, told) => {
-    if (Node.isNewExpression(node)) checkMaking(node, told);
+  checkEach(check, "makes a lattice", (node, context) => {
+    if (Node.isNewExpression(node)) checkCreation(node, context);
   });
 };
 
@@ -46,7 +46,7 @@ function checkField(field: PropertyDeclaration, role: string, { ask, report, ope
   }
 }
 
-/** Behind `private`, where `readonly` belongs. */
+/** Inserts `readonly` after the other modifiers. */
 function readonlyEdit(field: PropertyDeclaration, root: string): ReturnType<typeof addModifier> {
   const edit = addModifier(field, "readonly", root);
   const at = field.getNameNode().getStart();
@@ -61,16 +61,16 @@ function checkParameter(parameter: ParameterDeclaration, { report }: Check): voi
   }
 }
 
-function checkMaking(making: NewExpression, { ask, report }: Check): void {
-  if (!ask(making, "is a lattice", () => latticeOf(making.getType()) !== undefined)) return;
-  const lattice = latticeOf(making.getType());
-  if (lattice === undefined || isWhereItBelongs(making)) return;
-  report("RVN144", `this \`${lattice}\` is created outside a field initializer`, making, { help: instead(lattice) });
+function checkCreation(creation: NewExpression, { ask, report }: Check): void {
+  if (!ask(creation, "is a lattice", () => latticeOf(creation.getType()) !== undefined)) return;
+  const lattice = latticeOf(creation.getType());
+  if (lattice === undefined || isWhereItBelongs(creation)) return;
+  report("RVN144", `this \`${lattice}\` is created outside a field initializer`, creation, { help: instead(lattice) });
 }
 
-function isWhereItBelongs(making: NewExpression): boolean {
-  const parent = making.getParentWhile((above) => Node.isExpression(above) && withoutAssertions(above) === making);
-  const around = (parent ?? making).getParent();
+function isWhereItBelongs(creation: NewExpression): boolean {
+  const parent = creation.getParentWhile((above) => Node.isExpression(above) && withoutAssertions(above) === creation);
+  const around = (parent ?? creation).getParent();
   if (Node.isPropertyDeclaration(around)) return true;
   // `new GrowMap(() => new GrowSet())`
   const map = Node.isArrowFunction(around) ? around.getParent() : undefined;

@@ -3,9 +3,9 @@ import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { externalName, printExternal } from "../../syntax/externalName.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
-import { objectionTo } from "../outsideWorld.ts";
+import { restrictionOn } from "../outsideWorld.ts";
 
-/** RVN102 to RVN105 and RVN128: clocks, chance, input and output, locales, and code that is made at run time. */
+/** Reports clocks, randomness, I/O, locale dependence and dynamic code (RVN102 to RVN105, RVN128). */
 export const validateOutsideWorld: Validator = (check) => {
   checkEach(check, "leaves the node", checkNode);
 };
@@ -18,7 +18,7 @@ function checkNode(node: Node, check: Check): void {
     check.report("RVN128", "a role cannot use a `with` statement", node.getFirstChildOrThrow());
 }
 
-/** Whether this is a name as far as it goes: `Date.now` of `Date.now()`, and not also the `Date` in it. */
+/** Tests whether a node is a maximal name: `Date.now` in `Date.now()`, but not `Date`. */
 function isWholeName(node: Node): boolean {
   if (Node.isIdentifier(node) && !isEvaluated(node)) return false;
   if (!Node.isIdentifier(node) && !Node.isPropertyAccessExpression(node) && !Node.isElementAccessExpression(node))
@@ -34,8 +34,8 @@ function isWholeName(node: Node): boolean {
 function checkName(node: Node, { report }: Check): void {
   const name = externalName(node);
   if (name === undefined) return;
-  const objection = objectionTo(name);
-  if (objection !== undefined) report(objection.code, `\`${printExternal(name)}\` ${objection.because}`, node);
+  const restriction = restrictionOn(name);
+  if (restriction !== undefined) report(restriction.code, `\`${printExternal(name)}\` ${restriction.because}`, node);
 }
 
 /** `new Date()` and `Date()` read the clock; `new Date(m.at)` does not. */

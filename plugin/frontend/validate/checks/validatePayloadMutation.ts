@@ -5,22 +5,22 @@ import type { Mutation } from "../../syntax/mutations.ts";
 import type { Check, Validator } from "../check.ts";
 import type { Origins } from "../origins.ts";
 
-/** RVN123 and RVN136: payloads are frozen; changing one throws, and so does changing state that is one. */
+/** Reports modifications of frozen payloads, directly (RVN123) or through state (RVN136). */
 export const validatePayloadMutation: Validator = (check) => {
-  const kept = keptPayloads(check);
+  const stored = storedPayloads(check);
   for (const mutation of check.units.flatMap((unit) => check.mutations.in(unit))) {
-    if (mutation.kind === "object") checkMutation(mutation, kept, check);
+    if (mutation.kind === "object") checkMutation(mutation, stored, check);
   }
 };
 
-/** A part of a payload that is made part of the state. */
-interface Kept {
+/** An object from a payload that is stored in state. */
+interface StoredPayload {
   readonly field: Node;
   readonly path: readonly string[];
   readonly at: Node;
 }
 
-function checkMutation(mutation: Mutation, kept: readonly Kept[], { origins, report }: Check): void {
+function checkMutation(mutation: Mutation, stored: readonly StoredPayload[], { origins, report }: Check): void {
   for (const { kind, root, path, isCopy } of origins.of(mutation.target)) {
     if (isCopy) continue;
     if (kind === "payload") {
@@ -31,7 +31,7 @@ function checkMutation(mutation: Mutation, kept: readonly Kept[], { origins, rep
       );
       return;
     }
-    const alias = kept.find((part) => part.field === root && part.path.every((step, i) => path[i] === step));
+    const alias = stored.find((part) => part.field === root && part.path.every((step, i) => path[i] === step));
     if (alias === undefined) continue;
     report(
       "RVN136",
@@ -45,15 +45,15 @@ function checkMutation(mutation: Mutation, kept: readonly Kept[], { origins, rep
   }
 }
 
-function keptPayloads({ find, origins, ask }: Check): readonly Kept[] {
-  const kept: Kept[] = [];
+function storedPayloads({ find, origins, ask }: Check): readonly StoredPayload[] {
+  const stored: StoredPayload[] = [];
   const keep = (place: Expression, steps: readonly string[], value: Node | undefined): void => {
     if (value === undefined || !Node.isExpression(value)) return;
     const parts = payloadParts(value, origins, ask);
     if (parts.length === 0) return;
     for (const { kind, root, path, isCopy } of origins.of(place)) {
       if (kind !== "state" || isCopy) continue;
-      for (const part of parts) kept.push({ field: root, path: [...path, ...steps, ...part], at: value });
+      for (const part of parts) stored.push({ field: root, path: [...path, ...steps, ...part], at: value });
     }
   };
   for (const node of find("may keep a payload", mayKeep)) {
@@ -68,7 +68,7 @@ function keptPayloads({ find, origins, ask }: Check): readonly Kept[] {
     if (callee.getName() === "set") keep(callee.getExpression(), ["[]"], second);
     if (["add", "push", "unshift"].includes(callee.getName())) keep(callee.getExpression(), ["[]"], first);
   }
-  return kept;
+  return stored;
 }
 
 function mayKeep(node: Node): boolean {
@@ -77,7 +77,7 @@ function mayKeep(node: Node): boolean {
   return Node.isPropertyAccessExpression(callee) && ["set", "add", "push", "unshift"].includes(callee.getName());
 }
 
-/** The paths inside a value that lead to objects of a payload; the empty path is the value itself. */
+/** Lists the paths in a value that lead to payload objects. The empty path is the value itself. */
 function payloadParts(value: Expression, origins: Origins, ask: Check["ask"]): readonly (readonly string[])[] {
   const bare = withoutAssertions(value);
   if (Node.isObjectLiteralExpression(bare)) {

@@ -3,15 +3,15 @@ import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Validator } from "../check.ts";
 import { describeTypeError } from "../../reporter.ts";
 
-/** More than these few are usually consequences of the first. */
+/** Further errors usually follow from the first few. */
 const SHOWN = 5;
 
-/** RVN100: TypeScript's own errors in the sources of the protocol. */
+/** Reports TypeScript's errors in the protocol's sources (RVN100). */
 export const validateTypes: Validator = ({ open, report }) => {
   const program = open.project.getProgram().compilerObject;
   const errors = open.sources.flatMap((source) => {
     const file = source.compilerNode;
-    return typeErrorsIn(file, program, open.kept?.errorsIn(file, program)).map((error) => ({ source, error }));
+    return typeErrorsIn(file, program, open.cache?.errorsIn(file, program)).map((error) => ({ source, error }));
   });
   for (const { source, error } of errors.slice(0, SHOWN)) {
     const more = errors.length > SHOWN ? { label: `one of ${String(errors.length)} TypeScript errors` } : {};

@@ -3,19 +3,19 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
-import { keepIdsFix } from "./storeIdsFix.ts";
+import { storeIdsFix } from "./storeIdsFix.ts";
 import { notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import type { RoleCode } from "../roleCode.ts";
 
-/** RVN121, 122, 125, 126 and 144: what messages carry, what nodes keep, and what collections are keyed by. */
+/** Checks the types of payloads, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144). */
 export const validateValues: Validator = (check) => {
   for (const code of check.roles) {
     checkPayloadTypes(code, check);
     if (!code.role.external) checkFields(code, check);
   }
-  checkEach(check, "sends or keeps what it cannot", (node, told) => {
-    if (Node.isCallExpression(node)) checkSend(node, told);
-    if (Node.isNewExpression(node)) checkCollection(node, told);
+  checkEach(check, "sends or keeps what it cannot", (node, context) => {
+    if (Node.isCallExpression(node)) checkSend(node, context);
+    if (Node.isNewExpression(node)) checkCollection(node, context);
   });
 };
 
@@ -30,7 +30,7 @@ function checkPayloadTypes({ role, classes, entries }: RoleCode, { ask, report }
     const problem = notPlain(payload.getType(), payload);
     if (problem === undefined) continue;
     const path = [`the payload of \`${method.getName()}\``, ...problem.path];
-    complain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
+    reportNotPlain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
   }
 }
 
@@ -45,7 +45,7 @@ function checkFields({ role, classes }: RoleCode, check: Check): void {
 
 const BINDINGS: ReadonlySet<string> = new Set(["peers", "peer", "self", "component", "journal", "timers"]);
 
-/** Whether a field is bound to what the node offers, not state. */
+/** Tests whether a field is bound to a runtime facility instead of holding state. */
 function isBound(field: PropertyDeclaration): boolean {
   const initializer = field.getInitializer();
   return Node.isCallExpression(initializer) && BINDINGS.has(rivenName(initializer.getExpression()) ?? "");
@@ -59,23 +59,26 @@ function checkField(
   if (ask(field, "is plain data", () => notPlain(field.getType(), field) === undefined)) return;
   const type = field.getType();
   const isFixed = field.isReadonly() && !mutated.has(field);
-  // A function in a field that nobody assigns is a helper, written in another way.
+  // A readonly function field is equivalent to a helper method.
   if (isFixed && (type.getCallSignatures().length > 0 || isUnchanging(type))) return;
   if (latticeOf(type) !== undefined) return; // see validateLattices
   const problem = notPlain(type, field);
   if (problem === undefined) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);
-  const fix = isRefField ? keepIdsFix(field, open.sources, open.root) : undefined;
+  const fix = isRefField ? storeIdsFix(field, open.sources, open.root) : undefined;
   const path = [`\`${role}.${field.getName()}\``, ...problem.path];
-  complain(problem, "RVN122", path, field.getNameNode(), report, fix === undefined ? [] : [fix]);
+  reportNotPlain(problem, "RVN122", path, field.getNameNode(), report, fix === undefined ? [] : [fix]);
 }
 
-/** Instances of the library that have no state: as a fixed field they are configuration. */
+/** Tests for stateless library classes, which count as configuration in a readonly field. */
 function isUnchanging(type: Type): boolean {
   return ["RegExp", "TextEncoder", "TextDecoder", "KeyObject"].includes(type.getSymbol()?.getName() ?? "");
 }
 
-/** A value may have more than the type of the payload says: `send({ ...extra })`, an instance where an interface is asked for. */
+/**
+ * Checks the argument of a send, whose type may be more specific than the payload's, as with a spread or a class
+ * instance.
+ */
 function checkSend(call: CallExpression, { ask, report }: Check): void {
   const callee = call.getExpression();
   const [argument] = call.getArguments();
@@ -85,16 +88,16 @@ function checkSend(call: CallExpression, { ask, report }: Check): void {
   if (ask(argument, "is plain data", () => notPlain(argument.getType(), argument) === undefined)) return;
   const problem = notPlain(argument.getType(), argument);
   if (problem !== undefined)
-    complain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
+    reportNotPlain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
 }
 
-/** Collections that are neither state nor payload still compare their keys. */
+/** Checks local collections, which also compare object keys by identity. */
 function checkCollection(node: Node, { ask, report }: Check): void {
   if (ask(node, "is no collection by objects", () => keyedByObjects(node) === undefined)) return;
   const problem = keyedByObjects(node);
   const name = node.getType().getSymbol()?.getName() ?? "";
   if (problem !== undefined)
-    complain(problem, problem.kind === "ref" ? "RVN125" : "RVN126", [`this \`${name}\``], node, report);
+    reportNotPlain(problem, problem.kind === "ref" ? "RVN125" : "RVN126", [`this \`${name}\``], node, report);
 }
 
 function keyedByObjects(node: Node): NotPlain | undefined {
@@ -106,7 +109,7 @@ function keyedByObjects(node: Node): NotPlain | undefined {
   return problem?.kind === "other" || problem?.path.length !== 0 ? undefined : problem;
 }
 
-function complain(
+function reportNotPlain(
   problem: NotPlain,
   otherwise: "RVN121" | "RVN122" | "RVN125" | "RVN126",
   path: readonly string[],

@@ -1,4 +1,4 @@
-/** A protocol that is read with what earlier readings have left is the same as one that is read for the first time. */
+/** Reading a protocol with a warm cache must give the same result as reading it for the first time. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceFile } from "ts-morph";
@@ -19,7 +19,7 @@ const names = byTier({
   long: fixtureNames(),
 });
 
-/** What people do to a file, each to the text as it was. Some leave it broken. */
+/** Typical edits, each applied to the original text. Some leave the file invalid. */
 const edits: readonly ((text: string, method: string) => string)[] = [
   (text, method) => text.replace(method, `${method}\n    const edit = 1;\n    void edit;`),
   (text, method) => text.replace(method, `${method}\n    const edit: string = 1;`),
@@ -31,7 +31,7 @@ const edits: readonly ((text: string, method: string) => string)[] = [
 ];
 
 describe("CachedReadings", () => {
-  it.each(names)("changes nothing: %s", (name) => {
+  it.each(names)("matches an uncached reading: %s", (name) => {
     const folder = fixtureFolder(name);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
     const open = openInMemory(
@@ -39,8 +39,8 @@ describe("CachedReadings", () => {
     );
     const kept = new CachedReadings();
     const check = (): void => {
-      expect(readProtocol({ ...open, kept })).toEqual(readProtocol(open));
-      expect(validateLanguage({ ...open, kept })).toEqual(validateLanguage(open));
+      expect(readProtocol({ ...open, cache: kept })).toEqual(readProtocol(open));
+      expect(validateLanguage({ ...open, cache: kept })).toEqual(validateLanguage(open));
     };
     check();
     const edited = (file: SourceFile, text: string): void => {
@@ -71,7 +71,7 @@ describe("CachedReadings", () => {
     });
     const kept = new CachedReadings();
     const bodies = (): readonly unknown[] =>
-      readProtocol({ ...open, kept }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
+      readProtocol({ ...open, cache: kept }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
     const [put, take] = bodies();
     const [file] = open.sources;
     file?.replaceWithText(file.getFullText().replace(".delete(m.title);", ".delete(`${m.title}!`);"));

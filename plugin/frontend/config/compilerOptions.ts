@@ -63,12 +63,12 @@ function withoutModuleFormats({ module, customConditions = [] }: CompilerOptions
 /** Records that the project has one of Node's module modes, in which `package.json` decides the format of a `.ts` file. */
 const HAS_FORMATS = "rivenHasModuleFormats";
 
-/** Tells whether `tsc` rejects `import` and `export` in the `.ts` files of a CommonJS package with these options. */
+/** Tests whether `tsc` rejects `import` and `export` in the `.ts` files of a CommonJS package with these options. */
 export function needsMtsInCommonJs(options: CompilerOptions): boolean {
   return options[HAS_FORMATS] === true && options.verbatimModuleSyntax === true;
 }
 
-/** Where the options of the analysis record the project's own strictness, if that is lower. */
+/** The key under which the analysis options record the project's own strictness, if that is lower. */
 const DECLARED = "rivenDeclaredStrictness";
 
 /**

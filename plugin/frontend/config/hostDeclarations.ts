@@ -1,6 +1,6 @@
 /**
- * As much of Node's globals and modules as protocols are found to misuse: enough for the in-memory projects of tests to
- * type-check, and two hundred times less to parse than @types/node.
+ * Declares the Node globals and modules that protocols commonly misuse. This is enough for in-memory test projects to
+ * type-check, and is 200 times smaller than @types/node.
  */
 export const hostDeclarations = `
 declare class TextEncoder { encode(text: string): Uint8Array }

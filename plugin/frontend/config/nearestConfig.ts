@@ -15,7 +15,7 @@ export function nearestConfig(folder: string): string | undefined {
   const root = folderWith("tsconfig.json", folder);
   if (root === undefined) return undefined;
   const nearest = join(root, "tsconfig.json");
-  // Listing the files of a project walks its folders, which most configurations can be spared.
+  // Listing a project's files walks its folders, which most configurations do not need.
   if (ts.sys.readFile(nearest)?.includes('"references"') !== true) return nearest;
   const projects = [...referencedProjects(nearest, new Map())];
   for (let inner = folder; ; inner = dirname(inner)) {
@@ -46,7 +46,7 @@ function referencedProjects(
   return found;
 }
 
-/** Tests are no sources here: they often have a project of their own that covers the same folder. */
+/** Test files do not count as sources, because they often have a separate project that covers the same folder. */
 function isSourceIn(folder: string, file: string): boolean {
   const path = relativePath(folder, file);
   return !path.startsWith("../") && isProtocolFile(path);

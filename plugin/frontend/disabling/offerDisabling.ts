@@ -1,4 +1,4 @@
-/** Offers to disable a warning or a hint where it is: one comment above its line. Why that is right, people have to add. */
+/** Offers a fix that disables a warning or hint with a comment above its line. The author must add the reason. */
 import type { Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
@@ -14,7 +14,7 @@ function disable({ root, project }: OpenProject, { code, span }: Diagnostic): Fi
   const file = project.getSourceFile(`${root}/${span.file}`);
   if (file === undefined) return undefined;
   const start = span.start - (span.column - 1);
-  // In the middle of a template a comment would be text.
+  // Inside a template literal, the comment would become text.
   if (tokenAfter(file, start) === undefined) return undefined;
   const [indent = ""] = /^[ \t]*/.exec(file.getFullText().slice(start)) ?? [];
   const newText = `${indent}// riven-disable-next-line ${code}\n`;

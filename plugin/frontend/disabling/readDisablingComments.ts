@@ -1,4 +1,4 @@
-/** Finds the comments that are meant for Riven: `// riven-disable-next-line RVN104 -- why`. */
+/** Finds disabling comments, such as `// riven-disable-next-line RVN104 -- why`. */
 import type { SourceFile } from "ts-morph";
 import type { DisablingComment, Word } from "../../diagnostics/disabling/disablingComment.ts";
 import type { Edit, Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -6,7 +6,7 @@ import type { OpenProject } from "../project/project.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import { tokenAfter } from "./tokenAfter.ts";
 
-/** @param diagnostics Their files are read too, also those that belong to no protocol alone. */
+/** @param diagnostics The files of these diagnostics are also read, even if they lie outside the protocol. */
 export function readDisablingComments(
   { root, project, sources, plan }: OpenProject,
   diagnostics: readonly Diagnostic[],
@@ -17,7 +17,7 @@ export function readDisablingComments(
   return [...new Set([...own, ...others])].flatMap((file) => commentsIn(file, root, own.has(file)));
 }
 
-/** To the end of the line, or of the comment. Sentences that only mention such a comment do not begin with it. */
+/** Matches a directive up to the end of its line or comment. The directive must begin the comment. */
 const COMMENT = /(?:\/\/|\/\*)[ \t]*(riven-[\w-]*)((?:(?!\*\/)[^\r\n])*)(?:\*\/)?/g;
 
 function commentsIn(file: SourceFile, root: string, own: boolean): readonly DisablingComment[] {
@@ -25,7 +25,7 @@ function commentsIn(file: SourceFile, root: string, own: boolean): readonly Disa
   return [...text.matchAll(COMMENT)].flatMap((match): readonly DisablingComment[] => {
     const [all, name = "", rest = ""] = match;
     const next = tokenAfter(file, match.index);
-    // Otherwise it is a part of a text, or of another comment.
+    // Any other match lies inside a string or another comment.
     if (next === undefined || !next.comments.some(({ pos }) => pos === match.index)) return [];
     const place = (start: number, end: number): DisablingComment["span"] => spanBetween(file, start, end, root);
     const remove = (start: number, end: number): Edit => ({ span: place(start, end), newText: "" });
@@ -55,7 +55,7 @@ function separatorAt(text: string, offset: number): number {
   return /^[ \t]*,?[ \t]*/.exec(text.slice(offset))?.[0].length ?? 0;
 }
 
-/** A comment together with the white space before it, and with its line if there is nothing else on it. */
+/** Covers a comment and the white space before it, or the whole line if the comment stands alone. */
 function withItsLine(text: string, start: number, end: number): [start: number, end: number] {
   const before = /[ \t]*$/.exec(text.slice(0, start))?.[0].length ?? 0;
   const from = start - before;

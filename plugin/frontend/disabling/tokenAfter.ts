@@ -1,8 +1,8 @@
 import { ts, type SourceFile } from "ts-morph";
 
 /**
- * The token that follows a place between two tokens, and the comments between them; undefined when the place is inside of a
- * token, such as a template.
+ * Returns the token after a position between two tokens, and the comments between them. Returns undefined if the
+ * position is inside a token, such as a template literal.
  */
 export function tokenAfter(
   file: SourceFile,
@@ -20,7 +20,7 @@ export function tokenAfter(
   return { start, comments };
 }
 
-/** The smallest node that a place belongs to; white space and comments belong to what follows them. */
+/** Finds the innermost node at a position. White space and comments belong to the node that follows them. */
 function innermost(node: ts.Node, source: ts.SourceFile, offset: number): ts.Node {
   const child = node.getChildren(source).find(({ pos, end }) => pos <= offset && offset < end);
   return child === undefined ? node : innermost(child, source, offset);

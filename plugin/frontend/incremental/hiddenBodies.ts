@@ -1,20 +1,20 @@
 /**
- * What of a file others can see. The body of a method that says what it returns is seen by nobody outside of its class,
- * whatever is typed there: no type depends on it, and roles are never called, only sent to.
+ * Separates the visible text of a file from its hidden bodies. The body of a method with a declared return type is
+ * hidden from code outside its class: no type depends on it, and roles receive messages instead of calls.
  */
 import { ts } from "ts-morph";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 
-/** A body, and how often each word stands in it. Plain data: what is kept of a file does not keep its syntax tree. */
+/** A method body and its word counts. It is plain data, so caching it does not retain the syntax tree. */
 export interface Body {
   readonly start: number;
   readonly end: number;
-  /** Where the type begins of what the method returns. */
+  /** The start offset of the method's return type. */
   readonly typeStart: number;
   readonly text: string;
   readonly words: ReadonlyMap<string, number>;
   readonly member: string;
-  /** The class: its name, and where it begins. */
+  /** The name and start offset of the class. */
   readonly owner: string;
   readonly ownerStart: number;
 }
@@ -22,17 +22,20 @@ export interface Body {
 export interface FileFacts {
   readonly fileName: string;
   readonly text: string;
-  /** The bodies that may be hidden, in the order of the source. */
+  /** The bodies that may be hidden, in source order. */
   readonly bodies: readonly Body[];
-  /** Names of variables of the module that hold objects, or others from one time to the next, and names under which it imports or exports what may be one. */
+  /**
+   * The names of module variables that are mutable or hold objects, and of imports and exports that may be such
+   * variables.
+   */
   readonly variables: ReadonlySet<string>;
-  /** Names that it imports as they are. */
+  /** The names that the file imports without renaming. */
   readonly imported: ReadonlySet<string>;
-  /** It imports a module as a whole, and so all its names. */
+  /** The file has a namespace import, which exposes every name of a module. */
   readonly importsAll: boolean;
-  /** Its variables are there for everybody, without an import. */
+  /** The file's variables are global. */
   readonly isGlobal: boolean;
-  /** Classes that are extended: what they do is part of others. */
+  /** The names of base classes, whose bodies are visible to their subclasses. */
   readonly extended: ReadonlySet<string>;
 }
 
@@ -57,7 +60,7 @@ function readFacts(file: ts.SourceFile): FileFacts {
     if (ts.isVariableDeclaration(node) && !isLocal && !isConstant(node, promises)) addNames(node.name);
     if (ts.isImportSpecifier(node)) imported.add(node.name.text);
     if (ts.isNamespaceImport(node)) importsAll = true;
-    // Under another name it may be a variable.
+    // A renamed binding may refer to a variable.
     if ((ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) && node.propertyName !== undefined) {
       variables.add(node.name.text);
     }
@@ -86,7 +89,7 @@ function readFacts(file: ts.SourceFile): FileFacts {
   return { fileName, text, bodies, variables, imported, importsAll, isGlobal, extended };
 }
 
-/** The names under which a file imports `pure` and `injective`: what they give is the function that they are given. */
+/** Lists the local names of `pure` and `injective`, which return the function that they are given. */
 function promiseFunctions(file: ts.SourceFile): ReadonlySet<string> {
   const names = file.statements.flatMap((statement) => {
     if (!ts.isImportDeclaration(statement) || !ts.isStringLiteral(statement.moduleSpecifier)) return [];
@@ -99,7 +102,7 @@ function promiseFunctions(file: ts.SourceFile): ReadonlySet<string> {
   return new Set(promises.map(({ name }) => name.text));
 }
 
-/** Whether a variable is a number, a text or a function for good: no use of it changes anything. */
+/** Tests whether a variable is a constant number, string or function, which no use can modify. */
 function isConstant({ parent, initializer }: ts.VariableDeclaration, promises: ReadonlySet<string>): boolean {
   const isConst = (parent.flags & ts.NodeFlags.Const) !== 0;
   if (!isConst || initializer === undefined) return false;
@@ -114,7 +117,7 @@ function isUnchanging(value: ts.Expression): boolean {
   if (ts.isParenthesizedExpression(value)) return isUnchanging(value.expression);
   if (ts.isBinaryExpression(value)) return ARITHMETIC.has(value.operatorToken.kind);
   return (
-    // A pattern may remember where it stopped.
+    // A regular expression may have a mutable `lastIndex`.
     (ts.isLiteralExpression(value) && !ts.isRegularExpressionLiteral(value)) ||
     ts.isTemplateExpression(value) ||
     ts.isPrefixUnaryExpression(value) ||
@@ -132,7 +135,7 @@ const ARITHMETIC: ReadonlySet<ts.SyntaxKind> = new Set([
   ts.SyntaxKind.PercentToken,
 ]);
 
-/** A class with decorators that extends none. */
+/** Tests whether a class is decorated and has no base class. */
 function isSelfContained(node: ts.ClassDeclaration): boolean {
   return node.name !== undefined && node.heritageClauses === undefined && (ts.getDecorators(node)?.length ?? 0) > 0;
 }
@@ -143,7 +146,7 @@ function bodyOf(member: ts.ClassElement, owner: ts.ClassDeclaration, file: ts.So
   if (isStatic || !ts.isIdentifier(member.name)) return undefined;
   const [start, end] = [member.body.getStart(file), member.body.end];
   const text = file.text.slice(start, end);
-  // An escaped name is not the word that stands there, and what is imported is there for everybody.
+  // An escaped identifier defeats the word count, and an import affects the whole program.
   if (text.includes("\\u") || /\bimport\b/.test(text)) return undefined;
   const words = wordsOf(text);
   return {
@@ -158,7 +161,7 @@ function bodyOf(member: ts.ClassElement, owner: ts.ClassDeclaration, file: ts.So
   };
 }
 
-/** The method that has a body. */
+/** Finds the method to which a body belongs. */
 export function methodOf(file: ts.SourceFile, { start, ownerStart }: Body): ts.MethodDeclaration | undefined {
   return file.statements
     .filter((statement) => ts.isClassDeclaration(statement) && statement.pos === ownerStart)

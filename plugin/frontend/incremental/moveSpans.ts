@@ -1,8 +1,8 @@
 import { isSpan, type Span } from "../../model/span.ts";
 
 /**
- * Plain data with its places moved. What is one object stays one object, and what has no moved place stays the object that it
- * was: rules compare them.
+ * Maps the spans in plain data. Shared objects remain shared and unaffected objects keep their identity, because rules
+ * compare them by reference.
  */
 export function moveSpans<T>(value: T, move: (span: Span) => Span): T {
   const moved = new Map<object, unknown>();
@@ -14,7 +14,7 @@ export function moveSpans<T>(value: T, move: (span: Span) => Span): T {
     moved.set(one, result);
     return result;
   };
-  // Most parts have not moved: a copy is made when the first one has.
+  // Most values have not moved, so the copy is made only at the first one that has.
   const visitList = (before: readonly unknown[]): readonly unknown[] => {
     let copy: unknown[] | undefined;
     before.forEach((part, i) => {
@@ -31,6 +31,6 @@ export function moveSpans<T>(value: T, move: (span: Span) => Span): T {
     }
     return copy ?? whole;
   };
-  // Only places change, and they stay places: the type is the same.
+  // Spans map to spans, so the type is unchanged.
   return visit(value) as T;
 }

@@ -1,6 +1,6 @@
 import type { Node, SyntaxKind } from "ts-morph";
 
-/** Where a node stands in a piece of code, from the beginning of that. */
+/** The position of a node relative to the start of the enclosing code. */
 export interface NodePlace {
   readonly start: number;
   readonly end: number;
@@ -12,7 +12,9 @@ export function placesOf(root: Node, nodes: readonly Node[]): readonly NodePlace
   return nodes.map((node) => ({ start: node.getPos() - from, end: node.getEnd() - from, kind: node.getKind() }));
 }
 
-/** The nodes at these places, in a piece of code with the same text. Only what is around them is made nodes of ts-morph. */
+/**
+ * Finds the nodes at these positions in code with the same text. Only their ancestors are wrapped as ts-morph nodes.
+ */
 export function nodesAt(root: Node, places: readonly NodePlace[]): readonly Node[] {
   const from = root.getStart();
   const found: Node[] = [];

@@ -4,11 +4,11 @@ import type { ChangedBody, SeenSources } from "./seenSources.ts";
 import { VisibleFacts } from "./visibleFacts.ts";
 
 /**
- * What follows from a piece of code and from the types in it. In a hidden body it is the same until that body is edited, elsewhere
- * until something is that everybody can see.
+ * Caches facts that follow from a piece of code and its types. A fact about a hidden body is valid until that body is
+ * edited, and any other fact until visible code is edited.
  */
 export class PieceFacts<T> {
-  /** By the question, and by which piece of the body it was asked of. */
+  /** Keyed by the query and by the position within the body. */
   #inBodies = new WeakMap<Body, Map<string, { readonly value: T }>>();
   readonly #visible = new VisibleFacts<T>();
 
@@ -27,7 +27,7 @@ export class PieceFacts<T> {
     return fact.value;
   }
 
-  /** Is told of bodies that an edit has left as they were. */
+  /** Retains the facts of the bodies that an edit did not change. */
   keep(bodies: readonly ChangedBody[]): void {
     for (const { then, now } of bodies) {
       const facts = this.#inBodies.get(then);

@@ -1,4 +1,4 @@
-/** The sources of a program as one handler sees them: without the bodies of the others. */
+/** The sources of a program as one handler sees them, without the bodies of other handlers. */
 import { posix } from "node:path";
 import type { ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
@@ -6,21 +6,21 @@ import { isNamed, PLAN_FILE } from "../config/protocolFolder.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
 import { factsOf, type Body, type FileFacts } from "./hiddenBodies.ts";
 
-/** A file without its syntax tree: a handler that was lowered long ago would keep that alive, and all that it leads to. */
+/** A file without its syntax tree, which an old cached handler would otherwise keep alive. */
 interface SeenFile {
-  /** One object for as long as the file is the same. */
+  /** Keeps its identity while the file is unchanged. */
   readonly facts: FileFacts;
   readonly hidden: readonly Body[];
 }
 
-/** One body, as it was and as it is. */
+/** A body before and after an edit. */
 export interface ChangedBody {
   readonly then: Body;
   readonly now: Body;
 }
 
 export class SeenSources {
-  /** All text but the hidden bodies, file by file. */
+  /** The text of each file without its hidden bodies. */
   readonly #visible: readonly string[];
   readonly #files: ReadonlyMap<string, SeenFile>;
 
@@ -28,7 +28,7 @@ export class SeenSources {
     const files = program
       .getSourceFiles()
       .filter((file) => !file.fileName.includes("/node_modules/") && !program.isSourceFileDefaultLibrary(file));
-    // A plan is read by its syntax alone, and nothing imports it.
+    // A plan is only parsed, and no module imports it.
     const isImported = files.some(({ text }) => text.includes("riven.plan"));
     const counted = files.filter(({ fileName }) => isImported || !isNamed(posix.basename(fileName), PLAN_FILE));
     const facts = counted.map(factsOf);
@@ -36,7 +36,7 @@ export class SeenSources {
     const global = union(facts.filter(({ isGlobal }) => isGlobal).map((one) => one.variables));
     const extended = union(facts.map((one) => one.extended));
     const hiddenIn = ({ bodies, variables: own, imported, importsAll }: FileFacts): readonly Body[] => {
-      // A body that names an object of a module may change it, which is everybody's business.
+      // A body that names a module object may modify it, which affects other handlers.
       const isVariable = (word: string): boolean =>
         own.has(word) || global.has(word) || (variables.has(word) && (importsAll || imported.has(word)));
       return bodies.filter(({ owner, words }) => !extended.has(owner) && ![...words.keys()].some(isVariable));
@@ -45,39 +45,42 @@ export class SeenSources {
     this.#visible = [...this.#files.values()].map(visibleText);
   }
 
-  /** Whether nothing is different but hidden bodies. */
+  /** Tests whether the sources differ only in hidden bodies. */
   looksLike(other: SeenSources): boolean {
     return (
       this.#visible.length === other.#visible.length && this.#visible.every((text, i) => text === other.#visible[i])
     );
   }
 
-  /** The hidden bodies of a class. */
+  /** Lists the hidden bodies of a class. */
   hiddenIn(owner: ts.ClassDeclaration): readonly Body[] {
     const file = this.#files.get(owner.getSourceFile().fileName);
     return file?.hidden.filter(({ ownerStart }) => ownerStart === owner.pos) ?? [];
   }
 
-  /** The hidden body that a piece of a file is in. */
+  /** Finds the hidden body that contains a range. */
   bodyAround(fileName: string, start: number, end: number): Body | undefined {
     const hidden = this.#files.get(fileName)?.hidden ?? [];
     const body = hidden[firstEndingAt(hidden, end)];
     return body !== undefined && body.start <= start ? body : undefined;
   }
 
-  /** A name for a piece of a file that everybody can see, as long as the sources look the same; undefined for others. */
+  /**
+   * Returns a key for a visible range that is stable while the visible text is unchanged, or undefined for a hidden
+   * range.
+   */
   visiblePlace(fileName: string, start: number, end: number): string | undefined {
     const file = this.#files.get(fileName);
     if (file === undefined) return undefined;
     const next = firstEndingAt(file.hidden, end);
     const [before, after] = [file.hidden[next - 1], file.hidden[next]];
     if ((before?.end ?? 0) > start || (after?.start ?? Infinity) < end) return undefined;
-    // From the last hidden body on, whose length may be another one after the next edit.
+    // The offset is relative to the preceding hidden body, whose length may change with the next edit.
     const from = before?.end ?? 0;
     return `${fileName} ${String(next)} ${String(start - from)} ${String(end - from)}`;
   }
 
-  /** The hidden bodies of a file that have another text than in earlier sources, which look like these. */
+  /** Lists the hidden bodies of a file that differ from earlier sources with the same visible text. */
   changedSince(earlier: SeenSources, fileName: string): readonly ChangedBody[] | undefined {
     const [before, now] = [earlier.#files.get(fileName), this.#files.get(fileName)];
     if (before === undefined || now === undefined) return undefined;
@@ -88,7 +91,7 @@ export class SeenSources {
     });
   }
 
-  /** The hidden bodies that have the same text as in earlier sources, which look like these, where the file has changed. */
+  /** Lists the unchanged hidden bodies of changed files, given earlier sources with the same visible text. */
   sameSince(earlier: SeenSources): readonly ChangedBody[] {
     return [...this.#files].flatMap(([fileName, now]) => {
       const before = earlier.#files.get(fileName);
@@ -100,17 +103,14 @@ export class SeenSources {
     });
   }
 
-  /** Where an offset of earlier sources, which look like these, is now; undefined inside of a body that has changed. */
+  /** Maps an offset from earlier sources with the same visible text. Returns undefined inside a changed body. */
   offset(earlier: SeenSources, fileName: string, offset: number): number | undefined {
     const [before, now] = [earlier.#files.get(fileName), this.#files.get(fileName)];
     if (before === undefined || now === undefined) return undefined;
     return before.facts === now.facts ? offset : offsetIn(before, now, offset);
   }
 
-  /**
-   * Where a place of earlier sources, with the same visible text, stands in these; undefined when it is inside of a body that
-   * has changed.
-   */
+  /** Maps a span from earlier sources with the same visible text. Returns undefined inside a changed body. */
   place(earlier: SeenSources, span: Span, root: string): Span | undefined {
     const path = posix.join(root, span.file);
     const [before, now] = [earlier.#files.get(path), this.#files.get(path)];
@@ -119,14 +119,14 @@ export class SeenSources {
     const [start, end] = [offsetIn(before, now, span.start), offsetIn(before, now, span.end)];
     if (start === undefined || end === undefined) return undefined;
     const place = placeIn(now.facts, start, end, span.file);
-    // What has not moved stays the object that it was, and so does all that has it.
+    // An unmoved span keeps its identity, so the objects that contain it do too.
     return start === span.start && end === span.end && place.line === span.line && place.column === span.column
       ? span
       : place;
   }
 }
 
-/** The first of some bodies that does not end before a place. */
+/** Finds the first body that does not end before an offset. */
 function firstEndingAt(bodies: readonly Body[], place: number): number {
   let [low, high] = [0, bodies.length];
   while (low < high) {
@@ -141,10 +141,10 @@ function union(sets: readonly ReadonlySet<string>[]): ReadonlySet<string> {
   return new Set(sets.flatMap((set) => [...set]));
 }
 
-/** Of files whose bodies are all hidden, as they nearly always are. */
+/** Applies to files whose bodies are all hidden, which is the common case. */
 const knownTexts = new WeakMap<FileFacts, string>();
 
-/** A mark stands for each hidden body. */
+/** A marker replaces each hidden body. */
 function visibleText({ facts, hidden }: SeenFile): string {
   const areAllHidden = hidden.length === facts.bodies.length;
   const known = areAllHidden ? knownTexts.get(facts) : undefined;
@@ -159,13 +159,13 @@ function visibleText({ facts, hidden }: SeenFile): string {
   return text;
 }
 
-/** Up to there both files are the same. */
+/** The two files are identical up to this offset. */
 function firstChange(before: SeenFile, now: SeenFile): number {
   const changed = before.hidden.find(({ text }, i) => text !== now.hidden[i]?.text);
   return changed?.start ?? Infinity;
 }
 
-/** Both files have as many hidden bodies, and the same text between them. */
+/** Requires two files with the same number of hidden bodies and the same text between them. */
 function offsetIn(before: SeenFile, now: SeenFile, offset: number): number | undefined {
   const next = before.hidden.findIndex(({ start }) => start >= offset);
   const last = (next < 0 ? before.hidden.length : next) - 1;

@@ -1,13 +1,13 @@
 import { ts, type Node } from "ts-morph";
 
 /**
- * What follows from the part of the sources that everybody can see, such as the types of payloads: it is the same until that part
- * is edited. It has no places in it, since these move.
+ * Caches facts that follow from visible code, such as payload types, until that code is edited. The facts must not
+ * contain spans, because spans move.
  */
 export class VisibleFacts<T> {
   readonly #known = new Map<string, { readonly value: T }>();
 
-  /** @param name One for each thing, whatever the order in which they are asked for. */
+  /** @param name A unique key that does not depend on the order of queries. */
   get(name: string, make: () => T): T {
     const known = this.#known.get(name) ?? { value: make() };
     this.#known.set(name, known);
@@ -19,12 +19,12 @@ export class VisibleFacts<T> {
   }
 }
 
-/** What follows from the types of a declaration in a class, which is there for everybody to see. */
+/** Computes a fact about the types of a visible class member, or returns the cached one. */
 export function visible<T>(facts: VisibleFacts<T> | undefined, at: Node, make: () => T): T {
   return facts === undefined ? make() : facts.get(pathOf(at.compilerNode), make);
 }
 
-/** A name for a node that is the same for as long as nothing is added or removed around it. */
+/** Returns a key for a node that is stable until surrounding nodes are added or removed. */
 function pathOf(node: ts.Node): string {
   if (ts.isSourceFile(node)) return node.fileName;
   let place = 0;

@@ -1,10 +1,10 @@
 import { ts } from "ts-morph";
 
-/** Where a module imports a value by its name. Offsets are in its text. */
+/** A named import. Offsets refer to the text of the importing module. */
 export interface NamedImport {
-  /** What the module calls it. */
+  /** The local name. */
   readonly local: string;
-  /** Of `name`, or of `name as local`. */
+  /** Covers `name`, or `name as local`. */
   readonly start: number;
   readonly end: number;
   readonly endOfStatement: number;
@@ -26,7 +26,7 @@ export function findImport(text: string, file: string, name: string, from: strin
   return undefined;
 }
 
-/** Tells whether a module has a decorator, by syntax alone. */
+/** Tests whether a module has a decorator, by syntax alone. */
 export function hasDecorator(text: string, file: string): boolean {
   const search = (node: ts.Node): boolean => ts.isDecorator(node) || ts.forEachChild(node, search) === true;
   return search(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));

@@ -1,6 +1,6 @@
 /**
- * What a protocol is compiled from, found by following imports alone: a few milliseconds, where reading types takes a second.
- * Watchers, bundlers and caches ask for it.
+ * Finds the input files of a protocol for watchers, bundlers and caches. Following imports takes milliseconds, whereas
+ * reading types takes a second.
  */
 import { createHash } from "node:crypto";
 import { dirname, join, resolve } from "node:path";
@@ -8,7 +8,7 @@ import { ts } from "ts-morph";
 import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
 
-/** Texts by absolute path; undefined for what is imported and not there, or not yet. Packages are left out. */
+/** File contents by absolute path, excluding packages. An imported file that does not exist maps to undefined. */
 export type InputFiles = ReadonlyMap<string, string | undefined>;
 
 /** @param folder Absolute path of the protocol's folder. */
@@ -24,7 +24,7 @@ export function readInputFiles(folder: string): InputFiles {
   ]);
 }
 
-/** A module of an application, and what it imports, directly or not. */
+/** Collects an application module and its transitive imports. */
 export function readImportedFiles(file: string): InputFiles {
   return followImports([file], compilerOptionsIn(dirname(file)));
 }
@@ -41,14 +41,14 @@ function followImports(files: readonly string[], options: ts.CompilerOptions): I
   return texts;
 }
 
-/** The same for the same texts of the same files. */
+/** Returns a digest of the paths and contents of the files. */
 export function hashFiles(files: InputFiles): string {
   const sorted = [...files].sort(([a], [b]) => (a < b ? -1 : 1));
   return createHash("sha256").update(JSON.stringify(sorted)).digest("hex");
 }
 
 export interface InputChange {
-  /** Absolute. */
+  /** Paths are absolute. */
   readonly file: string;
   readonly kind: "written" | "created" | "deleted";
 }

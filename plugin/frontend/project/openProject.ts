@@ -1,4 +1,4 @@
-/** From a folder on disk to the sources of one protocol, ready to be analysed. Nothing here throws for what a user has. */
+/** Opens the sources of a protocol on disk. Problems in the user's project produce diagnostics, not exceptions. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { Project, ts, type CompilerOptions } from "ts-morph";
@@ -19,7 +19,7 @@ export type { OpenProject } from "./project.ts";
 export type OpenResult<Opened extends OpenProject = EditableProject> =
   { readonly project: Opened; readonly diagnostics?: never } | { readonly diagnostics: readonly Diagnostic[] };
 
-/** A protocol on disk, before anything of it is read. */
+/** The location and options of a protocol, before its sources are read. */
 export interface LocatedProtocol {
   /** Absolute path of the folder of the nearest tsconfig.json, or else of the nearest package.json. */
   readonly root: string;
@@ -47,7 +47,7 @@ export function openProject(folder: string): OpenResult {
   return refuseWithoutRole(project, folder);
 }
 
-/** @param name How the folder is called in diagnostics. */
+/** @param name The name of the folder in diagnostics. */
 export function locateProtocol(
   absolute: string,
   name = absolute,
@@ -80,7 +80,7 @@ export function compilerOptionsIn(folder: string): CompilerOptions {
   return "diagnostics" in config ? {} : config.options;
 }
 
-/** A protocol that is open, unless it has no role. */
+/** Returns the open protocol, or a diagnostic if it has no role. */
 export function refuseWithoutRole<Opened extends OpenProject>(project: Opened, folder: string): OpenResult<Opened> {
   const { root, sources } = project;
   if (roleDeclarations(sources).length > 0) return { project };
@@ -102,9 +102,8 @@ function load(
 }
 
 /**
- * Whether a protocol means the same without the ambient types (`types` of the tsconfig, `@types/node` in most projects)
- * as with them: it type-checks, and reaches no package. Most protocols are like that, and those types take four times as
- * long to read as all the rest.
+ * Tests whether a protocol can be read without the ambient types (usually `@types/node`): it type-checks without them
+ * and imports no package. Most protocols qualify, and those types take four times as long to read as everything else.
  */
 function isSelfContained({ project, sources }: EditableProject): boolean {
   const program = project.getProgram().compilerObject;
@@ -117,7 +116,7 @@ function isSelfContained({ project, sources }: EditableProject): boolean {
   return sources.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);
 }
 
-/** All but those in folders below that have a plan or a tsconfig.json of their own: these are other protocols. */
+/** Lists the sources, skipping subfolders with their own plan or tsconfig.json, which are separate protocols. */
 function protocolFiles(folder: string): readonly string[] {
   const walk = (relative: string): string[] =>
     readdirSync(join(folder, relative), { withFileTypes: true }).flatMap((entry) => {
@@ -146,7 +145,7 @@ function readConfig(
       ? ts.parseJsonConfigFileContent(read.config, ts.sys, dirname(configFile), undefined, configFile)
       : undefined;
   const errors = read.error === undefined ? (parsed?.errors ?? []) : [read.error];
-  // A project may well list no files of its own: Riven looks for them itself.
+  // A project may list no files, because Riven finds them itself.
   const serious = errors.filter(
     (error) => error.category === ts.DiagnosticCategory.Error && !NO_INPUTS.has(error.code),
   );
@@ -202,7 +201,7 @@ function refuse(
   return { diagnostics: [createDiagnostic(code, message, wholeFile(path, root))] };
 }
 
-/** The place of a diagnostic about a file or folder as such. */
+/** Returns the span for a diagnostic about a whole file or folder. */
 function wholeFile(path: string, root: string): Span {
   return {
     file: relativePath(slashes(root), slashes(path)),

@@ -1,4 +1,4 @@
-/** A protocol as it would be with some text edits: what a fix is judged on, without writing anything. */
+/** Applies text edits to a protocol in memory, so that a fix can be checked without writing files. */
 import { Project, type SourceFile } from "ts-morph";
 import { applyEdits } from "../../diagnostics/applyEdits.ts";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
@@ -6,17 +6,17 @@ import type { OpenProject } from "./project.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { setText, withTexts } from "./withTexts.ts";
 
-/** The texts of a protocol's files and of its plan, by the path that spans name them with. */
+/** Returns the contents of the protocol's files and plan, keyed by the paths that spans use. */
 export function textsOf(open: OpenProject): ReadonlyMap<string, string> {
   return new Map(filesOf(open).map((file) => [pathOf(open, file), file.getFullText()]));
 }
 
-/** Runs something on the protocol with the edits applied; see {@link withTexts}. */
+/** Runs a function on the protocol with the edits applied; see {@link withTexts}. */
 export function withEdits<T>(open: OpenProject, edits: readonly Edit[], run: (edited: OpenProject) => T): T {
   return withTexts(open, textsWith(open, edits), run);
 }
 
-/** The protocol with the edits applied for good. A project of our own is changed; what is on disk stays as it is. */
+/** Applies the edits permanently. This modifies a project that Riven owns, but never the files on disk. */
 export function edited(open: OpenProject, edits: readonly Edit[]): OpenProject {
   const texts = textsWith(open, edits);
   if (!(open.project instanceof Project)) return open.project.withTexts(texts);
@@ -24,7 +24,7 @@ export function edited(open: OpenProject, edits: readonly Edit[]): OpenProject {
   return open;
 }
 
-/** The texts that the edits change, by absolute path. */
+/** Returns the edited contents of the affected files, by absolute path. */
 function textsWith(open: OpenProject, edits: readonly Edit[]): ReadonlyMap<string, string> {
   return new Map(
     filesOf(open).flatMap((file) => {
@@ -34,7 +34,7 @@ function textsWith(open: OpenProject, edits: readonly Edit[]): ReadonlyMap<strin
   );
 }
 
-/** What TypeScript has to say against the files of a protocol and its plan, one line each. */
+/** Lists TypeScript's errors in the protocol and its plan, one line each. */
 export function typeErrorsOf(open: OpenProject): readonly string[] {
   const program = open.project.getProgram().compilerObject;
   return filesOf(open).flatMap((file) =>

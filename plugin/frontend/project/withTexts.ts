@@ -2,10 +2,10 @@ import { Project } from "ts-morph";
 import type { OpenProject } from "./project.ts";
 
 /**
- * Runs something on a protocol with other texts in place of its files, or with more files, without writing anything. In a
- * project of our own the texts are put back afterwards: syntax trees taken from those files before cannot be used after.
+ * Runs a function on a protocol with replaced or added files, without writing to disk. In a project that Riven owns,
+ * the original contents are restored afterwards, which invalidates earlier syntax trees of those files.
  *
- * @param texts By absolute path.
+ * @param texts File contents by absolute path.
  */
 export function withTexts<T>(
   open: OpenProject,

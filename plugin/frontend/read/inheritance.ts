@@ -1,4 +1,4 @@
-/** What of a class's making, its base classes and its constructor, its components could not repeat. */
+/** Finds base classes and constructor code that generated components could not reproduce. */
 import { Node, SyntaxKind, type ClassDeclaration } from "ts-morph";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -8,7 +8,7 @@ import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 
 type Blockers = Role["opaque"];
 
-/** What a class inherits becomes part of its components, as text: it has to be known, and to mean the same there. */
+/** Inherited members are copied into components as text, so their source must be available and mean the same there. */
 export function inheritanceBlockers(owner: ClassDeclaration, span: (node: Node) => Span): Blockers {
   const { classes, foreignBase } = lineageOf(owner);
   const [, ...bases] = classes;
@@ -34,8 +34,8 @@ export function inheritanceBlockers(owner: ClassDeclaration, span: (node: Node) 
 }
 
 /**
- * The fields of a base class have their values, its constructor's parameters too, before those of the class itself get
- * theirs; in one class without bases that need not be so.
+ * A base class initializes its fields and parameter properties before its subclass does. A flattened class may not
+ * preserve that order.
  */
 function fieldBlockers(classes: readonly ClassDeclaration[], span: (node: Node) => Span): Blockers {
   return classes.flatMap((node, i) => {
@@ -58,7 +58,9 @@ function fieldBlockers(classes: readonly ClassDeclaration[], span: (node: Node) 
   });
 }
 
-/** A constructor that does more than take configuration may make any state; components would each repeat it. */
+/**
+ * A constructor that does more than store configuration may create arbitrary state, and every component would run it.
+ */
 export function constructorBlockers(owner: ClassDeclaration, span: (node: Node) => Span): Blockers {
   return lineageOf(owner)
     .classes.flatMap((node) => node.getConstructors())

@@ -8,7 +8,7 @@ export interface NamedValue {
   readonly value: Expression;
 }
 
-/** The properties of an object that is written out; undefined, and reported, when it is something else. */
+/** Returns the properties of an object literal. Reports any other expression and returns undefined. */
 export function propertiesOf(node: Node, what: string, report: Report): readonly NamedValue[] | undefined {
   const bare = withoutAssertions(node as Expression); // arguments and initialisers are expressions
   if (!Node.isObjectLiteralExpression(bare)) {

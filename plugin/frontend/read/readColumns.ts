@@ -3,10 +3,10 @@ import type { Column } from "../../model/protocol.ts";
 import { typeText } from "../lower/typeText.ts";
 import { gives, isScalar, mayBeNull, shapeOf } from "../lower/shapes.ts";
 
-/** How deep columns are told apart. */
+/** The maximum nesting depth of a column. */
 const MAX_COLUMN_DEPTH = 4;
 
-/** The columns of a payload: its properties, and theirs. */
+/** Lists the columns of a payload: its properties, including nested ones. */
 export function columnsOf(type: Type, at: Node, path: readonly string[] = []): readonly Column[] {
   const bare = type.getNonNullableType();
   if (path.length >= MAX_COLUMN_DEPTH || (!bare.isObject() && !bare.isUnion() && !bare.isIntersection())) return [];

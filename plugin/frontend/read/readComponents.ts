@@ -1,4 +1,4 @@
-/** The components of one plan: the object that is the second argument of `plan`. */
+/** Reads the components of a plan from the second argument of `plan`. */
 import { Node, type CallExpression, type Expression } from "ts-morph";
 import { nearestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
@@ -18,7 +18,7 @@ const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
 /** `voted`, or `propose -> Participant.vote`, with `#2` for the second such send. */
 const MOVE = /^\s*[\w$]+\s*(->\s*[\w$]+(\s*\|\s*[\w$]+)*\.[\w$]+\s*(#[1-9]\d*)?\s*)?$/;
 
-/** The components that a call of `plan` asks for, less the parts that are reported. */
+/** Reads the components of a `plan` call. Invalid entries are reported and omitted. */
 export function readComponents(
   call: CallExpression,
   role: RoleDeclaration,
@@ -159,7 +159,7 @@ function checkNames(properties: readonly NamedValue[], role: string, report: Rep
   }
 }
 
-/** What stays at the role's address is one component, and is called `main` unless the plan gives it a name. */
+/** Exactly one component keeps the role's address. It is named `main` unless the plan names it. */
 function checkRests(
   properties: readonly NamedValue[],
   components: readonly RequestedComponent[],

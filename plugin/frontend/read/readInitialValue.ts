@@ -15,7 +15,7 @@ import type { FieldDeclaration } from "./readFields.ts";
 import { literalName, literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import { latticeOf } from "../syntax/riven/rivenTypes.ts";
 
-/** How many constants and functions are followed, one behind the other. */
+/** The maximum length of a chain of constants and functions to follow. */
 const MAX_DEPTH = 4;
 
 const UNDEFINED: Term = { kind: "literal", value: undefined };

@@ -1,4 +1,4 @@
-/** What a component is spread by: `by`, as a plan says it. */
+/** Reads the partition key `by` of a component. */
 import { Node, type ClassDeclaration, type Expression, type SourceFile } from "ts-morph";
 import { isPrintable, unexportedIn } from "../../analysis/dependencies/printableKey.ts";
 import {
@@ -24,14 +24,14 @@ const KEY_DETAILS = {
 
 const SENDER_NOTE = "each sender computes the key to choose a partition, without the receiver's state or private code.";
 
-/** Where a plan stands: the class that it is for, the files of the protocol, and the project's root. */
+/** The context of a plan: its role, the protocol's files and the project root. */
 export interface PlanPlace {
   readonly owner: ClassDeclaration;
   readonly sources: readonly SourceFile[];
   readonly root: string;
 }
 
-/** A key for all messages, or one for each handler. */
+/** Reads one key for all messages, or one key per handler. */
 export function readBy(value: Expression, place: PlanPlace, report: Report): RequestedComponent["by"] {
   const bare = withoutAssertions(value);
   const span = spanOf(bare, place.root);

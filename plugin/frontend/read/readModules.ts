@@ -5,7 +5,7 @@ import { namesOf } from "../lower/bindings.ts";
 import type { AskNames } from "../syntax/ask.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 
-/** A source file as text with its top-level declarations. */
+/** Reads the text and the top-level declarations of a source file. */
 export function readModule(source: SourceFile, root: string, checker: ts.TypeChecker, ask: AskNames): ModuleSource {
   return {
     file: relativePath(root, source.getFilePath()),

@@ -1,6 +1,6 @@
 /**
- * Reads `riven.plan.ts` from its syntax: it is never run, so that a plan can be checked while it is being typed, and
- * cannot differ between two machines. Hence everything in it is written out.
+ * Reads `riven.plan.ts` from its syntax. A plan is never run, so it can be checked during editing and cannot differ
+ * between machines. It must therefore consist of literals.
  */
 import { Node, type CallExpression, type Expression } from "ts-morph";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -20,9 +20,9 @@ export interface PlansRead {
 }
 
 /**
- * The plans of a protocol; none when it has no plan file. What does not make sense is left out and reported, so the
- * plans are complete exactly when there are no diagnostics. Whether the handlers, fields, sends and columns that a plan
- * names exist is not looked at here.
+ * Reads the plans of a protocol; there are none without a plan file. Invalid entries are reported and omitted, so the
+ * plans are complete exactly when there are no diagnostics. The planner later checks that the named handlers, fields,
+ * sends and columns exist.
  *
  * @param roles The roles of the same project.
  */
@@ -57,7 +57,7 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
   return { plans, diagnostics };
 }
 
-/** The calls of `plan` that the default export consists of. */
+/** Lists the `plan` calls in the default export. */
 function planCalls(expression: Expression, report: Report): readonly CallExpression[] {
   const bare = withoutAssertions(expression);
   if (!Node.isArrayLiteralExpression(bare)) return planCall(bare, report);
@@ -75,7 +75,7 @@ function planCall(expression: Expression, report: Report): readonly CallExpressi
   return [];
 }
 
-/** The role that a call of `plan` is about. */
+/** Resolves the role of a `plan` call. */
 function plannedRole(
   call: CallExpression,
   roles: readonly RoleDeclaration[],

@@ -1,4 +1,4 @@
-/** Lets two builds tell whether they exchange the same messages. */
+/** Lets two builds check that they exchange the same messages. */
 import { createHash } from "node:crypto";
 import type { Definitions, ProtocolSchema, Schema } from "../../../decorators/schema.ts";
 

@@ -1,8 +1,8 @@
 import { Node } from "ts-morph";
 
 /**
- * The bodies of the functions, methods, constructors and accessors that a node declares or is, those of its classes included. Most edits are inside
- * of one of them, so what is known of the others can be kept.
+ * Lists the bodies of the functions, methods, constructors and accessors in a node, including those of its classes.
+ * Most edits fall inside one body, so facts about the others can be cached.
  */
 export function bodiesIn(root: Node): readonly Node[] {
   if (Node.isSourceFile(root)) return root.getStatements().flatMap(bodiesIn);

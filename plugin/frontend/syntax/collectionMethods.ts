@@ -1,9 +1,9 @@
-/** What the methods of arrays, maps, sets and iterators return, as far as identity goes. */
+/** Classifies the methods of arrays, maps, sets and iterators by how their results alias the receiver. */
 
-/** One of the objects inside of the receiver. */
+/** Methods that return an element of the receiver. */
 export const ELEMENT_METHODS: ReadonlySet<string> = new Set(["get", "at", "find", "findLast", "pop", "shift", "next"]);
 
-/** The receiver itself, or an iterator over it. */
+/** Methods that return the receiver or an iterator over it. */
 export const SAME_METHODS: ReadonlySet<string> = new Set([
   "values",
   "keys",
@@ -15,7 +15,7 @@ export const SAME_METHODS: ReadonlySet<string> = new Set([
   "fill",
 ]);
 
-/** A fresh array of the same objects. */
+/** Methods that return a shallow copy. */
 export const COPY_METHODS: ReadonlySet<string> = new Set([
   "slice",
   "filter",
@@ -26,7 +26,7 @@ export const COPY_METHODS: ReadonlySet<string> = new Set([
   "with",
 ]);
 
-/** Functions that return a fresh array of what is inside of their argument. */
+/** Functions that return a new array of their argument's elements. */
 export const COPY_FUNCTIONS: ReadonlySet<string> = new Set([
   "Array.from",
   "Object.values",
@@ -34,7 +34,7 @@ export const COPY_FUNCTIONS: ReadonlySet<string> = new Set([
   "Object.entries",
 ]);
 
-/** Methods whose callback gets the objects inside of the receiver, one at a time, as its first argument. */
+/** Methods that pass each element to a callback as its first argument. */
 export const CALLBACK_METHODS: ReadonlySet<string> = new Set([
   "forEach",
   "map",

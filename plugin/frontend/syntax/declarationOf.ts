@@ -1,6 +1,6 @@
 import { Node, type Identifier, type Symbol as MorphSymbol } from "ts-morph";
 
-/** What an identifier denotes, through imports. In `{ x }` it is the variable, not the property. */
+/** Resolves an identifier, following imports. In `{ x }` it resolves to the variable, not the property. */
 export function symbolOf(identifier: Identifier): MorphSymbol | undefined {
   const parent = identifier.getParent();
   const symbol =
@@ -10,7 +10,7 @@ export function symbolOf(identifier: Identifier): MorphSymbol | undefined {
   return symbol?.getAliasedSymbol() ?? symbol;
 }
 
-/** Whether an identifier is evaluated: not the name of a property or of a declaration, and not a label. */
+/** Tests whether an identifier is evaluated, as opposed to naming a property, a declaration or a label. */
 export function isEvaluated(identifier: Identifier): boolean {
   const parent = identifier.getParent();
   if (Node.isPropertyAccessExpression(parent)) return parent.getNameNode() !== identifier;

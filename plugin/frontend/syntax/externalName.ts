@@ -1,17 +1,17 @@
 import { Node, type BindingElement, type Identifier, type Symbol as MorphSymbol } from "ts-morph";
 import { RIVEN } from "./riven/rivenName.ts";
 
-/** Something that the project does not define: a global (`Date.now`), or a member of a package (`randomUUID` of `crypto`). */
+/** A name defined outside the project: a global (`Date.now`) or a member of a package (`randomUUID` of `crypto`). */
 export interface ExternalName {
-  /** As in the import, less `node:`; undefined for a global. */
+  /** The module specifier without `node:`; undefined for a global. */
   readonly module: string | undefined;
-  /** The names that lead to it: `["Date", "now"]`. Empty for a whole module. */
+  /** The property path, such as `["Date", "now"]`; empty for a whole module. */
   readonly path: readonly string[];
 }
 
 const GLOBAL_OBJECTS = new Set(["globalThis", "global", "window", "self"]);
 
-/** What an identifier or a property access denotes outside of the project; undefined when it is the project's own. */
+/** Resolves an identifier or property access to an external name. Returns undefined if the project defines it. */
 export function externalName(node: Node): ExternalName | undefined {
   if (Node.isIdentifier(node)) return ofIdentifier(node);
   if (Node.isPropertyAccessExpression(node)) return member(externalName(node.getExpression()), node.getName());
@@ -40,7 +40,7 @@ function ofIdentifier(node: Identifier): ExternalName | undefined {
   return isGlobal ? { module: undefined, path: [node.getText()] } : undefined;
 }
 
-/** `random` of `const { random } = Math`. */
+/** Resolves a destructured name, such as `random` in `const { random } = Math`. */
 function ofBinding(element: BindingElement): ExternalName | undefined {
   const pattern = element.getParent();
   const declaration = pattern.getParent();
@@ -71,7 +71,7 @@ function withoutGlobalObject(name: ExternalName): ExternalName {
   return isGlobalObject ? { module: undefined, path: rest } : name;
 }
 
-/** `Date.now`, `crypto.randomUUID` */
+/** Prints a name such as `Date.now` or `crypto.randomUUID`. */
 export function printExternal(name: ExternalName): string {
   return [...(name.module === undefined ? [] : [name.module]), ...name.path].join(".");
 }

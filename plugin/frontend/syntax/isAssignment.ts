@@ -1,4 +1,4 @@
-/** Whether a binary operator assigns its left operand: `=`, `+=`, `??=`. */
+/** Tests whether a binary operator assigns its left operand, like `=`, `+=` and `??=`. */
 export function isAssignment(operator: string): boolean {
   return operator.endsWith("=") && !["==", "===", "!=", "!==", "<=", ">="].includes(operator);
 }

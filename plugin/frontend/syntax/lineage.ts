@@ -1,11 +1,11 @@
-/** A class together with the classes that it extends: what an instance of it consists of. */
+/** Resolves the members of a class across its base classes. */
 import type { ClassDeclaration, ClassMemberTypes, GetAccessorDeclaration, MethodDeclaration, Node } from "ts-morph";
 import { isInvariant } from "./riven/isInvariant.ts";
 
 export interface Lineage {
-  /** The class, then the ones that it extends, as far as they are in the project. */
+  /** The class, followed by its base classes within the project. */
   readonly classes: readonly ClassDeclaration[];
-  /** The expression behind `extends` that leads out of the project. */
+  /** The `extends` expression that refers to a class outside the project. */
   readonly foreignBase: Node | undefined;
 }
 
@@ -23,12 +23,12 @@ export function lineageOf(node: ClassDeclaration): Lineage {
   }
 }
 
-/** The instance methods by name, those of the nearest class; abstract ones where no class has a body for them. */
+/** Maps each name to the most derived instance method, which is abstract only if no class implements it. */
 export function instanceMethods(owner: ClassDeclaration): ReadonlyMap<string, MethodDeclaration> {
   return nearest(owner, (node) => node.getInstanceMethods());
 }
 
-/** The getter of that name, of the nearest class that has one. */
+/** Finds the most derived getter with this name. */
 export function instanceGetter(owner: ClassDeclaration, name: string): GetAccessorDeclaration | undefined {
   return lineageOf(owner)
     .classes.map((node) => node.getGetAccessor(name))
@@ -36,8 +36,8 @@ export function instanceGetter(owner: ClassDeclaration, name: string): GetAccess
 }
 
 /**
- * The members of the class and of those that it extends, base classes last, without what is overridden or abstract, and
- * without invariants.
+ * Lists the members of the class and then of its base classes, except overridden members, abstract members and
+ * invariants.
  */
 export function membersOf(owner: ClassDeclaration): readonly ClassMemberTypes[] {
   const known = new Set<string>();
@@ -50,7 +50,7 @@ export function membersOf(owner: ClassDeclaration): readonly ClassMemberTypes[] 
   });
 }
 
-/** An accessor of a class hides both of its base class. */
+/** An accessor hides both the getter and the setter of a base class. */
 function keyOf(member: ClassMemberTypes): string {
   return "getName" in member ? member.getName() : "constructor";
 }
@@ -59,7 +59,7 @@ function isAbstract(member: ClassMemberTypes): boolean {
   return "isAbstract" in member && member.isAbstract();
 }
 
-/** Of the declarations of each class those whose names no nearer class has declared. */
+/** Selects the declarations of each class that no subclass overrides. */
 export function nearest<T extends { getName(): string }>(
   owner: ClassDeclaration,
   declared: (node: ClassDeclaration) => readonly T[],

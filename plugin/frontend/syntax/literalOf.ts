@@ -1,7 +1,7 @@
 import { Node, SyntaxKind, type Expression } from "ts-morph";
 import { numberOf } from "./numberOf.ts";
 
-/** A value that is written out in the source. */
+/** A literal value in the source. */
 export type Literal = string | number | boolean | null | readonly Literal[] | { readonly [name: string]: Literal };
 
 export type LiteralResult =
@@ -9,7 +9,7 @@ export type LiteralResult =
   /** `node` is the innermost expression that is not a literal. */
   | { readonly kind: "computed"; readonly node: Node };
 
-/** The value of an expression that consists of literals only; `as const`, `satisfies` and parentheses are looked through. */
+/** Evaluates an expression that consists only of literals, ignoring `as const`, `satisfies` and parentheses. */
 export function literalOf(expression: Expression): LiteralResult {
   const bare = withoutAssertions(expression);
   if (Node.isStringLiteral(bare) || Node.isNoSubstitutionTemplateLiteral(bare)) return literal(bare.getLiteralText());
@@ -26,7 +26,7 @@ export function literalOf(expression: Expression): LiteralResult {
   return computed(bare);
 }
 
-/** The expression inside parentheses, `as`, `satisfies` and `!`. */
+/** Strips parentheses, `as`, `satisfies` and `!` from an expression. */
 export function withoutAssertions(expression: Expression): Expression {
   let bare = expression;
   while (
@@ -63,7 +63,7 @@ function literalObject(properties: readonly Node[]): LiteralResult {
   return literal(values);
 }
 
-/** The name of a property whose name is written out; undefined for a computed one. */
+/** Returns the name of a property, or undefined if it is computed. */
 export function literalName(name: Node): string | undefined {
   if (Node.isIdentifier(name) || Node.isNumericLiteral(name)) return name.getText();
   if (Node.isStringLiteral(name) || Node.isNoSubstitutionTemplateLiteral(name)) return name.getLiteralText();

@@ -1,15 +1,15 @@
-/** What may travel in a message or be kept as state: plain data, all the way down. */
+/** Checks that the types of payloads and state are plain data at every depth. */
 import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type Type } from "ts-morph";
 import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
 
-/** A part of a type that is not plain data. */
+/** A position in a type that is not plain data. */
 export interface NotPlain {
-  /** `a Date`, `a function`: fits behind "is". */
+  /** A noun phrase, such as "a Date" or "a function". */
   readonly what: string;
   readonly kind: "ref" | "identity" | "lattice" | "other";
-  /** The names that lead to it: `["owner", "since"]`; elements and values of collections are `[]`. */
+  /** The property path, such as `["owner", "since"]`. `[]` stands for an element or value of a collection. */
   readonly path: readonly string[];
-  /** Where the property on the way is declared, when it is one of the project's. */
+  /** The declaration of the last property on the path, if it is in the project. */
   readonly declaration: Node | undefined;
 }
 
@@ -19,10 +19,10 @@ const WRAPPERS = new Set(["String", "Number", "Boolean", "BigInt", "Symbol"]);
 const DEEPEST = 12;
 
 /**
- * The first part of a type that is not plain data; undefined when all of it is.
+ * Finds the first position in a type that is not plain data.
  *
- * @param at A node from which the types of properties are seen.
- * @param classes The classes of the standard library that count as plain data, besides collections.
+ * @param at The node at which property types are resolved.
+ * @param classes The standard library classes that count as plain data, besides collections.
  */
 export function notPlain(type: Type, at: Node, classes: ReadonlySet<string> = PLAIN_CLASSES): NotPlain | undefined {
   return search(type, at, [], undefined, { seen: new Set(), classes });
@@ -107,14 +107,14 @@ function container(
   return first(args, (part) => inside(part, "[]"));
 }
 
-/** Whether two equal values of this type may be different keys. */
+/** Tests whether two equal values of this type may be different keys. */
 export function hasIdentity(type: Type): boolean {
   if (type.isUnion()) return type.getUnionTypes().some(hasIdentity);
   if (type.isIntersection()) return type.getIntersectionTypes().every(hasIdentity);
   return isObjectLike(type);
 }
 
-/** Objects of a known shape, and the type `object` itself. */
+/** Tests for an object type, including `object` itself. */
 export function isObjectLike(type: Type): boolean {
   return type.isObject() || (type.getFlags() & TypeFlags.NonPrimitive) !== 0;
 }
@@ -123,7 +123,7 @@ function isSymbolType(type: Type): boolean {
   return (type.getFlags() & TypeFlags.ESSymbolLike) !== 0;
 }
 
-/** Type literals, mapped types and object literals have no name that anyone gave them. */
+/** Type literals, mapped types and object literals have only synthetic names. */
 function isNamed(symbol: MorphSymbol): boolean {
   return !symbol.getName().startsWith("__");
 }

@@ -1,12 +1,13 @@
-/** Where a variable is used. Asks the type checker only: a language service would build a program of its own for it. */
+/** Finds the uses of a variable with the type checker alone. A language service would build a second program. */
 import { Node, SyntaxKind, type Identifier, type SourceFile } from "ts-morph";
 import { symbolOf } from "./declarationOf.ts";
 
 /**
- * The identifiers that denote a variable, without the one that declares it; in types and in lists of imports and exports too.
+ * Lists the identifiers that refer to a variable, including those in types, imports and exports, but not its
+ * declaration.
  *
- * @param name Where the variable is declared, or one of its uses.
- * @param sources The files to look in for uses of what a module exports; what they import is looked into as well.
+ * @param name The declaration of the variable, or one of its uses.
+ * @param sources The files to search for uses of an exported variable. Their imports are searched too.
  */
 export function usesOf(name: Identifier, sources: readonly SourceFile[]): readonly Identifier[] {
   const declaration = symbolOf(name)?.getDeclarations()[0];
@@ -19,7 +20,7 @@ export function usesOf(name: Identifier, sources: readonly SourceFile[]): readon
   const text = name.getText();
   const atHome = identifiersOf(home).filter((one) => one.getText() === text && isUse(one));
   if (!isExported(declaration, atHome)) return atHome;
-  // Elsewhere it may have any name.
+  // Another module may import the variable under any name.
   const elsewhere = withImports(sources).filter((file) => file !== home);
   return [...atHome, ...elsewhere.flatMap(identifiersOf).filter(isUse)];
 }
@@ -36,7 +37,7 @@ function isExported(declaration: Node, uses: readonly Identifier[]): boolean {
   );
 }
 
-/** Files and the sources that they import, directly or through others. */
+/** Returns the files and the sources that they import transitively. */
 function withImports(files: readonly SourceFile[]): readonly SourceFile[] {
   const found = new Set<SourceFile>();
   const visit = (file: SourceFile): void => {

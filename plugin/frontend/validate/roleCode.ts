@@ -1,4 +1,4 @@
-/** The code that a role consists of: its class, the classes that it extends, and what they use of their modules. */
+/** Collects the code of a role: its class, its base classes, and the top-level declarations that they use. */
 import {
   Node,
   SyntaxKind,
@@ -17,20 +17,20 @@ import type { SearchedCode } from "./searchedCode.ts";
 
 export interface RoleCode {
   readonly role: RoleDeclaration;
-  /** The class of the role, then the ones that it extends, as far as they are in the project. */
+  /** The role's class, followed by its base classes within the project. */
   readonly classes: readonly ClassDeclaration[];
-  /** The expression behind `extends` that leads out of the project. */
+  /** The `extends` expression that refers to a class outside the project. */
   readonly foreignBase: Node | undefined;
-  /** The classes, and every function, constant and class at the top of a module that they use, however indirectly. */
+  /** The classes, and every top-level function, constant and class that they use transitively. */
   readonly units: readonly Node[];
-  /** The methods that the runtime calls: handlers and timers, overridden ones left out. */
+  /** The methods that the runtime calls, except overridden ones. */
   readonly entries: readonly Entry[];
 }
 
-/** A method that a message, a timer or the start of the node runs. */
+/** A method that is triggered by a message, a timer, or the start or recovery of the node. */
 export interface Entry {
   readonly method: MethodDeclaration;
-  /** `On`, `Every`, `After`, `OnStart` or `OnRecover`; for an override the one of the method that it overrides. */
+  /** `On`, `Every`, `After`, `OnStart` or `OnRecover`. An override inherits the trigger of the overridden method. */
   readonly trigger: RivenDecorator;
 }
 
@@ -65,7 +65,7 @@ export function decoratorCode(decorators: readonly Decorator[], code: SearchedCo
 
 function reachable(roots: readonly Node[], code: SearchedCode): readonly Node[] {
   const units = new Set<Node>(roots);
-  // A set is iterated in the order of insertion, including what is inserted meanwhile.
+  // Iteration over a set also visits the elements that the loop adds.
   for (const unit of units) {
     for (const name of code.find(unit, "names code of a module", (node) => moduleDeclaration(node) !== undefined)) {
       const used = moduleDeclaration(name);
@@ -75,7 +75,7 @@ function reachable(roots: readonly Node[], code: SearchedCode): readonly Node[] 
   return [...units];
 }
 
-/** The declaration at the top of one of the project's modules that an identifier denotes, unless it is a role. */
+/** Resolves an identifier to a top-level declaration of the project, unless that declaration is a role. */
 function moduleDeclaration(identifier: Node): Node | undefined {
   if (!Node.isIdentifier(identifier) || !isEvaluated(identifier)) return undefined;
   const declaration = declarationAtTop(identifier);
@@ -97,7 +97,7 @@ function declarationAtTop(identifier: Identifier): Node | undefined {
   return undefined;
 }
 
-/** Whether a variable is declared at the top of a module. */
+/** Tests whether a variable is declared at the top level of a module. */
 export function isAtTop(declaration: Node): boolean {
   return Node.isSourceFile(declaration.getParent()?.getParent()?.getParent());
 }

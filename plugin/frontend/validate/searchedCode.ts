@@ -9,8 +9,8 @@ interface Piece {
 }
 
 /**
- * The code of roles, to be searched for what a check is about. Most edits are inside of one method; the others are pieces of their
- * own, which are not walked through again.
+ * Searches the code of roles for validators. Each method is cached separately, so an edit to one does not repeat the
+ * search of the others.
  */
 export class SearchedCode {
   readonly #search: Search;
@@ -21,9 +21,10 @@ export class SearchedCode {
   }
 
   /**
-   * What is evaluated in a unit of code and passes a test, in the order of the source.
+   * Lists the evaluated nodes of a unit that satisfy a predicate, in source order.
    *
-   * @param question One text for each test. The test may look at the method, or function, around a node and at types, and at nothing else.
+   * @param question A unique cache key. The predicate may depend only on types and on the function that encloses the
+   *   node.
    */
   find(unit: Node, question: string, test: (node: Node) => boolean): readonly Node[] {
     const pieces = this.#pieces.get(unit) ?? piecesOf(unit);

@@ -2,14 +2,13 @@ import type { Decorator, Expression } from "ts-morph";
 import { literalOf, type Literal } from "../literalOf.ts";
 import { rivenName } from "./rivenName.ts";
 
-/** Anything that can carry decorators. */
 export interface Decorated {
   getDecorators(): Decorator[];
 }
 
-/** A decorator of the language, as it stands in the source. */
+/** A use of one of Riven's decorators. */
 export interface RivenDecorator {
-  /** Its name in `riven`, whatever it is imported as. */
+  /** The name that `riven` exports, regardless of import aliases. */
   readonly name: string;
   readonly node: Decorator;
   readonly arguments: readonly Literal[];
@@ -23,7 +22,7 @@ const DECORATORS: ReadonlySet<string> = new Set([
   ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
 ]);
 
-/** The decorators from `riven` on a declaration. Those of other modules are not ours to judge. */
+/** Lists Riven's decorators on a declaration, ignoring those from other modules. */
 export function rivenDecorators(declaration: Decorated): readonly RivenDecorator[] {
   return declaration.getDecorators().flatMap((node) => {
     const call = node.getCallExpression();
@@ -32,7 +31,6 @@ export function rivenDecorators(declaration: Decorated): readonly RivenDecorator
   });
 }
 
-/** The decorator of that name from `riven`, or undefined. */
 export function decoratorOf(declaration: Decorated, name: string): RivenDecorator | undefined {
   return rivenDecorators(declaration).find((decorator) => decorator.name === name);
 }

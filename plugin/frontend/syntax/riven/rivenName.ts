@@ -7,13 +7,11 @@ import {
   type Symbol as MorphSymbol,
 } from "ts-morph";
 
-/** The module that the language is imported from. */
 export const RIVEN = "riven";
 
 /**
- * The name under which `riven` exports what this expression denotes: `Role` for `Role`, for an alias
- * (`import { Role as R }`), for a member of a namespace (`riven.Role`) and for what another module re-exports.
- * Undefined when it comes from somewhere else, however it is called.
+ * Returns the name under which `riven` exports the value of an expression, following aliases (`import { Role as R }`),
+ * namespaces (`riven.Role`) and re-exports. Returns undefined for a value from any other module.
  */
 export function rivenName(expression: Expression): string | undefined {
   if (Node.isIdentifier(expression)) return nameBehind(expression.getSymbol());
@@ -44,7 +42,7 @@ function nameBehind(symbol: MorphSymbol | undefined): string | undefined {
   return undefined;
 }
 
-/** Whether a module says `export * from "riven"`, itself or through others. */
+/** Tests whether a module has `export * from "riven"`, directly or transitively. */
 function exportsAllOfRiven(module: SourceFile, seen: Set<SourceFile>): boolean {
   if (seen.has(module)) return false;
   seen.add(module);

@@ -1,10 +1,10 @@
-/** The types of the language, as the checker sees them. */
+/** Recognises Riven's types in the type checker. */
 import type { Lattice } from "../../../model/protocol.ts";
 import { Node, type ClassDeclaration, type Symbol as MorphSymbol, type Type } from "ts-morph";
 
 /**
- * Whether a value of this type is a `Ref` (or, for a union, may be one). Recognised by the alias, which TypeScript keeps
- * on every instantiation.
+ * Tests whether a type is a `Ref`, or a union that contains one. It relies on the alias symbol, which TypeScript
+ * preserves on every instantiation.
  */
 export function isRef(type: Type): boolean {
   if (isRivenType(type.getAliasSymbol(), "Ref")) return true;
@@ -13,18 +13,18 @@ export function isRef(type: Type): boolean {
   return constraint !== undefined && isRef(constraint);
 }
 
-/** Whether every value of this type is a `Ref`. */
+/** Tests whether every value of this type is a `Ref`. */
 export function isOnlyRef(type: Type): boolean {
   if (isRivenType(type.getAliasSymbol(), "Ref")) return true;
   return type.isUnion() && type.getUnionTypes().every(isOnlyRef);
 }
 
-/** Whether this is the configured membership of a role. */
+/** Tests whether a type is the configured membership of a role. */
 export function isPeers(type: Type): boolean {
   return isRivenType(type.getSymbol(), "Peers");
 }
 
-/** The classes that a `Ref` may lead to; undefined when the argument is not a class. */
+/** Lists the classes that a `Ref` may refer to. Returns undefined if its type argument is not a class. */
 export function refTargets(type: Type): readonly ClassDeclaration[] | undefined {
   const refs = type.isUnion() && type.getAliasSymbol() === undefined ? type.getUnionTypes() : [type];
   const targets = refs
@@ -43,7 +43,7 @@ const LATTICES: { readonly [L in Lattice]: true } = {
   Once: true,
 };
 
-/** Which lattice of the library a type is; undefined for all others, also for classes of the project that extend one. */
+/** Identifies one of Riven's lattice types. Returns undefined for other types, including subclasses of a lattice. */
 export function latticeOf(type: Type): Lattice | undefined {
   const symbol = type.getSymbol();
   const name = symbol?.getName() ?? "";
@@ -59,7 +59,10 @@ export function isLatticeName(name: string): name is Lattice {
   return Object.hasOwn(LATTICES, name);
 }
 
-/** Whether a symbol is the type of that name in `riven`: declared in the module that also declares `peers` and `Messages`. */
+/**
+ * Tests whether a symbol is Riven's type of that name, that is, declared in the module that declares `peers` and
+ * `Messages`.
+ */
 function isRivenType(symbol: MorphSymbol | undefined, name: string): boolean {
   if (symbol?.getName() !== name) return false;
   return symbol.getDeclarations().some((declaration) => {

@@ -10,12 +10,12 @@ export interface RoleDeclaration {
   readonly decorator: RivenDecorator;
 }
 
-/** The roles that these files declare, in the order of the source. A decorator called `Role` from elsewhere is not ours. */
+/** Lists the roles of these files in source order, ignoring `Role` decorators from other modules. */
 export function roleDeclarations(sources: readonly SourceFile[]): readonly RoleDeclaration[] {
   return sources.flatMap((source) => source.getClasses()).flatMap((node) => roleDeclaration(node) ?? []);
 }
 
-/** The role that a class declares, or undefined when it declares none. */
+/** Returns the role that a class declares, if any. */
 export function roleDeclaration(node: ClassDeclaration): RoleDeclaration | undefined {
   const decorator = decoratorOf(node, "Role");
   if (decorator === undefined) return undefined;

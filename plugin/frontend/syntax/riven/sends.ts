@@ -3,14 +3,14 @@ import type { Ask } from "../ask.ts";
 import { decoratorOf } from "./decoratorOf.ts";
 import { isRef } from "./rivenTypes.ts";
 
-/** A call of a message on a `Ref`. */
+/** A method call on a `Ref`, which sends a message. */
 export interface Send {
   readonly call: CallExpression;
   readonly receiver: Expression;
   readonly message: string;
 }
 
-/** The send that a node is; undefined when it is none. */
+/** Returns the send that a node performs, if any. */
 export function sendAt(node: Node, ask: Ask): Send | undefined {
   const callee = Node.isCallExpression(node) ? node.getExpression() : undefined;
   if (!Node.isCallExpression(node) || !Node.isPropertyAccessExpression(callee)) return undefined;
@@ -20,7 +20,7 @@ export function sendAt(node: Node, ask: Ask): Send | undefined {
     : undefined;
 }
 
-/** Whether the handler that takes a message relies on the order of its sender's messages. */
+/** Tests whether the receiving handler relies on the order of its sender's messages. */
 export function isOrdered(send: Send, ask: Ask): boolean {
   const callee = send.call.getExpression();
   const name = Node.isPropertyAccessExpression(callee) ? callee.getNameNode() : callee;

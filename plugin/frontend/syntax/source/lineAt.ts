@@ -1,11 +1,13 @@
-/** A file, as far as places in it go. */
+/** The subset of a source file that is needed to compute positions. */
 export interface SourceText {
   readonly text: string;
 }
 
 const newlines = new WeakMap<SourceText, readonly number[]>();
 
-/** The number of the line of an offset, from 1. Spans are made by the thousand, so the lines of a file are counted once. */
+/**
+ * Returns the one-based line of an offset. Line starts are cached, because a compilation creates thousands of spans.
+ */
 export function lineAt(file: SourceText, offset: number): number {
   const ends = newlines.get(file) ?? findNewlines(file.text);
   newlines.set(file, ends);
@@ -24,7 +26,7 @@ function findNewlines(text: string): readonly number[] {
   return found;
 }
 
-/** The number of the column of an offset, from 1. */
+/** Returns the one-based column of an offset. */
 export function columnAt({ text }: SourceText, offset: number): number {
   let start = offset;
   while (start > 0 && text[start - 1] !== "\n" && text[start - 1] !== "\r") start -= 1;

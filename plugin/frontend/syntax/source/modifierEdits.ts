@@ -5,24 +5,23 @@ import { spanBetween } from "./spanOf.ts";
 
 type Edit = Fix["edits"][number];
 
-/** Adds `private` (or `protected`), in the place of `public` where that is written. */
+/** Adds `private` or `protected`, replacing an explicit `public`. */
 export function hide(declaration: Node & ModifierableNode, scope: "private" | "protected", root: string): Edit {
   const removed = removeModifier(declaration, "public", root);
   return removed === undefined ? addModifier(declaration, scope, root) : { ...removed, newText: `${scope} ` };
 }
 
-/** Puts a modifier before all others, where every accessibility modifier and `export` belong. */
+/** Inserts a modifier before all others, as accessibility modifiers and `export` require. */
 export function addModifier(declaration: Node & ModifierableNode, text: string, root: string): Edit {
   const at = startAfterDecorators(declaration);
   return { span: spanBetween(declaration.getSourceFile(), at, at, root), newText: `${text} ` };
 }
 
-/** Puts text before a node that is there already. */
 export function insertBefore(node: Node, text: string, root: string): Edit {
   return { span: spanBetween(node.getSourceFile(), node.getStart(), node.getStart(), root), newText: text };
 }
 
-/** Removes a modifier and the space behind it; undefined when it is not there. */
+/** Removes a modifier and the space after it. Returns undefined if the modifier is absent. */
 export function removeModifier(declaration: Node & ModifierableNode, text: string, root: string): Edit | undefined {
   const modifier = declaration.getModifiers().find((candidate) => candidate.getText() === text);
   if (modifier === undefined) return undefined;
@@ -32,7 +31,7 @@ export function removeModifier(declaration: Node & ModifierableNode, text: strin
   return { span: spanBetween(source, modifier.getStart(), end, root), newText: "" };
 }
 
-/** Where the first modifier stands, or would stand. */
+/** Returns the offset at which the modifiers begin. */
 function startAfterDecorators(declaration: Node & ModifierableNode): number {
   const modifier = declaration.getModifiers().find((candidate) => !Node.isDecorator(candidate));
   if (modifier !== undefined) return modifier.getStart();

@@ -4,20 +4,20 @@ import { columnAt, lineAt, type SourceText } from "./lineAt.ts";
 import { relativePath } from "./relativePath.ts";
 
 /**
- * The place of a node, without leading comments.
+ * Returns the span of a node, without leading comments.
  *
- * @param root Absolute path of the project's root: `Span.file` is relative to it.
+ * @param root The absolute path of the project root, to which `Span.file` is relative.
  */
 export function spanOf(node: Node, root: string): Span {
   return spanBetween(node.getSourceFile(), node.getStart(), node.getEnd(), root);
 }
 
-/** The place of a piece of text: offsets of its first character, and of the one behind its last. */
+/** Returns the span from `start`, inclusive, to `end`, exclusive. */
 export function spanBetween(file: SourceFile, start: number, end: number, root: string): Span {
   return placeIn(file.compilerNode, start, end, relativePath(root, file.getFilePath()));
 }
 
-/** As {@link spanBetween}; `path` is what the span calls the file. */
+/** Like {@link spanBetween}, with `path` as the span's file name. */
 export function placeIn(file: SourceText, start: number, end: number, path: string): Span {
   return {
     file: path,

@@ -4,7 +4,7 @@ import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decorat
 import type { Check, Validator } from "../check.ts";
 import { TRIGGERS, type RoleCode } from "../roleCode.ts";
 
-/** RVN119 and RVN120: the decorators of the language, read from the source. */
+/** Checks the arguments and combinations of Riven's decorators (RVN119, RVN120). */
 export const validateDecorators: Validator = (check) => {
   for (const code of check.roles) {
     checkArguments(code.role.decorator, check);

@@ -6,7 +6,7 @@ import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 
-/** RVN145 and RVN146: where `@Forget` may be, and what its condition may ask. */
+/** Checks the field and the condition of `@Forget` (RVN145, RVN146). */
 export const validateForget: Validator = (check) => {
   for (const { classes } of check.roles) {
     for (const field of classes.flatMap((owner) => owner.getProperties())) {
@@ -54,7 +54,7 @@ function checkCondition(field: PropertyDeclaration, condition: Node, { report }:
   checkParameter(field, condition, report);
 }
 
-/** TypeScript cannot hold the type of a decorator's argument against that of the field. */
+/** TypeScript cannot check a decorator's argument against the type of the field. */
 function checkParameter(field: PropertyDeclaration, condition: ArrowFunction, report: Check["report"]): void {
   const entry = entryType(field.getType());
   const [parameter] = condition.getParameters();
@@ -63,7 +63,7 @@ function checkParameter(field: PropertyDeclaration, condition: ArrowFunction, re
   report("RVN146", message, parameter, { help: `give the parameter the type \`${entry.getText(field)}\`.` });
 }
 
-/** What handlers find under a key; undefined for a Tally, whose sets of sources no handler gets hold of. */
+/** Returns the type of an entry, or undefined for a `Tally`, whose entries handlers cannot access. */
 function entryType(type: Type): Type | undefined {
   const bare = type.getNonNullableType();
   const lattice = latticeOf(bare);

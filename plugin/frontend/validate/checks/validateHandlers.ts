@@ -9,7 +9,7 @@ import { someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import { isObjectLike } from "../../syntax/plainData.ts";
 
-/** RVN112 to RVN118 and RVN139: the signatures of handlers and timers. */
+/** Checks the signatures of handlers (RVN112 to RVN118, RVN139). */
 export const validateHandlers: Validator = (check) => {
   for (const { role, classes, entries } of check.roles) {
     const handlers = role.external
@@ -67,7 +67,7 @@ function checkHandler(method: MethodDeclaration, role: string, check: Check): vo
   if (from !== undefined) checkSender(from, name, check);
 }
 
-/** `id` is what every `Ref` has; the others are what every object has. */
+/** Every `Ref` has an `id`. The other names have a meaning on every JavaScript object. */
 const TAKEN_NAMES = new Set(["id", "constructor", "toString", "valueOf", "toJSON", "then"]);
 
 function checkHandlerName(method: MethodDeclaration, role: string, { report }: Check): void {

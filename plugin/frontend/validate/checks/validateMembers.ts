@@ -16,7 +16,7 @@ import { spanOf } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
-/** RVN106, 107, 109, 110 and 111: members that a role may not have, or only as private ones. */
+/** Reports static, `#` and public members (RVN106, RVN107, RVN109 to RVN111). */
 export const validateMembers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     const entries = new Set(code.entries.map(({ method }) => method.getName()));
@@ -45,7 +45,7 @@ function checkStatic(member: ClassMemberTypes, { role }: RoleCode, { report, mut
     report("RVN106", `the role \`${role.name}\` cannot have a static block`, member.getFirstChildOrThrow());
     return;
   }
-  if (Node.isConstructorDeclaration(member) || rivenDecorators(member).length > 0) return; // RVN117 has more to say
+  if (Node.isConstructorDeclaration(member) || rivenDecorators(member).length > 0) return; // reported as RVN117
   const name = member.getName();
   const isState = Node.isPropertyDeclaration(member) && (!member.isReadonly() || mutated.has(member));
   if (isState) {
@@ -69,7 +69,7 @@ function checkVisibility(
     if (!member.isReadonly()) reportPublicField(member, node, code, check);
     return;
   }
-  // An abstract method is judged by what implements it.
+  // The implementation of an abstract method is checked instead.
   if (member.isAbstract() || entries.has(name) || rivenDecorators(member).length > 0) return;
   const fixes = hidingFixes(member, name, node, code, check);
   const message = `\`${code.role.name}.${name}\` is public but is not a handler`;
@@ -87,7 +87,7 @@ function reportPublicField(
   check.report("RVN111", message, field.getNameNode(), { fixes: hidingFixes(field, name, node, code, check) });
 }
 
-/** A member of a base class becomes protected, since the role may use it; one that an interface asks for stays as it is. */
+/** Makes a member private, or protected in a base class. Offers nothing if an interface may require the member. */
 function hidingFixes(
   member: Node & ModifierableNode,
   name: string,
@@ -112,7 +112,7 @@ function checkHashNames(node: ClassDeclaration, { role }: RoleCode, { report, op
   }
 }
 
-/** Renames `#name` to `name` everywhere in its class, unless that name is taken or `#name in object` is asked. */
+/** Renames `#name` to `name` throughout its class, unless that name is taken or the class tests `#name in object`. */
 function hashFix(node: ClassDeclaration, member: ClassMemberTypes & Node, root: string): readonly Fix[] {
   if (!Node.hasName(member) || Node.isConstructorDeclaration(member) || Node.isClassStaticBlockDeclaration(member))
     return [];

@@ -3,7 +3,7 @@ import { isEvaluated, symbolOf } from "../../syntax/declarationOf.ts";
 import type { Validator } from "../check.ts";
 import { isAtTop } from "../roleCode.ts";
 
-/** RVN108: variables at the top of a module that change, used by a role. */
+/** Reports mutable module variables that a role uses (RVN108). */
 export const validateModuleState: Validator = ({ find, mutated, report }) => {
   const reported = new Set<Node>();
   for (const node of find("names a variable of a module", (one) => variableOfModule(one) !== undefined)) {
@@ -28,7 +28,7 @@ function variableOfModule(node: Node): VariableDeclaration | undefined {
   return Node.isVariableDeclaration(variable) && isAtTop(variable) ? variable : undefined;
 }
 
-/** A regular expression with `g` or `y` remembers where it stopped. */
+/** A regular expression with the flag `g` or `y` updates its `lastIndex` on each match. */
 function statefulUse(identifier: Identifier, variable: Node): Node | undefined {
   const initializer = Node.isVariableDeclaration(variable) ? variable.getInitializer() : undefined;
   if (!Node.isRegularExpressionLiteral(initializer) || !/[gy][a-z]*$/.test(initializer.getLiteralText()))

@@ -8,8 +8,8 @@ import type { Origins } from "../origins.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 /**
- * RVN127: where the order in which entries arrived is observed. Legal, but insertions into that collection no longer
- * commute, which most rewrites need.
+ * Reports code that observes insertion order (RVN127). Such code is legal, but most rewrites need insertions to
+ * commute.
  */
 export const validateOrder: Validator = (check) => {
   const lists = new StateLists(check);
@@ -22,7 +22,7 @@ export const validateOrder: Validator = (check) => {
 const ITERATORS: ReadonlySet<string> = new Set(["MapIterator", "SetIterator", "IterableIterator", "IteratorObject"]);
 const COLLECTIONS: ReadonlySet<string> = new Set(["Map", "Set", "ReadonlyMap", "ReadonlySet", ...ITERATORS]);
 
-/** Which expressions list the entries of mutable state in the order of their arrival. */
+/** Recognises expressions that list the entries of mutable state in insertion order. */
 class StateLists {
   readonly #origins: Origins;
   readonly #mutated: Check["mutated"];
@@ -36,7 +36,7 @@ class StateLists {
     this.#ask = ask;
   }
 
-  /** A map, a set, their iterators, or a list of what is in them that nobody has sorted. */
+  /** Tests for a map, a set, an iterator over one, or an unsorted list of its entries. */
   isOrdered(expression: Node): boolean {
     return this.isCollection(expression) || this.isList(expression);
   }
@@ -46,7 +46,10 @@ class StateLists {
     return this.#isState(expression) && this.#ask(expression, "is a collection", isCollection);
   }
 
-  /** `[...this.waiting]`, `Array.from(...)`, `Object.keys(...)`, filtered or mapped, or a constant that is one of these. */
+  /**
+   * Tests for `[...this.waiting]`, `Array.from(...)` or `Object.keys(...)`, possibly filtered, mapped or held in a
+   * variable.
+   */
   isList(expression: Node): boolean {
     if (!Node.isExpression(expression)) return false;
     const bare = withoutAssertions(expression);
@@ -123,7 +126,7 @@ function checkLoop(loop: ForOfStatement, { ask, mutations, report }: Check): voi
   const returns = body.filter((node) => Node.isReturnStatement(node));
   const exit = body.find((node) => Node.isReturnStatement(node) || (Node.isBreakStatement(node) && leaves(node, loop)));
   if (exit === undefined) return;
-  // Leaving early asks "is there one?", which does not depend on the order, unless the one that was found matters.
+  // An early exit that only tests for existence is independent of order. Using the entry that it found is not.
   const isOneThatMatters =
     sends.length > 0 ||
     returns.some((node) => dependsOn(node, loop)) ||
@@ -138,7 +141,7 @@ function isCount(node: Node): boolean {
   return Node.isPrefixUnaryExpression(node) || Node.isPostfixUnaryExpression(node);
 }
 
-/** Whether a `break` ends this loop, rather than a loop or switch inside of it. */
+/** Tests whether a `break` ends this loop, rather than a nested loop or switch. */
 function leaves(node: Node, loop: ForOfStatement): boolean {
   const target = node.getFirstAncestor(
     (ancestor) => Node.isIterationStatement(ancestor) || Node.isSwitchStatement(ancestor),
@@ -146,7 +149,7 @@ function leaves(node: Node, loop: ForOfStatement): boolean {
   return target === loop;
 }
 
-/** Whether an expression mentions a variable that the loop declares, its own or one of its body. */
+/** Tests whether an expression uses a variable that the loop or its body declares. */
 function dependsOn(expression: Node, loop: ForOfStatement): boolean {
   return someNode(expression, (node) => Node.isIdentifier(node) && isDeclaredIn(node, loop));
 }

@@ -14,7 +14,7 @@ const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
 /** Methods that look for an element with `===` or SameValueZero. */
 const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndexOf"]);
 
-/** RVN124: references that are compared. Two references to one node need not be the same object. */
+/** Reports comparisons of `Ref`s (RVN124). Two `Ref`s to one node need not be the same object. */
 export const validateReferences: Validator = (check) => {
   checkEach(check, "compares references", checkNode);
 };
@@ -36,7 +36,7 @@ function checkNode(node: Node, check: Check): void {
   }
 }
 
-/** Comparing with undefined or null is fine; these are two references. */
+/** Offers to compare the ids of two `Ref`s. */
 function pairFixes(left: Node, right: Node, check: Check): readonly Fix[] {
   const edits = [left, right].map((side) => {
     const end = side.getEnd();
@@ -55,7 +55,7 @@ function isOptional(type: Type): boolean {
   return type.isUnion() && type.getUnionTypes().some((part) => part.isUndefined() || part.isNull());
 }
 
-/** Whether `.id` behind the expression applies to all of it. */
+/** Tests whether `.id` can be appended to an expression without parentheses. */
 function isPostfix(node: Node): boolean {
   return (
     Node.isIdentifier(node) ||

@@ -4,7 +4,7 @@ import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
-/** RVN130 to RVN134: the class of a role as such. */
+/** Checks the class declaration of each role (RVN130, RVN131, RVN133, RVN134, RVN138). */
 export const validateRoles: Validator = (check) => {
   const first = new Map<string, ClassDeclaration>();
   for (const code of check.roles) {

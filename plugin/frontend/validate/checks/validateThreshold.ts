@@ -7,8 +7,8 @@ import { functionBehind, type Origin, type Origins } from "../origins.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 /**
- * RVN132: `voters.add(from.id)` and then `if (voters.size === n) decide()`, with nothing that remembers the decision.
- * The slip is natural: the last message, delivered twice, leaves the size as it is and decides again.
+ * Reports `voters.add(from.id)` followed by `if (voters.size === n) decide()` when nothing records the decision
+ * (RVN132). A duplicate of the last message leaves the size unchanged and repeats the decision.
  */
 export const validateThreshold: Validator = (check) => {
   for (const node of check.find("compares a size", comparesSize)) {
@@ -57,11 +57,11 @@ function isInequality(comparison: BinaryExpression): boolean {
   return comparison.getOperatorToken().getText().startsWith("!");
 }
 
-/** The `voters.size` of `voters.size === n`, on either side. */
+/** Finds `voters.size` on either side of `voters.size === n`. */
 function comparedSize(comparison: BinaryExpression): ReturnType<typeof sizeOf> {
   if (!EQUALITIES.has(comparison.getOperatorToken().getText())) return undefined;
   const sides = [comparison.getLeft(), comparison.getRight()];
-  if (sides.some((side) => side.getText() === "0")) return undefined; // nothing is empty after an addition
+  if (sides.some((side) => side.getText() === "0")) return undefined; // a collection is never empty after an addition
   return sides.map(sizeOf).find((size) => size !== undefined);
 }
 
@@ -70,7 +70,7 @@ function sizeOf(expression: Expression) {
   return isSize ? expression : undefined;
 }
 
-/** The call that added to the same collection earlier in the same function. */
+/** Finds an earlier call in the same function that adds to the same collection. */
 function earlierAddition(
   statement: IfStatement,
   counted: readonly Origin[],
@@ -89,7 +89,7 @@ function isSamePlace(a: Origin, b: Origin): boolean {
   return a.root === b.root && a.path.length === b.path.length && a.path.every((step, i) => step === b.path[i]);
 }
 
-/** What runs when `if (size !== n) return;` does not return. */
+/** Lists the statements that run when `if (size !== n) return;` does not return. */
 function afterwards(statement: IfStatement): readonly Node[] {
   const otherwise = statement.getElseStatement();
   const later = exits(statement) ? statement.getNextSiblings() : [];
@@ -102,7 +102,7 @@ function exits(statement: IfStatement): boolean {
   return Node.isReturnStatement(last) || Node.isThrowStatement(last) || Node.isContinueStatement(last);
 }
 
-/** Statements, and the bodies of the helpers that they call. */
+/** Returns the statements and the bodies of the helpers that they call. */
 function withCalled(statements: readonly Node[]): readonly Node[] {
   const bodies = new Set(statements);
   for (const body of bodies) {
@@ -118,7 +118,7 @@ function changesState(target: Expression, origins: Origins): boolean {
   return origins.of(target).some(({ kind, isCopy }) => kind === "state" && !isCopy);
 }
 
-/** Whether an earlier check, around the statement or returning before it, asks what is known already. */
+/** Tests whether an enclosing condition or an earlier guard clause consults state. */
 function isGuarded(statement: IfStatement): boolean {
   for (let node: Node = statement; !Node.isFunctionLikeDeclaration(node);) {
     const parent = node.getParent();

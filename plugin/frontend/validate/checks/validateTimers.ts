@@ -6,7 +6,7 @@ import { evaluatedWhere } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import type { Entry, RoleCode } from "../roleCode.ts";
 
-/** RVN140 to RVN143: one-shot timers and their handlers, journals, and what can be durable. */
+/** Checks one-shot timers, journals and `@Durable()` (RVN140 to RVN143). */
 export const validateTimers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     const fields = code.classes.flatMap((node) =>
@@ -24,7 +24,7 @@ export const validateTimers: Validator = (check) => {
   }
 };
 
-/** The function of `riven` whose result a field holds, such as `journal`; undefined for other fields. */
+/** Returns the name of the `riven` function that initializes a field, such as `journal`. */
 function offeredBy(field: PropertyDeclaration): string | undefined {
   const initializer = field.getInitializer();
   return Node.isCallExpression(initializer) ? rivenName(initializer.getExpression()) : undefined;
@@ -60,7 +60,7 @@ function checkNames(
   const handled = new Map<string, Entry>();
   for (const entry of handlers) {
     const [name] = entry.trigger.arguments;
-    if (typeof name !== "string") continue; // TypeScript, or the check of decorators, has more to say
+    if (typeof name !== "string") continue; // reported as RVN100 or RVN119
     const place = entry.trigger.node.getArguments()[0] ?? entry.trigger.node;
     const earlier = handled.get(name);
     if (!owners.has(name)) {
@@ -89,7 +89,7 @@ function checkNames(
   }
 }
 
-/** The handler of a timer takes the key that the timer was armed with, which is a string, or nothing. */
+/** Checks that a timer's handler takes either nothing or the string key with which the timer was set. */
 function checkKey(
   method: MethodDeclaration,
   timer: string,
@@ -98,7 +98,7 @@ function checkKey(
   { report }: Check,
 ): void {
   const [key, second] = method.getParameters();
-  if (key === undefined || second !== undefined) return; // two are one too many: see validateHandlers
+  if (key === undefined || second !== undefined) return; // a second parameter is reported as RVN118
   const type = key.getType().getNonNullableType();
   if (!type.isString() || key.isRestParameter()) {
     const given = key.getTypeNode()?.getText() ?? key.getType().getText(key);
@@ -161,7 +161,7 @@ function checkDurable(field: PropertyDeclaration, { report }: Check): void {
   });
 }
 
-/** Journals are appended to, timers are armed and disarmed; anything else the analysis could not follow. */
+/** Reports any use of a journal or timer other than a direct method call, which is all that the analysis follows. */
 function checkUses(field: PropertyDeclaration, { classes }: RoleCode, { report }: Check): void {
   const offered = offeredBy(field);
   if (offered !== "journal" && offered !== "timers") return;

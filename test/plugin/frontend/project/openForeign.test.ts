@@ -1,4 +1,4 @@
-/** What is read from somebody else's program is what our own project gives: diagnostics, fixes and components. */
+/** A host's program must give the same diagnostics, fixes and components as a project that Riven opens itself. */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Project } from "ts-morph";
@@ -11,7 +11,7 @@ import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts"
 const root = join(__dirname, "../../../..");
 const project = new Project({ tsConfigFilePath: join(root, "tsconfig.json"), skipAddingFilesFromTsConfig: true });
 
-/** Accepted and refused ones, with several files, with imports from outside of the folder. */
+/** Covers accepted and refused protocols, several files, and imports from outside the folder. */
 const folders = [
   ...fixtureNames()
     .filter((_, i) => i % 50 === 0)
@@ -33,7 +33,7 @@ test.each(opened.map((open) => [open.folder.slice(root.length + 1), open] as con
     files: open.sources.map((file) => file.getFilePath()),
     plan: open.plan?.getFilePath(),
   });
-  const fixes = open === opened[0]; // each that is tried is a compilation
+  const fixes = open === opened[0]; // each candidate costs a compilation
   const [theirs, ours] = [foreign, open].map((one) => compileProject(one, { fixes }));
   expect(theirs?.diagnostics).toEqual(ours?.diagnostics);
   expect(theirs?.files).toEqual(ours?.files);

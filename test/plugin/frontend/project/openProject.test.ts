@@ -52,7 +52,7 @@ describe("openProject", () => {
     expect(spanOf(first.node, root)).toMatchObject({ file: "samples/voting/protocol.ts", line: 13, column: 1 });
   });
 
-  it("leaves out what is not the protocol", () => {
+  it("omits files that do not belong to the protocol", () => {
     write({
       "tsconfig.json": `{ "compilerOptions": { "lib": ["es2022"] } }`,
       "p/protocol.ts": role("A"),
@@ -111,7 +111,7 @@ export class Server {
     expect(validateLanguage(result.project).map(({ code }) => code)).toEqual(codes);
   });
 
-  it("says what is missing, with the place", () => {
+  it("reports a missing input with its location", () => {
     write({ "p/protocol.ts": role("A") });
     expect(diagnosticsOf(join(scratch, "q"))).toMatchObject([{ code: "RVN400" }]);
     expect(diagnosticsOf(join(scratch, "p/protocol.ts"))).toMatchObject([
@@ -139,7 +139,7 @@ export class Server {
 });
 
 describe("openInMemory", () => {
-  it("keeps protocols apart, and type-checks them against the real language", () => {
+  it("isolates protocols, and type-checks them against the real decorators", () => {
     const one = openInMemory({ "protocol.ts": role("A") });
     const two = openInMemory({ "protocol.ts": role("B"), "riven.plan.ts": "export default [];", "run.ts": "" });
     expect(roleDeclarations(one.sources).map(({ name }) => name)).toEqual(["A"]);
@@ -161,7 +161,7 @@ describe("roleDeclarations", () => {
     ["a renamed re-export", `import { Kind } from "./language.ts";\n@Kind()\nexport class A {}`],
     ["a star re-export", `import { Role } from "./star.ts";\n@Role()\nexport class A {}`],
     ["a local re-export", `import { Role } from "./local.ts";\n@Role()\nexport class A {}`],
-  ])("sees through %s", (_, protocol) => {
+  ])("recognises a role through %s", (_, protocol) => {
     const open = openInMemory({
       "protocol.ts": protocol,
       "language.ts": `export { Role, Role as Kind } from "riven";`,
@@ -176,7 +176,7 @@ describe("roleDeclarations", () => {
     ["another module", `import { Role } from "./other.ts";\n@Role()\nexport class A {}`],
     ["the same file", `function Role() { return (_: unknown) => {}; }\n@Role()\nexport class A {}`],
     ["a module beside a star", `import { Role } from "./both.ts";\n@Role()\nexport class A {}`],
-  ])("leaves a Role of %s alone", (_, protocol) => {
+  ])("ignores a Role decorator from %s", (_, protocol) => {
     const open = openInMemory({
       "protocol.ts": protocol,
       "other.ts": `export function Role() { return (_: unknown) => {}; }`,

@@ -1,4 +1,3 @@
-/** How the compiler reads the project around a protocol. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-/** Keys of plans that are functions: what is read of them, and what is refused. */
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";

@@ -22,11 +22,11 @@ function column(...path: readonly string[]): Term {
 }
 
 describe("readPlans", () => {
-  it("has nothing to read without a plan file", () => {
+  it("returns no plans without a plan file", () => {
     expect(read(undefined)).toMatchObject({ plans: [], diagnostics: [] });
   });
 
-  it("reads the plan of the voting sample, with places", () => {
+  it("reads the plan of the voting sample, with spans", () => {
     const sample = readFileSync(resolve(__dirname, "../../../../samples/voting/riven.plan.ts"), "utf8");
     const { plans, diagnostics, text } = read(sample.replace(/^import.*$/gm, ""));
     expect(diagnostics).toEqual([]);
@@ -74,7 +74,7 @@ describe("readPlans", () => {
     expect(plans.map(({ role }) => role)).toEqual(["Leader", "Participant"]);
   });
 
-  // [code, what the diagnostic is placed at, the plan file]
+  // [code, the underlined text, the plan file]
   const wrong: readonly (readonly [Code, string, string])[] = [
     ["RVN410", "import", `export const leader = plan(Leader, { a: { moves: ["voted"] } });`],
     ["RVN410", "{ role: Leader }", `export default { role: Leader };`],
@@ -129,7 +129,7 @@ describe("readPlans", () => {
     expect(span.file).toBe("riven.plan.ts");
   });
 
-  it("suggests what was meant", () => {
+  it("suggests the nearest name", () => {
     expect(read(`export default plan(Leader, { a: { move: ["voted"] } });`).diagnostics[0]?.help).toContain(
       "did you mean `moves`?",
     );

@@ -42,19 +42,19 @@ describe("digestMessageTypes", () => {
     expect(item("Low, High")).toBe(item("High = 1, Low = 0"));
   });
 
-  it("ends for types that contain themselves", () => {
+  it("terminates on recursive types", () => {
     const tree = "interface Item { id: string; parts: Item[] }";
     const growing = "interface Pair<T> { one?: T; more?: Pair<T[]> } type Item = Pair<string>;";
     expect(digest(tree)).toBe(digest("interface Tree { parts: readonly Tree[]; id: string } type Item = Tree;"));
     expect(digest(growing)).not.toBe(ITEM);
   });
 
-  it("calls nothing by the path of its file", () => {
+  it("does not depend on file paths", () => {
     const open = (): string => digest("enum Color { Red, Green } interface Item { is: Color; one: Color.Red }");
     expect(open()).toBe(open());
   });
 
-  it("puts the members of a union in an order of its own", () => {
+  it("sorts the members of a union canonically", () => {
     const item = (union: string): string => digest(`interface Item { is: ${union} }`);
     expect(item("'b' | 'a' | 1 | undefined | { x: 1 }")).toBe(item("{ x: 1 } | 1 | undefined | 'a' | 'b'"));
   });

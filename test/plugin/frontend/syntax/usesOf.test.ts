@@ -2,7 +2,7 @@ import { SyntaxKind } from "ts-morph";
 import { openInMemory } from "../../../../plugin/frontend/project/openProject.ts";
 import { usesOf } from "../../../../plugin/frontend/syntax/usesOf.ts";
 
-/** The lines on which the variable `limits` of the first file is used, over all files. */
+/** Lists the lines, in all files, that use the variable `limits` of the first file. */
 function linesUsing(files: { readonly [path: string]: string }): readonly string[] {
   const { sources } = openInMemory(files);
   const name = sources[0]?.getVariableDeclarationOrThrow("limits").getNameNode().asKindOrThrow(SyntaxKind.Identifier);
@@ -12,7 +12,7 @@ function linesUsing(files: { readonly [path: string]: string }): readonly string
   );
 }
 
-test("other variables of that name are not it, and a short property is", () => {
+test("ignores other variables of the same name, and finds shorthand properties", () => {
   const text = `const limits = [1];
 function inner(limits: number) { return limits; }
 export const object = { limits };
@@ -20,7 +20,7 @@ export const other = { limits: inner(1) };`;
   expect(linesUsing({ "a.ts": text })).toEqual(["a.ts:3"]);
 });
 
-test("what is exported is found under other names, behind re-exports, and in files that are only imported", () => {
+test("finds an export through aliases, re-exports and imported files", () => {
   const lines = linesUsing({
     "a.ts": "export const limits = [1];",
     "b.ts": 'export * from "./a.ts";\nimport "./far.ts";',

@@ -1,6 +1,7 @@
 /**
- * Every file in test/fixtures/language is a protocol. A line ends with `//! RVN104 console.log` for each diagnostic that
- * begins on it: the code, and the first line of the text that it is placed at. What is not announced must not be found.
+ * Every file in test/fixtures/language is a protocol. A line ends with a marker such as `//! RVN104 console.log` for
+ * each diagnostic that begins on it: the code, then the first line of the underlined text. No other diagnostic may
+ * occur.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -42,7 +43,7 @@ function applied(fix: Fix, text: string): string {
   );
 }
 
-/** The lines that a fix has changed, without what they announce. */
+/** Returns the lines that a fix changed, without their markers. */
 function newLines(before: string, after: string): string {
   const old = new Set(before.split("\n"));
   const changed = after.split("\n").filter((line) => !old.has(line));
@@ -63,7 +64,7 @@ describe("the language", () => {
   });
 
   it.each(fixtures.filter((name) => !name.startsWith("ok-")))(
-    "the fixes of %s compile, and remove what they mend",
+    "the fixes of %s compile and remove their diagnostic",
     (name) => {
       const text = read(name);
       const before = validate(text);

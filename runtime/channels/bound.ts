@@ -1,12 +1,12 @@
-/** Bounds of forwards: what a max test at the receiver compares; see `HandlerRoute.above`. */
+/** Compares the bounds of forwards, which the receiver tests against a maximum. See `HandlerRoute.above`. */
 import type { Bound } from "../routing/routingTable.ts";
 
-/** Whether `bound` may be larger than `other`: true also when the two cannot be compared, for then nobody knows. */
+/** Tests whether `bound` may be larger than `other`. Incomparable bounds conservatively count as larger. */
 export function exceeds(bound: Bound, other: Bound): boolean {
   return compare(bound, other) !== "not above";
 }
 
-/** The same bound, which nobody changes: tuples may be part of the sender's state. */
+/** Copies a bound, because a tuple may be part of the sender's mutable state. */
 export function copyBound(bound: Bound): Bound {
   return isTuple(bound) ? bound.map(copyBound) : bound;
 }
@@ -24,13 +24,15 @@ function compareTuples(bound: Bound, other: Bound): Comparison {
     const counterpart = other[index];
     if (counterpart === undefined) return "incomparable";
     const comparison =
-      isTuple(element) || isTuple(counterpart) ? compareTuples(element, counterpart) : compareScalars(element, counterpart);
+      isTuple(element) || isTuple(counterpart)
+        ? compareTuples(element, counterpart)
+        : compareScalars(element, counterpart);
     if (comparison !== "equal") return comparison;
   }
   return "equal";
 }
 
-/** Numbers compare with bigints, and text with text. NaN compares with nothing. */
+/** Compares numbers with numbers or bigints, and strings with strings. NaN is incomparable. */
 function compareScalars(bound: Bound, other: Bound): Comparison {
   if ((typeof bound === "string") !== (typeof other === "string")) return "incomparable";
   if (bound > other) return "above";

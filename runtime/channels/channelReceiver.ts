@@ -1,6 +1,6 @@
 /**
- * The receiving side of the stateful channels of one instance: what to apply now, in which order, and what to say about
- * it. It knows no clock and no network.
+ * The receiving side of an instance's stateful channels. It orders and deduplicates forwards and produces
+ * acknowledgements, without using a clock or a network.
  */
 import { describeMessage, type Description } from "../wire/description.ts";
 import type { Incoming } from "../wire/message.ts";
@@ -8,8 +8,8 @@ import { SequenceSet } from "./sequenceSet.ts";
 import type { Acknowledgement, Stamp } from "../wire/stamp.ts";
 
 /**
- * How many forwards of one stream may wait for an earlier one. One that comes when there are so many is dropped: it has
- * not been acknowledged, so it comes again. Nothing is ever skipped.
+ * Maximum out-of-order forwards buffered per stream. Further forwards are dropped unacknowledged, so the sender
+ * retransmits them and none is skipped.
  */
 export const STASH_LIMIT = 16_384;
 
@@ -17,49 +17,45 @@ export type Stamped<M extends Incoming> = M & { readonly stamp: Stamp };
 
 interface ReceivingStream<M extends Incoming> {
   readonly stamp: Stamp;
-  /** The forwards that were given out to be applied. */
+  /** The forwards that were released for delivery. */
   readonly accepted: SequenceSet;
-  /** Those that were applied, and stay so. */
+  /** The forwards whose effects are on stable storage. */
   readonly applied: SequenceSet;
   readonly stash: Map<number, M>;
-  /** Whether an acknowledgement is due. */
+  /** True if an acknowledgement is due. */
   due: boolean;
 }
 
 export interface ChannelReceiverOptions<M extends Incoming> {
-  /** Hears of forwards that were dropped because too many waited. They have to be sent again. */
+  /** Called when a forward is dropped because the stash is full. */
   readonly onOverflow: (stamp: Stamp) => void;
-  /** Makes of a message one that can be kept for long; the message itself unless said. */
+  /** Copies a message that will be retained. By default the message itself is retained. */
   readonly keep?: ((message: M) => M) | undefined;
 }
 
-/** `M` is a message as whoever runs the instance knows it: what goes in comes out. */
+/** `M` is the caller's message type. The receiver returns the messages that it was given. */
 export class ChannelReceiver<M extends Incoming = Incoming> {
   readonly #receiver: number;
   readonly #options: ChannelReceiverOptions<M>;
   readonly #streams: ReceivingStream<M>[] = [];
   #due = false;
 
-  /** @param receiver the number of the instance */
+  /** @param receiver The instance number. */
   constructor(receiver: number, options: ChannelReceiverOptions<M>) {
     this.#receiver = receiver;
     this.#options = options;
   }
 
-  /** How many forwards wait for an earlier one. */
+  /** The number of forwards that wait for an earlier one. */
   get stashed(): number {
     return this.#streams.reduce((sum, { stash }) => sum + stash.size, 0);
   }
 
-  /** Whether {@link takeAcknowledgements} has something to give. */
   get isAcknowledgementDue(): boolean {
     return this.#due;
   }
 
-  /**
-   * Takes a forward that has arrived, and gives those that are to be applied now, in this order. Whoever applies one says
-   * so with {@link applied}.
-   */
+  /** Accepts a forward and returns the forwards to apply now, in order. The caller reports each to {@link applied}. */
   accept(message: Stamped<M>): readonly M[] {
     const { stamp } = message;
     const stream = this.#streamOf(stamp);
@@ -84,19 +80,22 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
     return batch;
   }
 
-  /** A forward has been applied (or has failed, which is final too), and what that wrote is on stable storage. */
+  /**
+   * Records that a forward was applied and that its writes are on stable storage. A failed activation also counts,
+   * because failure is final.
+   */
   applied(stamp: Stamp): void {
     const stream = this.#streamOf(stamp);
-    // What repeatable forwards have beyond a gap need not be remembered: without it they are applied once more.
+    // Forgetting a repeatable forward beyond a gap is safe: it is merely applied again.
     const { applied } = stream;
     if (stamp.channel === "repeatable" && applied.beyond >= STASH_LIMIT && stamp.sequence !== applied.upTo + 1) return;
     applied.add(stamp.sequence);
     this.#makeDue(stream);
   }
 
-  /** What there is to say, once for each stream. To be called once per turn. */
+  /** Returns at most one cumulative acknowledgement per stream. Call it once per mailbox turn. */
   takeAcknowledgements(): readonly Acknowledgement[] {
-    if (!this.#due) return NOTHING;
+    if (!this.#due) return NO_ACKNOWLEDGEMENTS;
     this.#due = false;
     const acknowledgements: Acknowledgement[] = [];
     for (const stream of this.#streams) {
@@ -109,7 +108,7 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
     return acknowledgements;
   }
 
-  /** Streams do not know of each other, so their order makes no difference. */
+  /** Describes the streams in a canonical order, since they are independent. */
   describe(): Description {
     const streams = [...this.#streams].sort(
       (a, b) => a.stamp.sender - b.stamp.sender || (a.stamp.channel < b.stamp.channel ? -1 : 1),
@@ -124,7 +123,7 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
     ]);
   }
 
-  /** Applied when it comes, whatever is missing; also twice. */
+  /** Releases an idempotent forward immediately, even after a gap or as a duplicate. */
   #acceptRepeatable(stream: ReceivingStream<M>, message: Stamped<M>): readonly M[] {
     if (stream.applied.has(message.stamp.sequence)) this.#makeDue(stream);
     return [message];
@@ -158,4 +157,4 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
   }
 }
 
-const NOTHING: readonly Acknowledgement[] = [];
+const NO_ACKNOWLEDGEMENTS: readonly Acknowledgement[] = [];

@@ -1,8 +1,8 @@
 /**
- * The sending side of the stateful channels of one instance: numbers its forwards, keeps them until they have been
- * acknowledged, and holds back what must not leave before its acknowledged forwards have been applied.
+ * The sending side of an instance's stateful channels. It numbers forwards, buffers them until they are acknowledged,
+ * and holds other output until the forwards on acknowledged channels have been applied.
  *
- * It knows no clock and no network. Who runs the instance decides when to send again.
+ * It uses no clock and no network. The caller decides when to retransmit.
  */
 import { describeMessage, type Description, type Rank } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
@@ -13,12 +13,12 @@ import { SendingStream, type Overdue, type Unacknowledged } from "./sendingStrea
 import type { Acknowledgement } from "../wire/stamp.ts";
 
 /**
- * How many forwards of one instance may be without acknowledgement before it takes no more messages. None can be given up:
- * each is a change of state that the other half has to make. A message that is not taken is one that the network has lost.
+ * Maximum unacknowledged forwards per instance. At the limit the instance sheds incoming messages, which is equivalent
+ * to network loss. It cannot drop forwards, because each is a state change that the downstream component must make.
  */
 export const WINDOW_LIMIT = 65_536;
 
-/** What the sender has to know of the handler that a forward goes to. */
+/** The routing properties of a forward's handler. */
 export interface ForwardRoute {
   readonly channel: InternalChannel;
   readonly above?: ((payload: never) => Bound) | undefined;
@@ -27,7 +27,7 @@ export interface ForwardRoute {
 interface Held {
   readonly messages: readonly Outgoing[];
   readonly activation: number;
-  /** What else happens then, and what that is about. */
+  /** A callback to run on release, and its description for model checking. */
   readonly call?: () => void;
   readonly about?: Description;
 }
@@ -37,18 +37,18 @@ export class ChannelSender {
   readonly #emit: Emit;
   readonly #onAcknowledged: (forward: Outgoing) => void;
   readonly #streams: SendingStream[] = [];
-  /** The forwards of the running activation, and their streams. */
+  /** The forwards of the running activation. */
   #pending: { readonly stream: SendingStream; readonly forward: Unacknowledged }[] = [];
   #held: Held[] = [];
   #heldMessages = 0;
   #unacknowledged = 0;
-  /** The oldest activation with an acknowledged forward that has not been applied. What is as old, or younger, waits. */
+  /** The oldest activation with an unapplied forward on an acknowledged channel. Output from it onwards is held. */
   #oldest = Number.POSITIVE_INFINITY;
 
   /**
-   * @param sender the number of the instance
-   * @param emit takes what may leave, as a host's `emit` does
-   * @param onAcknowledged hears of each forward that has been applied, in the order of its stream
+   * @param sender The instance number.
+   * @param emit Receives the messages that may be sent.
+   * @param onAcknowledged Called for each applied forward, in stream order.
    */
   constructor(sender: number, emit: Emit, onAcknowledged: (forward: Outgoing) => void = () => undefined) {
     this.#sender = sender;
@@ -56,26 +56,25 @@ export class ChannelSender {
     this.#onAcknowledged = onAcknowledged;
   }
 
-  /** How many messages wait until forwards have been applied. */
+  /** The number of messages held until forwards are applied. */
   get held(): number {
     return this.#heldMessages;
   }
 
-  /** How many forwards are not acknowledged. */
   get unacknowledged(): number {
     return this.#unacknowledged;
   }
 
-  /** Whether so many are not that the instance should take nothing that may make it forward more. */
+  /** True if the window is full, so that the instance must accept no input that could cause more forwards. */
   get isFull(): boolean {
     return this.#unacknowledged >= WINDOW_LIMIT;
   }
 
   /**
-   * Stamps a forward of the running activation. Gives undefined when it need not be sent: its bound does not exceed one
-   * that is known to have been applied.
+   * Assigns a sequence number to a forward of the running activation.
    *
-   * @param payload what `above` looks at
+   * @param payload The argument of `above`.
+   * @returns undefined if the forward is suppressed, because its bound does not exceed one known to be applied.
    */
   stamp(message: Outgoing, { channel, above }: ForwardRoute, payload: unknown): Outgoing | undefined {
     const stream = this.#streamTo(message.destination.number, channel);
@@ -89,14 +88,14 @@ export class ChannelSender {
     return stamped;
   }
 
-  /** The activation has failed: it has forwarded nothing. */
+  /** Discards the forwards of a failed activation. */
   rollback(): void {
     for (const { stream } of this.#pending) stream.removeLast();
     this.#unacknowledged -= this.#pending.length;
     this.#pending = [];
   }
 
-  /** The activation has succeeded. From here on what it sends waits for what it has forwarded. */
+  /** Commits the forwards of the running activation. Its other output now waits for them. */
   commit(activation: number): void {
     if (this.#pending.length === 0) return;
     for (const { stream, forward } of this.#pending) {
@@ -107,17 +106,16 @@ export class ChannelSender {
   }
 
   /**
-   * Lets the messages of an activation go, which has been committed and whose records are on stable storage.
-   * Acknowledged forwards leave; so does everything else, unless acknowledged forwards of this activation or of earlier
-   * ones have not been applied.
+   * Sends the messages of a committed activation whose records are on stable storage. Forwards on acknowledged channels
+   * are sent at once. Other messages are held until all such forwards of this and earlier activations are applied.
    */
   pass(messages: readonly Outgoing[], activation: number): void {
     if (activation < this.#oldest) {
-      this.#leave(messages, activation);
+      this.#transmit(messages, activation);
       return;
     }
     const forwards = messages.filter(isAcknowledgedForward);
-    if (forwards.length > 0) this.#leave(forwards, activation);
+    if (forwards.length > 0) this.#transmit(forwards, activation);
     if (forwards.length === messages.length) return;
     const waiting = messages.filter((message) => !isAcknowledgedForward(message));
     this.#held.push({ messages: waiting, activation });
@@ -125,11 +123,11 @@ export class ChannelSender {
   }
 
   /**
-   * Calls once the acknowledged forwards of an activation, and of all earlier ones, have been applied: when messages of
-   * the activation may leave. To acknowledge a forward is to tell somebody of it, so it waits like a message. Nobody waits
-   * for himself: components that forward like this do so in one direction.
+   * Runs `call` when the activation's messages may be sent. An acknowledgement reveals that a forward was applied, so
+   * it must wait like any other output. This cannot deadlock, because acknowledged channels between components run in
+   * one direction.
    *
-   * @param about tells the call from others
+   * @param about Distinguishes the callback in state descriptions.
    */
   whenApplied(activation: number, call: () => void, about?: Description): void {
     if (activation < this.#oldest) call();
@@ -137,9 +135,9 @@ export class ChannelSender {
   }
 
   /**
-   * Takes what a receiver says, and lets go what waited for it.
+   * Processes an acknowledgement and releases the output that waited for it.
    *
-   * @throws Error when it acknowledges what was never forwarded.
+   * @throws Error when it acknowledges a forward that was never sent.
    */
   acknowledge({ receiver, channel, sequence }: Acknowledgement): void {
     const done = this.#streamTo(receiver, channel).acknowledge(sequence);
@@ -151,27 +149,24 @@ export class ChannelSender {
     const released = this.#held.splice(0, waiting < 0 ? this.#held.length : waiting);
     for (const { messages, activation, call } of released) {
       this.#heldMessages -= messages.length;
-      if (messages.length > 0) this.#leave(messages, activation);
+      if (messages.length > 0) this.#transmit(messages, activation);
       call?.();
     }
   }
 
-  /** What has been sent to an instance (or to any) and not been acknowledged: to be sent again over a new connection. */
+  /** Returns the sent but unacknowledged forwards to `receiver`, or to all instances, for retransmission. */
   inFlight(receiver?: number): readonly Outgoing[] {
     return this.#streams.flatMap((stream) =>
       receiver === undefined || stream.receiver === receiver ? stream.inFlight : [],
     );
   }
 
-  /**
-   * The streams of which nothing has been acknowledged since the last call. To be called about as often as forwards may
-   * be sent again.
-   */
+  /** Returns the streams that made no progress since the last call. Call it once per retransmission interval. */
   takeOverdue(): readonly Overdue[] {
     return this.#streams.flatMap((stream) => stream.takeOverdue() ?? []);
   }
 
-  /** The activations that something waits for. */
+  /** The activations that have held output or unapplied forwards. */
   get activations(): readonly number[] {
     return [
       ...this.#held.map(({ activation }) => activation),
@@ -179,7 +174,7 @@ export class ChannelSender {
     ];
   }
 
-  /** Between activations. Streams do not know of each other, so their order makes no difference. */
+  /** Describes the state between activations. Streams are independent, so they are sorted into a canonical order. */
   describe(rank: Rank): Description {
     const streams = [...this.#streams].sort((a, b) => a.receiver - b.receiver || (a.channel < b.channel ? -1 : 1));
     return [
@@ -188,7 +183,7 @@ export class ChannelSender {
     ];
   }
 
-  #leave(messages: readonly Outgoing[], activation: number): void {
+  #transmit(messages: readonly Outgoing[], activation: number): void {
     for (const { stamp, destination } of messages) {
       if (stamp !== undefined) this.#streamTo(destination.number, stamp.channel).markSent(stamp.sequence);
     }
@@ -203,7 +198,7 @@ export class ChannelSender {
     return oldest;
   }
 
-  /** An instance has few streams: one for each instance that it forwards to. */
+  /** Finds or creates a stream. A linear search suffices, because an instance forwards to few others. */
   #streamTo(receiver: number, channel: InternalChannel): SendingStream {
     for (const stream of this.#streams) {
       if (stream.receiver === receiver && stream.channel === channel) return stream;

@@ -1,23 +1,23 @@
-/** Messages that wait, at one instance, for an entry that another component feeds. It knows no clock and no network. */
+/** Holds messages until an entry that another component writes exists. It uses no clock and no network. */
 import type { Description } from "../wire/description.ts";
 import type { KeyValue } from "../routing/routingTable.ts";
 
-/** How many messages may wait at one instance. One more, and the oldest is dropped: an omission. */
+/** Maximum parked messages per instance. Beyond it the oldest is dropped, which is an omission fault. */
 export const PARKING_LIMIT = 65_536;
 
-/** `M` is a message as whoever runs the instance knows it: what goes in comes out. */
+/** `M` is the caller's message type. */
 export class Parking<M> {
   readonly #limit: number;
-  /** By field and key, oldest first; the places in the order in which their oldest message came. */
-  readonly #places = new Map<string, M[]>();
-  /** Where each message waits, in the order in which they came. */
+  /** One FIFO queue per field and key. */
+  readonly #queues = new Map<string, M[]>();
+  /** Maps each message to the id of its queue, in arrival order. */
   readonly #messages = new Map<M, string>();
 
   constructor(limit = PARKING_LIMIT) {
     this.#limit = limit;
   }
 
-  /** The messages that wait, in the order in which they came. */
+  /** The parked messages, in arrival order. */
   get messages(): readonly M[] {
     return [...this.#messages.keys()];
   }
@@ -26,22 +26,22 @@ export class Parking<M> {
     return this.#messages.size;
   }
 
-  /** Has a message wait for an entry. Gives one that has to go, when there are too many. */
+  /** Parks a message. Returns the evicted message if the limit is exceeded. */
   park(field: string, key: KeyValue, message: M): M | undefined {
     const name = entryId(field, key);
     this.#messages.set(message, name);
-    const queue = this.#places.get(name);
-    if (queue === undefined) this.#places.set(name, [message]);
+    const queue = this.#queues.get(name);
+    if (queue === undefined) this.#queues.set(name, [message]);
     else queue.push(message);
     return this.#messages.size > this.#limit ? this.#dropOldest() : undefined;
   }
 
-  /** The entry is there: gives what waited for it, in the order in which it came. */
+  /** Removes and returns the messages that waited for an entry, in arrival order. */
   wake(field: string, key: KeyValue): readonly M[] {
     if (this.#messages.size === 0) return [];
     const name = entryId(field, key);
-    const woken = this.#places.get(name) ?? [];
-    this.#places.delete(name);
+    const woken = this.#queues.get(name) ?? [];
+    this.#queues.delete(name);
     for (const message of woken) this.#messages.delete(message);
     return woken;
   }
@@ -50,20 +50,20 @@ export class Parking<M> {
     return [...this.#messages].map(([message, queue]) => [queue, describeMessage(message)]);
   }
 
-  /** The oldest message of all is the oldest of its place. */
+  /** Evicts the oldest message, which is necessarily the head of its queue. */
   #dropOldest(): M | undefined {
     for (const [oldest, name] of this.#messages) {
       this.#messages.delete(oldest);
-      const queue = this.#places.get(name);
+      const queue = this.#queues.get(name);
       queue?.shift();
-      if (queue?.length === 0) this.#places.delete(name);
+      if (queue?.length === 0) this.#queues.delete(name);
       return oldest;
     }
     return undefined;
   }
 }
 
-/** Keys of different types are different, and -0 is 0, as in a Map. */
+/** Identifies an entry as a Map would: keys of different types differ, and -0 equals 0. */
 function entryId(field: string, key: KeyValue): string {
   return `${field} ${textOf(key)}`;
 }

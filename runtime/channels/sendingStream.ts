@@ -3,23 +3,22 @@ import type { Outgoing } from "../wire/message.ts";
 import type { Bound, InternalChannel } from "../routing/routingTable.ts";
 import { exceeds } from "./bound.ts";
 
-/** A forward that its receiver has not acknowledged. */
 export interface Unacknowledged {
   readonly message: Outgoing;
   readonly bound: Bound | undefined;
   /** The ordinal of the activation that forwarded it. */
   activation: number;
-  /** Whether it has been given to the transport: what waits for stable storage must not be sent, nor sent again. */
+  /** True once the transport has the forward. A forward that waits for stable storage must not be retransmitted. */
   isSent: boolean;
 }
 
-/** A stream of which nothing has been acknowledged for a while. */
+/** A stream that made no progress during a retransmission interval. */
 export interface Overdue {
   readonly channel: InternalChannel;
   readonly receiver: number;
-  /** How many times in a row it has been found so. */
+  /** The number of consecutive intervals without progress. */
   readonly times: number;
-  /** What has left and is not acknowledged, oldest first: to be sent again. */
+  /** The forwards to retransmit, oldest first. */
   readonly messages: readonly Outgoing[];
 }
 
@@ -27,14 +26,14 @@ export interface Overdue {
 export class SendingStream {
   readonly channel: InternalChannel;
   readonly receiver: number;
-  /** In the order of their sequence numbers, which follow each other. */
+  /** Ordered by sequence number, without gaps. */
   readonly #unacknowledged: Unacknowledged[] = [];
   #last = 0;
   #acknowledged = 0;
-  /** The oldest unacknowledged forward when {@link takeOverdue} was called last. */
+  /** The sequence number of the oldest forward in flight at the last call of {@link takeOverdue}, or 0. */
   #oldestBefore = 0;
   #overdueTimes = 0;
-  /** By handler: the last bound that is known to have been applied. */
+  /** The highest bound known to be applied, by handler. */
   readonly #bounds = new Map<string, Bound>();
 
   constructor(channel: InternalChannel, receiver: number) {
@@ -51,12 +50,12 @@ export class SendingStream {
     return this.#acknowledged;
   }
 
-  /** The activation of the oldest forward that is not acknowledged; undefined when all are. */
+  /** The activation of the oldest unacknowledged forward, if any. */
   get oldestActivation(): number | undefined {
     return this.#unacknowledged[0]?.activation;
   }
 
-  /** Whether a forward with this bound would do nothing at the receiver. */
+  /** Tests whether a forward with this bound would have no effect at the receiver. */
   isCovered(handler: string, bound: Bound): boolean {
     const applied = this.#bounds.get(handler);
     return applied !== undefined && !exceeds(bound, applied);
@@ -67,7 +66,7 @@ export class SendingStream {
     this.#unacknowledged.push(forward);
   }
 
-  /** Takes the last forward back: its activation has failed. */
+  /** Removes the last forward, whose activation has failed. */
   removeLast(): void {
     this.#last--;
     this.#unacknowledged.pop();
@@ -79,15 +78,15 @@ export class SendingStream {
   }
 
   /**
-   * Gives the forwards that are acknowledged by that, in order.
+   * Applies a cumulative acknowledgement and returns the newly acknowledged forwards, in order.
    *
-   * @throws Error when the receiver acknowledges what it cannot have received.
+   * @throws Error when it acknowledges a forward that was never sent.
    */
   acknowledge(sequence: number): readonly Unacknowledged[] {
-    if (sequence <= this.#acknowledged) return []; // an earlier one, overtaken
+    if (sequence <= this.#acknowledged) return []; // a stale acknowledgement
     if (sequence > this.#last) {
       throw new Error(
-        `Instance ${String(this.receiver)} acknowledges forward ${String(sequence)}, and there were ${String(this.#last)}.`,
+        `Instance ${String(this.receiver)} acknowledged forward ${String(sequence)}, but only ${String(this.#last)} were sent.`,
       );
     }
     const done = this.#unacknowledged.splice(0, sequence - this.#acknowledged);
@@ -98,17 +97,17 @@ export class SendingStream {
     return done;
   }
 
-  /** The forwards that have left and are not acknowledged, oldest first. */
+  /** The sent but unacknowledged forwards, oldest first. */
   get inFlight(): readonly Outgoing[] {
     return this.#unacknowledged.filter(({ isSent: left }) => left).map(({ message }) => message);
   }
 
-  /** The activations that forwarded what nobody has acknowledged, where it matters which came first. */
+  /** The activations with unacknowledged forwards. Their order matters only on acknowledged channels. */
   get activations(): readonly number[] {
     return this.channel === "acknowledged" ? this.#unacknowledged.map(({ activation }) => activation) : [];
   }
 
-  /** Without what {@link takeOverdue} knows: the pace at which a real sender sends again. */
+  /** Describes the stream without its retransmission timing, which the simulator does not model. */
   describe(rank: Rank): Description {
     const place = ({ activation }: Unacknowledged): number => (this.channel === "acknowledged" ? rank(activation) : 0);
     return [
@@ -126,7 +125,7 @@ export class SendingStream {
     ];
   }
 
-  /** Undefined unless there was something to acknowledge at the last call, and nothing has been acknowledged since. */
+  /** Reports the stream if a forward was in flight at the last call and none has been acknowledged since. */
   takeOverdue(): Overdue | undefined {
     const before = this.#oldestBefore;
     this.#oldestBefore = this.#unacknowledged[0]?.isSent === true ? this.#acknowledged + 1 : 0;

@@ -1,17 +1,16 @@
 import type { Description } from "../wire/description.ts";
 
-/** Numbers from 1 on that come in some order, and how far they are complete. */
+/** Tracks sequence numbers that start at 1 and arrive out of order, and the length of their gapless prefix. */
 export class SequenceSet {
   #upTo = 0;
-  /** Those beyond the first gap. */
   readonly #beyond = new Set<number>();
 
-  /** Every number up to this one is there, and the next one is not; 0 for none. */
+  /** The length of the gapless prefix. */
   get upTo(): number {
     return this.#upTo;
   }
 
-  /** How many numbers are there beyond the first gap. */
+  /** The count of numbers after the first gap. */
   get beyond(): number {
     return this.#beyond.size;
   }

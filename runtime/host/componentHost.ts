@@ -1,6 +1,6 @@
 /**
- * One instance of a component: the object that the class constructs, and the activations that run on it. It knows no
- * network and no clock, so that processes and the simulator run the very same code.
+ * Hosts one instance of a component: constructs its object and runs activations on it. The host uses no network and no
+ * clock, so real processes and the simulator run the same code.
  */
 import { withBinding } from "../../decorators/binding.ts";
 import type { Trigger } from "../../decorators/markers.ts";
@@ -52,60 +52,59 @@ import { NodeReference, References, type Outbox, type Target } from "../system/r
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
-/** Drivers belong to the application, and coordinators have nothing: the runtime neither watches nor rolls back these. */
+/** Creates a membrane that neither tracks nor rolls back, for drivers (application code) and stateless coordinators. */
 function unwatched(instance: object): StateMembrane {
   return {
     view: instance,
-    begin: nothing,
-    commit: nothing,
-    rollback: nothing,
-    conclude: nothing,
-    peek: nothing,
+    begin: noop,
+    commit: noop,
+    rollback: noop,
+    conclude: noop,
+    peek: noop,
     inspect: () => instance,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
 }
-const nothing = (): void => undefined;
+const noop = (): void => undefined;
 
-/** A handler of the component, or what runs in its place. */
+/** A handler of the component, or a coordination method that replaces it. */
 interface HostedHandler {
   readonly name: string;
   readonly method: Method;
-  /** Makes of the payload of a message what the method takes. */
   readonly decode: (payload: Uint8Array) => unknown;
 }
 
-/** What a host holds; see {@link ComponentHost.describe}. */
+/** The state of a host. See {@link ComponentHost.describe}. */
 export interface HostDescription {
-  /** The fields of the class that are state, as they are: not to be changed. */
+  /** The live state fields of the object. Callers must not modify them. */
   readonly fields: readonly FieldSlot[];
-  /** What the runtime keeps beside them. */
+  /** The runtime's own state. */
   readonly runtime: Description;
 }
 const ORDERED = { channel: "ordered", above: undefined } as const;
 
 export class ComponentHost {
   readonly instance: DeployedInstance;
-  /** Whether this is a driver of an external role that takes {@link request}. */
+  /** True for a driver that supports {@link request}. */
   readonly issuesOperations: boolean;
-  /** What `fire` is to be called for, about so often. */
+  /** The periodic timers for which the caller must call {@link fire}. */
   readonly timers: readonly HostTimer[];
   readonly counters: HostCounters = createCounters();
   /**
-   * There when this instance is an end of stateful channels, or messages may wait in it, or come in parts. Then what arrives is given to
-   * its `accept`, and what that gives to {@link deliver}; after each of these what `takeWoken` gives as well.
+   * Present if the instance uses stateful channels, parks messages or merges fragments. The caller must then pass each
+   * arrival to `accept`, {@link deliver} the results, and after each delivery also deliver the results of `takeWoken`.
    */
   readonly channels: HostChannels | undefined;
-  /** There on a coordinator, and on the partitions of its component. */
+  /** Present on a coordinator and on the partitions that it coordinates. */
   readonly coordination: Participant | undefined;
-  /** Whether there was durable state of an earlier life. */
+  /** True if the host restored durable state. */
   readonly recovered: boolean;
-  /** What `fire` is to be called for, in this order, before anything else: start handlers, or recovery handlers. */
+  /** The start or recovery handlers, which must be fired in this order before any other activation. */
   readonly startHandlers: readonly string[];
   /**
-   * Whether a crash loses state: then it takes the whole node along. Constants count as state. One-shot timers are state
-   * that no storage keeps, and start and recovery handlers run when the node comes back, and at no other time. What is
-   * under way on stateful channels is lost with either end.
+   * True if a crash loses state, so that the whole node must restart. Constants and one-shot timers count as volatile
+   * state, and so do forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
+   * they run only when the node starts.
    */
   readonly hasVolatileState: boolean;
 
@@ -115,25 +114,23 @@ export class ComponentHost {
   readonly #handlers: ReadonlyMap<string, HostedHandler>;
   readonly #role: DeployedRole;
   readonly #oneShotHandlers: ReadonlySet<string>;
-  /** Takes what nothing in this host but channels can hold back. */
+  /** Receives output that has passed the durability gate. Channels may still hold it. */
   readonly #emit: Emit;
   readonly #journals = new Journals();
-  /** There when the class has such timers. */
   #oneShots: OneShotTimers | undefined;
-  /** There when this component stores anything. */
   readonly #durability: Durability | undefined;
 
-  /** The messages of the activation that is running; undefined between activations. */
+  /** The messages of the running activation, or undefined between activations. */
   #outbox: Outgoing[] | undefined;
-  #lost: DeadLetter[] = [];
-  /** Whose message is being handled. Internal forwards carry it along. */
+  #deadLetters: DeadLetter[] = [];
+  /** The sender of the current message, which forwards inherit. */
   #sender: DeployedNode;
 
   /**
-   * Constructs the component's class, bound to its node, and puts its durable state back.
+   * Constructs the component's object, bound to its node, and restores its durable state.
    *
-   * @throws Error when the class lacks a method that the routing table sends to it, when what is stored is damaged or does
-   *   not fit; whatever the constructor throws.
+   * @throws Error when the class lacks a method that the routing table names, or the stored state is damaged or
+   *   incompatible. Errors from the component's constructor propagate.
    */
   constructor(options: ComponentHostOptions) {
     const { deployment, instance } = options;
@@ -223,9 +220,9 @@ export class ComponentHost {
   }
 
   /**
-   * Handles one message: one activation, from the decoding of its payload to the emission of what it sends.
+   * Runs one activation, from decoding the payload to emitting the messages.
    *
-   * @returns what the handler returned (drivers say which operation is complete); undefined when it failed.
+   * @returns the handler's result, which for a driver is the id of a completed operation; undefined if it failed.
    */
   deliver(incoming: Incoming): unknown {
     const from = this.#references.find(incoming.from);
@@ -250,14 +247,15 @@ export class ComponentHost {
     return result;
   }
 
-  /** The node as it is between two activations, to be looked at only. Whatever is done with that, nobody notices. */
+  /** Returns a read-only view of the node between activations. Using the view has no effect on the host. */
   inspect(): object {
     return this.#membrane.inspect(this.instance.id);
   }
 
   /**
-   * All that decides what this host does from now on, between two activations, besides what its storage and its clock hold.
-   * Hosts of one instance that are described alike do the same with the same inputs, and are described alike afterwards.
+   * Describes all state that determines the host's future behaviour, except its storage and clock. Two hosts of one
+   * instance with equal descriptions respond equally to equal inputs, and have equal descriptions afterwards. Call it
+   * only between activations.
    */
   describe(): HostDescription {
     const { channels, coordination } = this;
@@ -275,17 +273,17 @@ export class ComponentHost {
     };
   }
 
-  /** How many activations have messages that wait for a sync. */
+  /** The number of activations whose messages wait for a sync. */
   get held(): number {
     return this.#durability?.held ?? 0;
   }
 
-  /** Runs the start handlers, or the recovery handlers, each as an activation of its own. Not while it is stopped. */
+  /** Runs each start or recovery handler as its own activation. The instance must not be stopped at a barrier. */
   start(): void {
     for (const handler of this.startHandlers) this.fire(handler);
   }
 
-  /** Runs a repeated timer, a start or a recovery handler. */
+  /** Runs a periodic, start or recovery handler. */
   fire(handler: string): void {
     this.#run(handler);
   }
@@ -295,7 +293,7 @@ export class ComponentHost {
     this.#run(handler, key);
   }
 
-  /** Has a driver send the messages of its n-th operation. Gives the operation's id, or undefined when that failed. */
+  /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
   request(n: number, choose?: Choose): string | undefined {
     const handler = this.#require(requestMethodOf(this.#role.roleClass));
     const request = handler.method as ClientDriver["request"];
@@ -311,15 +309,14 @@ export class ComponentHost {
 
   #require(name: string): HostedHandler {
     const handler = this.#handlers.get(name);
-    if (handler === undefined) throw new Error(`${printInstance(this.instance)} has no ${name}.`);
+    if (handler === undefined) throw new Error(`${printInstance(this.instance)} has no handler ${name}.`);
     return handler;
   }
 
   /**
-   * All or nothing: either the changes and the messages of the handler happen, or none of them.
+   * Runs `method` atomically: either all its writes and messages take effect, or none do.
    *
-   * @param method what is run for it
-   * @param argument an encoded payload when there is a sender, otherwise what the method is to be called with
+   * @param argument An encoded payload if there is a sender, otherwise the method's argument.
    */
   #activate(
     handler: Pick<HostedHandler, "name" | "decode">,
@@ -346,13 +343,15 @@ export class ComponentHost {
           ? method.call(this.#membrane.view, payload, from)
           : guard(method.bind(this.#membrane.view, payload, from));
       if (isPromise(result))
-        throw new TypeError("The handler is asynchronous. A handler runs to completion on one message.");
+        throw new TypeError(
+          "The handler is asynchronous. A handler must be synchronous, so that it runs to completion.",
+        );
       this.#membrane.conclude();
       this.#outbox = undefined;
       this.#durability?.prepare();
     } catch (error) {
       this.#outbox = undefined;
-      this.#lost = [];
+      this.#deadLetters = [];
       this.#membrane.rollback();
       this.#oneShots?.rollback();
       this.#durability?.rollback();
@@ -364,7 +363,7 @@ export class ComponentHost {
     }
     this.#membrane.commit();
     this.#oneShots?.commit();
-    if (this.#lost.length > 0) this.#reportLost();
+    if (this.#deadLetters.length > 0) this.#flushDeadLetters();
     this.counters.sent += messages.length;
     this.channels?.commit(activation);
     if (this.#durability !== undefined) this.#durability.commit(messages, activation);
@@ -372,7 +371,7 @@ export class ComponentHost {
     return result;
   }
 
-  /** A forward is acknowledged when what applying it wrote, or saw, is on stable storage. */
+  /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */
   #applied(channels: HostChannels, forward: Incoming): void {
     const activation = this.counters.activations;
     if (this.#durability === undefined) channels.applied(forward, activation);
@@ -408,8 +407,8 @@ export class ComponentHost {
       peek: (field) => this.#membrane.peek(field),
       gate: this.coordination?.gate,
       onAcknowledged: (forward) => this.coordination?.acknowledged(forward),
-      onDue: nothing,
-      onDrop: nothing,
+      onDue: noop,
+      onDrop: noop,
       ...channels,
     });
   }
@@ -421,7 +420,7 @@ export class ComponentHost {
     return new Durability(fields, storage(), this.#journals, this.#emit, own);
   }
 
-  /** What other components of the node forward has been computed there, and what clients do is theirs. */
+  /** Selects a decoder. NaN is rejected except in forwards, which the node computed itself, and at external roles. */
   #decoderOf(handler: string, isForwarded: boolean): HostedHandler["decode"] {
     if (this.coordination?.passesOn === true && coordinationKind(handler) === undefined) return (payload) => payload;
     const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
@@ -429,12 +428,12 @@ export class ComponentHost {
     return (payload) => decode(payload, reading);
   }
 
-  /** A send statement: the payload is encoded here and now, so later changes to it stay at the sender. */
+  /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
   #send(target: Target, handler: DeployedHandler, payload: unknown, isNarrowed = false): void {
     if (this.#outbox === undefined) {
-      throw new Error(`${target.role}.${handler.name} was sent outside a handler. Messages belong to an activation.`);
+      throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
-    const encoded = encodePayload(payload, handler.shapes.writing); // also when another partition sends it, for it may throw
+    const encoded = encodePayload(payload, handler.shapes.writing); // may throw, so it runs even if another partition sends
     const { name, internal } = handler;
     const sending = this.coordination?.sendingOf(target.role, name);
     if (sending?.leaves === false) return;
@@ -447,9 +446,9 @@ export class ComponentHost {
       return;
     }
     if (encoded.length > MAX_PAYLOAD_BYTES) {
-      const reason = `it has ${String(encoded.length)} bytes, and no more than ${String(MAX_PAYLOAD_BYTES)} can be sent`;
-      if (internal) throw new RangeError(`${name} is not forwarded, because ${reason}.`); // it must not be lost
-      this.#lost.push({ instance: this.instance, to: target, handler: name, reason });
+      const reason = `it has ${String(encoded.length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}`;
+      if (internal) throw new RangeError(`${name} is not forwarded, because ${reason}.`); // a forward must not be lost
+      this.#deadLetters.push({ instance: this.instance, to: target, handler: name, reason });
       return;
     }
     const from = internal ? this.#sender : this.instance.node;
@@ -461,7 +460,7 @@ export class ComponentHost {
     const destination = partitions?.[partition];
     if (destination === undefined) {
       const reason = `there is no ${printLogical(target)}`;
-      this.#lost.push({ instance: this.instance, to: target, handler: name, reason });
+      this.#deadLetters.push({ instance: this.instance, to: target, handler: name, reason });
       return;
     }
     const stamp = undefined;
@@ -489,9 +488,9 @@ export class ComponentHost {
     this.#options.onRejected?.(rejection);
   }
 
-  #reportLost(): void {
-    const lost = this.#lost;
-    this.#lost = [];
+  #flushDeadLetters(): void {
+    const lost = this.#deadLetters;
+    this.#deadLetters = [];
     for (const letter of lost) this.#reportDeadLetter(letter);
   }
 

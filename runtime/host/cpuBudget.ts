@@ -1,9 +1,9 @@
-/** Begins to count. What it gives says whether so many milliseconds of CPU have been used since. */
+/** Starts a budget of CPU milliseconds, and returns a function that tests whether it is spent. */
 export type CpuBudget = (milliseconds: number) => () => boolean;
 
 /**
- * That of this process. Time in which it does not run is no work done. But to ask for its CPU is a system call that costs as much
- * as a message, so that waits until as much time has passed.
+ * Measures the CPU time of this process, so time spent descheduled does not count. Reading CPU time is a system call
+ * that costs as much as a message, so the test skips it until enough wall time has passed.
  */
 export const cpuBudget: CpuBudget = (milliseconds) => {
   const earliest = Date.now() + milliseconds;

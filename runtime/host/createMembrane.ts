@@ -1,14 +1,13 @@
 /**
- * What stands between a handler and the state of its node: an activation is undone when its handler throws, and an
- * observer, where there is one, sees which pieces of state a handler read and wrote. One mechanism does both.
+ * The membrane sits between a handler and its node's state. It rolls back an activation that throws, and reports reads
+ * and writes to an optional observer.
  *
- * The fields of the instance become accessors on the instance itself, so that closures which captured `this` go
- * through them too. Containers are handed out as views: a class of our own over a Map or Set, a Proxy over a record or
- * an array. A container that a handler creates is handed out as it is until the activation ends, for undoing the
- * statement that stored it undoes everything in it.
+ * Fields become accessors on the instance itself, so closures that captured `this` use them too. Handlers receive views
+ * of containers: a wrapper class for a Map or Set, and a Proxy for a record or array. A container that a handler
+ * creates stays unwrapped until the activation ends, because undoing the statement that stored it also undoes its
+ * contents.
  *
- * Bytes are handed out as they are, since nothing can stand in for a Uint8Array: what they held is copied the first
- * time an activation sees them.
+ * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeForget } from "../../decorators/markers.ts";
@@ -24,16 +23,16 @@ import type { StateMembrane } from "../state/membrane.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
-  /** What watches the durable fields, when there are any. */
+  /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
 
 /**
- * Puts a membrane around the state of a constructed role or component. State is every own property, except functions
- * and what the topology gave to the node. From here on the instance is reached through the membrane only.
+ * Wraps the state of a constructed role or component. State is every own property except functions and topology
+ * bindings. Afterwards the instance must be accessed only through the membrane.
  *
- * Reading a field that holds something other than plain data (a Date, an instance of a class) throws a TypeError:
- * changes to it could not be undone.
+ * Reading a field that holds something other than plain data, such as a Date, throws a TypeError, because changes to it
+ * could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
   const { observer, durable } = options;
@@ -49,7 +48,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   // Durable fields without an initialiser, when a class was compiled without `useDefineForClassFields`.
   for (const name of durable?.state.missing ?? []) {
     if (Object.hasOwn(instance, name))
-      throw new Error(`${instance.constructor.name}.${name} is durable, and no state.`);
+      throw new Error(`${instance.constructor.name}.${name} is marked durable, but is not a state field.`);
     durable?.state.adopt(installField(instance, name, undefined, tracker));
   }
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
@@ -68,7 +67,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   };
 }
 
-/** The fields of an instance that are state, and what they hold. */
+/** Lists the state fields of an instance with their values. */
 export function stateOf(instance: object): readonly (readonly [name: string, value: unknown])[] {
   return Object.entries(Object.getOwnPropertyDescriptors(instance)).flatMap(([name, property]) => {
     const value: unknown = property.value;

@@ -1,33 +1,33 @@
-/** Both sides of the stateful channels of one instance, and the messages that wait in it: what a host needs of them. */
+/** Combines an instance's channel sender, channel receiver, parking and fragment intake for its host. */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { FragmentIntake,type FragmentCounters } from "../coordination/fragmentIntake.ts";
+import { FragmentIntake, type FragmentCounters } from "../coordination/fragmentIntake.ts";
 import type { PartitionGate } from "../coordination/partitionGate.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
-import type { DeployedHandler,DeployedRole } from "../system/deployment.ts";
-import { describeMessage,type Description,type Rank } from "../wire/description.ts";
-import type { Incoming,Outgoing } from "../wire/message.ts";
+import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
+import { describeMessage, type Description, type Rank } from "../wire/description.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { Emit } from "../durability/outputGate.ts";
-import { printInstance,type DeployedInstance } from "../wire/address.ts";
-import type { KeyFunction,KeyValue } from "../routing/routingTable.ts";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
+import type { KeyFunction, KeyValue } from "../routing/routingTable.ts";
 import { ChannelReceiver } from "../channels/channelReceiver.ts";
 import { ChannelSender } from "../channels/channelSender.ts";
 import { Parking } from "../channels/parking.ts";
 import type { Overdue } from "../channels/sendingStream.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 
-/** What channels did. Counts of messages, since the host was made. */
+/** Message counts since the host was created. */
 export interface ChannelCounters extends FragmentCounters {
-  /** That had to wait until forwards had been applied. */
+  /** Outgoing messages held until forwards were applied. */
   held: number;
-  /** That had to wait for an entry that another component feeds. */
+  /** Messages parked until an entry existed. */
   parked: number;
-  /** That waited for an entry, and had to go because too many did: an omission. */
+  /** Parked messages dropped on overflow. */
   parkedDropped: number;
-  /** That were not taken, because too many forwards are not acknowledged: an omission, unless they come again. */
+  /** Messages dropped on arrival because too many forwards were unacknowledged. */
   shed: number;
-  /** That had to wait because their partition stood still. */
+  /** Messages queued while their partition was stopped at a barrier. */
   stopped: number;
-  /** Of these, messages that had to go because too many waited: an omission. */
+  /** Messages dropped from that queue on overflow. */
   stoppedDropped: number;
 }
 
@@ -35,19 +35,18 @@ export interface HostChannelsOptions {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
   readonly counters: ChannelCounters;
-  /** Takes what may leave. */
   readonly emit: Emit;
-  /** What a field of the instance holds, without anybody observing it. */
+  /** Reads a field without recording the access. */
   readonly peek: (field: string) => unknown;
-  /** Keeps the instance still when its coordinator says so; there on a partition that has one. */
+  /** Queues messages during a barrier. Present on partitions that have a coordinator. */
   readonly gate?: PartitionGate<Incoming> | undefined;
-  /** A forward has been applied. */
+  /** Called when a forward has been applied downstream. */
   readonly onAcknowledged?: ((forward: Outgoing) => void) | undefined;
-  /** Acknowledgements are due: a turn should follow that takes them. */
+  /** Called when acknowledgements are due. The caller should schedule `takeAcknowledgements`. */
   readonly onDue: () => void;
-  /** Takes one line about a message that was dropped. */
+  /** Receives a log line for each dropped message. */
   readonly onDrop: (line: string) => void;
-  /** Makes of a message one that can be kept for long; the message itself unless said. */
+  /** Copies a message that will be retained. By default the message itself is retained. */
   readonly keep?: ((message: Incoming) => Incoming) | undefined;
 }
 
@@ -68,62 +67,63 @@ export class HostChannels {
       keep,
       onOverflow: ({ sender, sequence }) => {
         onDrop(
-          `${printInstance(instance)}: forward ${String(sequence)} of instance ${String(sender)} came too early, and too many wait already. It has to come again.`,
+          `${printInstance(instance)}: dropped out-of-order forward ${String(sequence)} from instance ${String(sender)}, because the reorder buffer is full. The sender will retransmit it.`,
         );
       },
     });
   }
 
-  /** How many messages wait until forwards have been applied. */
+  /** The number of messages held until forwards are applied. */
   get held(): number {
     return this.#sender.held;
   }
 
-  /** How many forwards are not acknowledged. */
   get unacknowledged(): number {
     return this.#sender.unacknowledged;
   }
 
-  /** Whether so many are not that the instance takes no messages, and no timer of it should fire. */
+  /** True if the send window is full. The instance then sheds messages, and its timers should not fire. */
   get isFull(): boolean {
     return this.#sender.isFull;
   }
 
-  /** How many forwards wait for an earlier one. */
+  /** The number of forwards that wait for an earlier one. */
   get stashed(): number {
     return this.#receiver.stashed;
   }
 
-  /** The messages that wait for an entry, in the order in which they came. */
+  /** The parked messages, in arrival order. */
   get parked(): readonly Incoming[] {
     return this.#parking.messages;
   }
 
-  /** The messages that wait because the instance stands still, in the order in which they came. */
+  /** The messages queued at a barrier, in arrival order. */
   get stopped(): readonly Incoming[] {
     return this.#options.gate?.queued ?? [];
   }
 
-  /** The parts of messages that wait for other parts. */
+  /** The fragments of incomplete messages. */
   get fragments(): readonly Incoming[] {
     return this.#intake.waiting;
   }
 
   /**
-   * Takes a message that has arrived, and gives those that are to be delivered now, one after another: none when it came
-   * too early, or again, or is a part of one that is not complete, or has to wait for an entry or because the instance
-   * stands still, or is not taken at all; several when others have waited for it. The objects are those that came in (or
-   * what `keep` has made of them); only a message that was put together is a new one, and its `fragmentsOf` came in.
+   * Accepts an arrival and returns the messages to deliver now, in order. The result is empty if the arrival is out of
+   * order, a duplicate, an incomplete fragment, parked, queued at a barrier or shed. It has several elements if the
+   * arrival fills a gap.
+   *
+   * The results are the original objects or their `keep` copies. Only a merged message is new, and its `fragmentsOf`
+   * lists the originals.
    */
   accept(message: Incoming): readonly Incoming[] {
-    if (this.#sender.isFull && !isCoordination(message)) return this.#turnAway(message);
-    if (isStamped(message)) return this.#receiver.accept(message).filter((forward) => this.#mayPass(forward));
+    if (this.#sender.isFull && !isCoordination(message)) return this.#shed(message);
+    if (isStamped(message)) return this.#receiver.accept(message).filter((forward) => this.#passesGate(forward));
     const whole = this.#intake.accept(message);
-    return whole !== undefined && this.#mayPass(whole) && this.#findsEntry(whole) ? [whole] : [];
+    return whole !== undefined && this.#passesGate(whole) && this.#hasEntryOrPark(whole) ? [whole] : [];
   }
 
-  /** Whether a message is to be handled now, although the instance may stand still. If not it is kept. */
-  #mayPass(message: Incoming): boolean {
+  /** Tests whether a message may pass the barrier gate now, and queues it otherwise. */
+  #passesGate(message: Incoming): boolean {
     const { instance, gate, counters, keep, onDrop } = this.#options;
     if (gate === undefined) return true;
     const { now, dropped } = gate.admit(message, keep);
@@ -131,19 +131,19 @@ export class HostChannels {
     if (dropped !== undefined) {
       counters.stoppedDropped++;
       onDrop(
-        `${printInstance(instance)}: a message ${dropped.handler} has waited for the others of its component, and is dropped, because too many wait.`,
+        `${printInstance(instance)}: dropped message ${dropped.handler}, because too many messages are queued at a barrier.`,
       );
     }
     return now;
   }
 
-  /** Whether a message need not wait for an entry. If it has to it is parked. */
-  #findsEntry(message: Incoming): boolean {
+  /** Tests whether a message has the entry that it needs, if any, and parks it otherwise. */
+  #hasEntryOrPark(message: Incoming): boolean {
     const { instance, role, counters, peek, keep, onDrop } = this.#options;
     const parks = role.handlers.get(message.handler)?.parks;
     if (parks === undefined || message.stamp !== undefined) return true;
     const found = tryKeyOf(parks.key, message);
-    if (found === undefined) return true; // the activation fails, loudly
+    if (found === undefined) return true; // the activation will fail and report the error
     const { key } = found;
     if (hasEntry(peek(parks.field), key)) return true;
     counters.parked++;
@@ -151,56 +151,56 @@ export class HostChannels {
     if (dropped !== undefined) {
       counters.parkedDropped++;
       onDrop(
-        `${printInstance(instance)}: a message ${dropped.handler} has waited for an entry of ${parks.field}, and is dropped, because too many wait.`,
+        `${printInstance(instance)}: dropped message ${dropped.handler}, which was waiting for an entry of ${parks.field}, because too many messages are parked.`,
       );
     }
     return false;
   }
 
-  /** A forward that is not taken comes again; any other message is lost. */
-  #turnAway({ handler }: Incoming): readonly Incoming[] {
+  /** Drops an arrival. A forward will be retransmitted; any other message is lost. */
+  #shed({ handler }: Incoming): readonly Incoming[] {
     const { instance, counters, onDrop } = this.#options;
     counters.shed++;
     onDrop(
-      `${printInstance(instance)}: a message ${handler} is not taken, because ${String(this.#sender.unacknowledged)} forwards have not been acknowledged.`,
+      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.#sender.unacknowledged)} forwards are unacknowledged.`,
     );
     return [];
   }
 
   /**
-   * Takes the messages that waited, and need not any longer: for which there is an entry now, or because the instance goes
-   * on. To be asked after every delivery, and delivered at once, in this order, each like any other message.
+   * Returns the messages unblocked by a new entry or by the end of a barrier. Call it after every delivery, and deliver
+   * the results immediately, in order.
    */
   takeWoken(): readonly Incoming[] {
     const { gate } = this.#options;
     const woken = this.#woken;
     if (woken.length > 0) this.#woken = [];
     if (gate === undefined || (woken.length === 0 && gate.queued.length === 0)) return woken;
-    const passing = woken.filter((message) => this.#mayPass(message));
-    return [...passing, ...gate.takeReady().filter((message) => this.#findsEntry(message))];
+    const passing = woken.filter((message) => this.#passesGate(message));
+    return [...passing, ...gate.takeReady().filter((message) => this.#hasEntryOrPark(message))];
   }
 
-  /** What there is to tell senders. To be taken once per turn. */
+  /** Returns the acknowledgements that are due. Call it once per mailbox turn. */
   takeAcknowledgements(): readonly Acknowledgement[] {
     return this.#receiver.takeAcknowledgements();
   }
 
-  /** @throws Error when the receiver acknowledges what was never forwarded. */
+  /** @throws Error when the receiver acknowledges a forward that was never sent. */
   acknowledge(acknowledgement: Acknowledgement): void {
     this.#sender.acknowledge(acknowledgement);
   }
 
-  /** What has been sent to an instance (or to any) and not been acknowledged: to be sent again over a new connection. */
+  /** Returns the sent but unacknowledged forwards to `receiver`, or to all instances, for retransmission. */
   inFlight(receiver?: number): readonly Outgoing[] {
     return this.#sender.inFlight(receiver);
   }
 
-  /** The streams of which nothing has been acknowledged since the last call. */
+  /** Returns the streams that made no progress since the last call. */
   takeOverdue(): readonly Overdue[] {
     return this.#sender.takeOverdue();
   }
 
-  /** For the host: a send statement of the running activation. Gives undefined when it need not be sent. */
+  /** Stamps a message of the running activation if it uses a channel. Returns undefined if it is suppressed. */
   stamp(
     message: Outgoing,
     { channel, above }: Pick<DeployedHandler, "channel" | "above">,
@@ -209,17 +209,15 @@ export class HostChannels {
     return channel === undefined ? message : this.#sender.stamp(message, { channel, above }, payload);
   }
 
-  /** For the host: the activation has failed. */
   rollback(): void {
     this.#sender.rollback();
   }
 
-  /** For the host: the activation has succeeded. */
   commit(activation: number): void {
     this.#sender.commit(activation);
   }
 
-  /** For the host: messages of an activation, which nothing but channels can hold back. */
+  /** Sends or holds the messages of an activation whose records are on stable storage. */
   readonly pass: Emit = (messages, activation) => {
     const before = this.#sender.held;
     this.#sender.pass(messages, activation);
@@ -227,8 +225,8 @@ export class HostChannels {
   };
 
   /**
-   * For the host: what applying a forward wrote is on stable storage. Who waits for that hears of it when messages of the
-   * activation that applied it may leave.
+   * Records that the writes of a forward are on stable storage. On an acknowledged channel, the acknowledgement is held
+   * as long as the messages of the activation that applied it.
    */
   applied({ stamp }: Incoming, activation: number): void {
     if (stamp === undefined) return;
@@ -241,12 +239,12 @@ export class HostChannels {
     else acknowledge();
   }
 
-  /** The activations that something waits for. */
+  /** The activations that have held output or unapplied forwards. */
   get activations(): readonly number[] {
     return this.#sender.activations;
   }
 
-  /** Between activations; without the gate, which belongs to coordination. */
+  /** Describes the state between activations, except the gate, which coordination describes. */
   describe(rank: Rank): Description {
     return [
       this.#sender.describe(rank),
@@ -257,7 +255,7 @@ export class HostChannels {
     ];
   }
 
-  /** For the host: a message has been handled, with success. Finds out what it has woken. */
+  /** Unparks the messages whose entries the successful activation of `message` created. */
   wake(message: Incoming): void {
     if (this.#parking.size === 0) return;
     const wakes = this.#options.role.handlers.get(message.handler)?.wakes;
@@ -271,9 +269,9 @@ export class HostChannels {
 }
 
 /**
- * Whether a component receives, or may send, on stateful channels.
+ * Tests whether a component receives or may send on a stateful channel.
  *
- * @param to the components that it forwards to
+ * @param to The components that it forwards to.
  */
 export function isEndOfChannels(
   { components, handlers }: DeployedRole,
@@ -286,7 +284,7 @@ export function isEndOfChannels(
   });
 }
 
-/** Between a coordinator and a partition: what makes things move, so it is always taken. */
+/** Tests whether a message belongs to the barrier protocol. Progress depends on these, so they are never shed. */
 function isCoordination({ handler, round }: Incoming): boolean {
   return round !== undefined || coordinationKind(handler) !== undefined;
 }
@@ -308,9 +306,8 @@ function tryKeyOf(key: KeyFunction, message: Incoming): { readonly key: KeyValue
   }
 }
 
-
-/** Whether what a field holds (a Map, a Set, a container of the lattice library, a plain record) has an entry for a key. */
-export function hasEntry(container: unknown, key: KeyValue): boolean {
+/** Tests whether a Map, Set, lattice container or plain record has an entry for `key`. */
+function hasEntry(container: unknown, key: KeyValue): boolean {
   if (typeof container !== "object" || container === null) return false;
   return hasMethod(container) ? container.has(key) : Object.hasOwn(container, String(key));
 }

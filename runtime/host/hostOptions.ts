@@ -1,4 +1,4 @@
-/** What a host needs of whoever runs it, and what it tells. */
+/** The options, callbacks and counters of a component host. */
 import type { ChannelCounters, HostChannelsOptions } from "./hostChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
@@ -7,16 +7,16 @@ import type { TimerClock } from "./oneShotTimers.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 
-/** An activation that threw. Its changes were rolled back, and nothing of it was sent. */
+/** An activation that threw. Its changes were rolled back and its messages discarded. */
 export interface ActivationFailure {
   readonly instance: DeployedInstance;
   readonly handler: string;
   readonly error: unknown;
 }
 
-/** A message that nobody will ever handle. */
+/** An undeliverable message. */
 export interface DeadLetter {
-  /** Where it was noticed: at the sender when nobody answers to the id, at the receiver when it has no such handler. */
+  /** The sender if the destination id is unknown, or the receiver if it refuses the message. */
   readonly instance: DeployedInstance;
   readonly to: LogicalAddress;
   readonly handler: string;
@@ -28,30 +28,33 @@ export interface ComponentHostOptions {
   /** One of `deployment.instances`. */
   readonly instance: DeployedInstance;
   /**
-   * Takes the messages of an activation, in the order of the send statements, and the activation's ordinal within this
-   * host (`counters.activations` while it runs). Called when the handler has returned, or later, when what the messages
-   * depend on is on stable storage. Not called without messages.
+   * Receives the messages of an activation in send order, with the activation's ordinal in this host. It is called
+   * after the handler returns, once the state that the messages depend on is on stable storage, and never with an empty
+   * list.
    */
   readonly emit: Emit;
   readonly onFailure: (failure: ActivationFailure) => void;
   readonly onDeadLetter: (letter: DeadLetter) => void;
-  /** Takes one sentence about each message that its handler does not accept. */
+  /** Receives an explanation for each message that fails input validation. */
   readonly onRejected?: ((rejection: string) => void) | undefined;
-  /** Sees what handlers read and write. External roles have no state that anybody may see. */
+  /** Observes the reads and writes of handlers. External roles are not observed. */
   readonly observer?: StateObserver | undefined;
-  /** Opens the storage of this instance. Called at most once, while the host is constructed, if there is anything to store. */
+  /** Opens the instance's storage. It is called once, during construction, if the instance has durable state. */
   readonly storage?: (() => Storage) | undefined;
-  /** Fires one-shot timers. Needed when a handler sets one. */
+  /** Fires one-shot timers. Required if a handler sets one. */
   readonly clock?: TimerClock | undefined;
-  /** What channels inside the node need of whoever runs the host; see HostChannelsOptions. */
   readonly channels?: Partial<Pick<HostChannelsOptions, "onDue" | "onDrop" | "keep">> | undefined;
-  /** How often the node has lost its volatile state; 0 unless said. */
+  /**
+   * The number of times that the node has lost its volatile state.
+   *
+   * @defaultValue 0
+   */
   readonly incarnation?: number | undefined;
-  /** Surrounds the constructor and every handler of the component. */
+  /** Wraps the constructor and every handler of the component. */
   readonly guard?: Guard | undefined;
 }
 
-/** Runs an author's code, and throws in its place if that code must be ended. */
+/** Runs protocol code, and throws if that code has to be aborted. */
 export type Guard = <T>(run: () => T) => T;
 
 export interface HostTimer {
@@ -66,11 +69,10 @@ export interface HostCounters extends ChannelCounters {
   deadLetters: number;
   /** Messages whose payload or sender the handler does not accept. */
   rejected: number;
-  /** Inputs that were decided here, for all partitions of a component. */
+  /** Barrier rounds that this coordinator decided. */
   rounds: number;
 }
 
-/** Counters that have counted nothing. */
 export function createCounters(): HostCounters {
   return {
     activations: 0,

@@ -1,30 +1,29 @@
 import type { Delivery } from "../transport/transport.ts";
 import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 
-/** After so much CPU a turn may end: enough that its writes are a small part of it. */
+/** The CPU time after which a turn may end. It is long enough to amortize the turn's socket writes. */
 const TURN_MILLISECONDS = 5;
-/** Input is read between turns. Were there no bound on those of a batch, senders would never be made to wait. */
+/** Input is read between turns, so unbounded turns per batch would defeat back-pressure on senders. */
 const MAX_TURNS_PER_BATCH = 8;
-/** When more messages than these wait, no turn ends early: reading still more would help nobody. */
+/** Above this queue depth no turn ends early, because reading more input would only lengthen the queue. */
 const OVERLOAD_DEPTH = 16_384;
-/** So many messages at least are handled between two looks at the clock. */
 const MIN_MESSAGES_PER_CHECK = 8;
 
 /**
- * The messages that wait for the instances of one process, and the turn in which they are handled.
+ * Queues the messages for the instances of one process, and handles them in turns of the event loop.
  *
- * A turn handles a batch, everything that waited when it began, and then lets the transport write: so all that one turn
- * sends to a peer travels together, and input and output are served between turns. What comes meanwhile is the next batch.
+ * A turn handles a batch, which is every message queued when it began, and then flushes the transport. The turn's
+ * messages to each peer therefore share one write, and I/O runs between turns. Later arrivals form the next batch.
  *
- * A batch that is much work takes several turns. Otherwise all commands in flight gather in one batch, which goes from
- * process to process while the others have nothing to do: a convoy.
+ * An expensive batch is split over several turns. Otherwise all commands in flight would gather in a convoy: one batch
+ * that moves from process to process while the other processes idle.
  */
 export class Mailbox {
   readonly #handle: (delivery: Delivery) => void;
   readonly #endTurn: () => void;
   readonly #budget: CpuBudget;
   #batch: readonly Delivery[] = [];
-  /** How many of the batch have been handled. */
+  /** The index of the next message in the batch. */
   #handled = 0;
   #waiting: Delivery[] = [];
   #scheduled = false;
@@ -41,13 +40,13 @@ export class Mailbox {
     return this.#batch.length - this.#handled + this.#waiting.length;
   }
 
-  /** Until then everything waits: a node handles nothing before it has started. */
+  /** Starts handling messages. Until then they are queued, because a node must run its start handlers first. */
   open(): void {
     this.#open = true;
     this.wake();
   }
 
-  /** What waits, and what comes, is not handled any more. */
+  /** Discards the queued messages and stops handling new ones. */
   close(): void {
     this.#open = false;
     this.#begin([]);
@@ -59,7 +58,7 @@ export class Mailbox {
     this.wake();
   }
 
-  /** Makes sure that a turn follows: there is something to handle, or to send. */
+  /** Schedules a turn, to handle messages or to flush output. */
   wake(): void {
     if (this.#scheduled || this.#running || !this.#open) return;
     this.#scheduled = true;
@@ -87,7 +86,7 @@ export class Mailbox {
     this.#handled = 0;
   }
 
-  /** Handles the rest of the batch, or as much of it as is enough for a turn. */
+  /** Handles messages until the batch or the turn's budget is exhausted. */
   #work(): void {
     const slice = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(this.#batch.length / MAX_TURNS_PER_BATCH));
     let nextCheck = this.#handled + slice;

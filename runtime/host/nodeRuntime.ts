@@ -1,4 +1,4 @@
-/** The instances that live in one process, between a transport and the clock. */
+/** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -16,18 +16,25 @@ import { ProcessClock, setLongInterval } from "./processClock.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
-  /** The instances that live here. */
+  /** The instances that this process hosts. */
   readonly instances: readonly DeployedInstance[];
-  /** Makes the transport; it hands over what arrives by calling `receive`, and tells the channels inside nodes. */
+  /** Creates the transport, which passes arrivals to `receive` and channel events to `events`. */
   readonly transport: (receive: (delivery: Delivery) => void, events: ChannelEvents) => Transport;
   readonly log: Log;
-  /** What a driver returned for a message: the operation that the message completes. */
+  /** Receives a handler's return value. A driver returns the id of the operation that the message completes. */
   readonly onResult?: (host: ComponentHost, result: unknown) => void;
-  /** The directory in which instances keep what has to survive. Needed when one of them keeps anything. */
+  /** The directory for durable state. Required if an instance has any. */
   readonly data?: string | undefined;
-  /** What an instance has to keep cannot be kept: the process must end. Thrown unless said. */
+  /**
+   * Called when durable state cannot be written. The process must then exit. By default the error is thrown as an
+   * uncaught exception.
+   */
   readonly onStorageFailure?: ((error: Error) => void) | undefined;
-  /** How often the nodes of the instances have lost their volatile state in this run; 0 unless said. */
+  /**
+   * The number of times that the hosted nodes have lost their volatile state in this run.
+   *
+   * @defaultValue 0
+   */
   readonly incarnation?: number | undefined;
 }
 
@@ -45,12 +52,12 @@ export class NodeRuntime {
   readonly #unstarted = new Set<ComponentHost>();
   /** The nodes of external roles in other processes. The runtime validates their messages on arrival. */
   readonly #untrusted: ReadonlySet<LogicalAddress>;
-  #complaints = 0;
+  #problems = 0;
 
   /**
-   * Constructs the instances, with the durable state that they find.
+   * Constructs the instances and restores their durable state.
    *
-   * @throws whatever their constructors throw; Error when what is stored is damaged, or does not fit.
+   * @throws Error when the stored state is damaged or incompatible. Errors from their constructors propagate.
    */
   constructor(options: NodeRuntimeOptions) {
     this.#options = options;
@@ -82,7 +89,7 @@ export class NodeRuntime {
     for (const host of this.hosts) {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
       this.#unstarted.add(host);
-      if (host.coordination?.isStopped !== true) this.#goOn(host);
+      if (host.coordination?.isStopped !== true) this.#resume(host);
       for (const { handler, milliseconds } of host.timers) {
         const fire = (): void => {
           if (host.channels?.isFull !== true && host.coordination?.isStopped !== true) host.fire(handler);
@@ -95,8 +102,8 @@ export class NodeRuntime {
   }
 
   /**
-   * Has all partitions of a component do what was decided that they do together, and decides no more. To be called before
-   * the first process of a run stops. What is not done after {@link SETTLE_MILLISECONDS} has to wait for the next start.
+   * Completes the decided barrier rounds on all partitions and starts no new ones. Call it before any process of the
+   * run stops. Rounds still incomplete after {@link SETTLE_MILLISECONDS} are completed at the next start.
    */
   async settle(): Promise<void> {
     const settled = this.hosts.flatMap(({ coordination }) =>
@@ -112,7 +119,7 @@ export class NodeRuntime {
     timeout.abort();
   }
 
-  /** Stops the timers, the transport and the storage. Messages that wait are not handled any more. */
+  /** Stops the timers, the transport and the storage, and discards queued messages. */
   async stop(): Promise<void> {
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
@@ -122,12 +129,12 @@ export class NodeRuntime {
     await Promise.all(this.#logs.map((log) => log.close()));
   }
 
-  /** How often the logs of this process were synced. */
+  /** The total number of write-ahead log syncs. */
   get syncs(): number {
     return this.#logs.reduce((sum, { counters }) => sum + counters.syncs, 0);
   }
 
-  /** The counters of all instances together. */
+  /** The counters summed over all instances. */
   get counters(): HostCounters {
     const total = createCounters();
     for (const { counters } of this.hosts) {
@@ -136,7 +143,7 @@ export class NodeRuntime {
     return total;
   }
 
-  /** How many messages wait to be handled. */
+  /** The number of queued messages. */
   get depth(): number {
     return this.#mailbox.depth;
   }
@@ -156,14 +163,14 @@ export class NodeRuntime {
         this.transport.send(messages);
         this.#mailbox.wake();
       },
-      onFailure: (failure) => this.#complain(describeFailure(failure)),
-      onDeadLetter: (letter) => this.#complain(describeDeadLetter(letter)),
-      onRejected: (rejection) => this.#complain(rejection),
+      onFailure: (failure) => this.#logProblem(describeFailure(failure)),
+      onDeadLetter: (letter) => this.#logProblem(describeDeadLetter(letter)),
+      onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),
       clock,
       channels: {
         onDue: () => this.#mailbox.wake(),
-        onDrop: (line) => this.#complain(line),
+        onDrop: (line) => this.#logProblem(line),
         keep: detach,
       },
     });
@@ -174,7 +181,7 @@ export class NodeRuntime {
   #openLog(instance: DeployedInstance): FileLog {
     const { data, onStorageFailure } = this.#options;
     if (data === undefined)
-      throw new Error(`${printInstance(instance)} has durable state, and there is no data directory.`);
+      throw new Error(`${printInstance(instance)} has durable state, but no data directory is configured.`);
     const onFailure = onStorageFailure ?? throwLater;
     const log = new FileLog(instanceDirectory(data, instance), { onFailure });
     this.#logs.push(log);
@@ -183,7 +190,7 @@ export class NodeRuntime {
 
   #handle(delivery: Delivery): void {
     const host = this.#byNumber[delivery.to];
-    if (host === undefined) throw new Error(`Instance ${String(delivery.to)} does not live in this process.`);
+    if (host === undefined) throw new Error(`Instance ${String(delivery.to)} is not hosted by this process.`);
     if (delivery.stamp === undefined && this.#untrusted.has(delivery.from) && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);
     else for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
@@ -204,39 +211,39 @@ export class NodeRuntime {
     if (result !== undefined) this.#options.onResult?.(host, result);
   }
 
-  /** What that makes go on is next, before anything else. */
+  /** Delivers `message`, then the messages it unblocks, depth first, before the next mailbox entry. */
   #deliver(host: ComponentHost, message: Incoming): void {
     let waiting: Incoming[] | undefined;
     for (let next: Incoming | undefined = message; next !== undefined; next = waiting?.pop()) {
       this.#deliverTo(host, next);
-      if (host.coordination?.isStopped === false) this.#goOn(host);
+      if (host.coordination?.isStopped === false) this.#resume(host);
       const woken = host.channels?.takeWoken();
       if (woken !== undefined && woken.length > 0) (waiting ??= []).push(...woken.toReversed());
     }
   }
 
-  /** An instance that has to stand still when it comes up starts when it goes on; timers whose time has come meanwhile fire. */
-  #goOn(host: ComponentHost): void {
+  /** Runs the start handlers and timers that a barrier deferred. */
+  #resume(host: ComponentHost): void {
     if (this.#unstarted.delete(host)) host.start();
     this.#clocks.get(host)?.catchUp();
   }
 
-  /** Loud, but not endless: counters keep the number, the log keeps the first ones. */
-  #complain(line: string): void {
-    this.#complaints++;
-    if (this.#complaints <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
-    if (this.#complaints === MAX_LOGGED_PROBLEMS)
+  /** Logs only the first problems, to avoid flooding the log. The counters record all of them. */
+  #logProblem(line: string): void {
+    this.#problems++;
+    if (this.#problems <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
+    if (this.#problems === MAX_LOGGED_PROBLEMS)
       this.#options.log("Further failures, dead letters and dropped messages are counted, not logged.");
   }
 }
 
 const MAX_LOGGED_PROBLEMS = 20;
-/** How long the end of a run may be put off. */
+/** The longest that shutdown waits for barrier rounds. */
 const SETTLE_MILLISECONDS = 1_000;
-/** When a timer is tried again that came while its instance takes nothing: a timer may be slow. */
+/** The delay of a timer that expires while the send window is full. The model allows timers to be late. */
 const TIMER_RETRY_MILLISECONDS = 1_000;
 
-/** Where nobody can catch it. */
+/** Throws `error` as an uncaught exception. */
 function throwLater(error: Error): void {
   setImmediate(() => {
     throw error;
@@ -249,5 +256,5 @@ export function describeFailure({ instance, handler, error }: ActivationFailure)
 }
 
 export function describeDeadLetter({ instance, to, handler, reason }: DeadLetter): string {
-  return `${printInstance(instance)}: a message ${handler} to ${printLogical(to)} is lost, because ${reason}.`;
+  return `${printInstance(instance)}: dropped message ${handler} to ${printLogical(to)}, because ${reason}.`;
 }

@@ -1,11 +1,11 @@
-/** The one-shot timers of a component: what a handler does to them is kept until its activation has succeeded. */
+/** The one-shot timers of a component. Changes are buffered until the activation commits. */
 import { BOUND } from "../../decorators/binding.ts";
 
-/** What fires one-shot timers: the process's clock, or the simulator. */
+/** Fires one-shot timers, in real or simulated time. */
 export interface TimerClock {
-  /** Has `expire(handler, key)` of the host be called once, in about so many milliseconds; anew when it is set already. */
+  /** Schedules one call of the host's `expire(handler, key)`, replacing any earlier setting of that timer. */
   set(handler: string, key: string | undefined, milliseconds: number): void;
-  /** Undoes {@link set}; without effect when it is not set. */
+  /** Cancels a timer if it is set. */
   clear(handler: string, key: string | undefined): void;
 }
 
@@ -19,27 +19,27 @@ interface Change {
 export class OneShotTimers {
   readonly #clock: TimerClock | undefined;
   readonly #onChange: () => void;
-  /** What the running activation did; undefined when it did nothing. */
+  /** The changes of the running activation, if any. */
   #changes: Change[] | undefined;
   #running = false;
 
-  /** @param onChange hears of what the running activation does, when it does it */
+  /** @param onChange Called immediately when the running activation sets or clears a timer. */
   constructor(clock: TimerClock | undefined, onChange: () => void) {
     this.#clock = clock;
     this.#onChange = onChange;
   }
 
   /**
-   * What `timers()` gives to a class.
+   * Creates the object that `timers()` returns.
    *
-   * @param handlers the handlers marked `@After` by the names of their timers; undefined for those of other components
+   * @param handlers Maps timer names to their `@After` handlers, or to undefined for timers of other components.
    */
   bind(role: string, handlers: ReadonlyMap<string, string | undefined>): object {
-    // Only what is no timer gets as far as the Proxy, which is slow.
+    // Proxies are slow, so this one is the prototype and only unknown names reach it.
     const others = new Proxy(Object.freeze({ [BOUND]: true }), {
       get: (target, name): unknown => {
         if (typeof name === "symbol") return Reflect.get(target, name);
-        return fail(`${role} sets the timer ${name}, and no method is marked @After("${name}").`);
+        return fail(`${role} sets the timer ${name}, but no method is marked @After("${name}").`);
       },
     });
     const timers = Object.create(others) as object;
@@ -53,20 +53,18 @@ export class OneShotTimers {
     this.#running = true;
   }
 
-  /** The activation has succeeded. */
   commit(): void {
     this.#running = false;
     const changes = this.#changes;
     if (changes === undefined) return;
     this.#changes = undefined;
-    const clock = this.#clock ?? fail("This host has no clock, and a handler set a timer.");
+    const clock = this.#clock ?? fail("A handler set a timer, but this host has no clock.");
     for (const { handler, key, milliseconds } of changes) {
       if (milliseconds === undefined) clock.clear(handler, key);
       else clock.set(handler, key, milliseconds);
     }
   }
 
-  /** The activation has failed: it set nothing. */
   rollback(): void {
     this.#running = false;
     this.#changes = undefined;
@@ -74,7 +72,7 @@ export class OneShotTimers {
 
   #timer(name: string, handler: string | undefined): object {
     const change = (key: string | undefined, milliseconds: number | undefined): void => {
-      if (!this.#running) fail(`${name} was touched outside a handler.`);
+      if (!this.#running) fail(`${name} was set or cleared outside a handler.`);
       if (handler === undefined) fail(`${name} belongs to another component of the node.`);
       this.#onChange();
       (this.#changes ??= []).push({ handler, key, milliseconds });
@@ -82,7 +80,9 @@ export class OneShotTimers {
     return Object.freeze({
       set: (milliseconds: number, key?: string) => {
         if (!(milliseconds >= 0) || milliseconds === Infinity) {
-          throw new RangeError(`${name} was set to ${String(milliseconds)} milliseconds.`);
+          throw new RangeError(
+            `${name} was set to ${String(milliseconds)} milliseconds. The delay must be finite and not negative.`,
+          );
         }
         change(key, milliseconds);
       },

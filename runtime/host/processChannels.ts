@@ -1,4 +1,4 @@
-/** The stateful channels of all instances of one process, between its turns, its transport and its clock. */
+/** Drives acknowledgement and retransmission for the stateful channels of all instances in one process. */
 import type { ComponentHost } from "./componentHost.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { printInstance } from "../wire/address.ts";
@@ -6,11 +6,10 @@ import type { ChannelEvents, Log, Transport } from "../transport/transport.ts";
 import type { HostChannels } from "./hostChannels.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 
-/** How often it is looked whether something has to be sent again. */
 const RETRANSMIT_MILLISECONDS = 1_000;
-/** How many of the forwards of a stream are sent again at once; the rest follows when these have been acknowledged. */
+/** Maximum forwards retransmitted per stream and interval. */
 const RETRANSMIT_LIMIT = 1_024;
-/** For so long nothing has been acknowledged when a line is logged, in {@link RETRANSMIT_MILLISECONDS}. */
+/** The number of intervals without progress after which a stall is logged. */
 const STALLED_TIMES = 5;
 
 interface Endpoint {
@@ -20,14 +19,14 @@ interface Endpoint {
 
 export interface ProcessChannelsOptions {
   readonly transport: () => Transport;
-  /** Makes sure that a turn follows. */
+  /** Schedules a mailbox turn. */
   readonly wake: () => void;
   readonly log: Log;
 }
 
 export class ProcessChannels implements ChannelEvents {
   readonly #options: ProcessChannelsOptions;
-  readonly #parts: Endpoint[] = [];
+  readonly #endpoints: Endpoint[] = [];
   readonly #byNumber = new Map<number, HostChannels>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -35,25 +34,25 @@ export class ProcessChannels implements ChannelEvents {
     this.#options = options;
   }
 
-  /** An instance of this process; without effect when it has no channels. */
+  /** Registers a host if it has channels. */
   add(host: ComponentHost): void {
     const { channels, instance } = host;
     if (channels === undefined) return;
-    this.#parts.push({ host, channels });
+    this.#endpoints.push({ host, channels });
     this.#byNumber.set(instance.number, channels);
   }
 
   start(): void {
-    if (this.#parts.length > 0) this.#timer = setInterval(() => this.retransmit(), RETRANSMIT_MILLISECONDS);
+    if (this.#endpoints.length > 0) this.#timer = setInterval(() => this.retransmit(), RETRANSMIT_MILLISECONDS);
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
 
-  /** To be called at the end of every turn, before the transport writes. */
+  /** Queues the acknowledgements that are due. Call it at the end of every turn, before the transport flushes. */
   acknowledge(): void {
-    for (const { channels } of this.#parts) {
+    for (const { channels } of this.#endpoints) {
       for (const acknowledgement of channels.takeAcknowledgements()) {
         this.#options.transport().acknowledge(acknowledgement);
       }
@@ -64,9 +63,9 @@ export class ProcessChannels implements ChannelEvents {
     this.#byNumber.get(acknowledgement.sender)?.acknowledge(acknowledgement);
   }
 
-  /** What went over an earlier connection may not have arrived. */
+  /** Retransmits the forwards that an earlier connection may have lost. */
   onConnected(instances: readonly number[]): void {
-    for (const { channels } of this.#parts) {
+    for (const { channels } of this.#endpoints) {
       const lost = instances.flatMap((instance) => channels.inFlight(instance));
       if (lost.length === 0) continue;
       this.#options.transport().send(lost);
@@ -74,31 +73,31 @@ export class ProcessChannels implements ChannelEvents {
     }
   }
 
-  /** Sends again what should have been acknowledged by now. */
+  /** Retransmits the forwards of overdue streams. */
   retransmit(): void {
-    for (const { host, channels } of this.#parts) {
+    for (const { host, channels } of this.#endpoints) {
       for (const { times, messages } of channels.takeOverdue()) {
-        if (times === STALLED_TIMES) this.#complain(host, messages.length, nameOf(messages[0]));
+        if (times === STALLED_TIMES) this.#logStall(host, messages.length, nameOf(messages[0]));
         this.#options.transport().send(messages.slice(0, RETRANSMIT_LIMIT));
         this.#options.wake();
       }
     }
   }
 
-  #complain({ instance, channels }: ComponentHost, forwards: number, to: string): void {
+  #logStall({ instance, channels }: ComponentHost, forwards: number, to: string): void {
     const seconds = (STALLED_TIMES * RETRANSMIT_MILLISECONDS) / 1000;
     this.#options.log(
       `${printInstance(instance)}: ${to} has not acknowledged ${String(forwards)} forwards for ${String(seconds)} seconds; ` +
-        `${String(channels?.held ?? 0)} messages wait for that. They are sent again until it does.`,
+        `${String(channels?.held ?? 0)} messages are held until it does. Retransmission continues.`,
     );
   }
 }
 
 function nameOf(message: Outgoing | undefined): string {
-  return message === undefined ? "nobody" : printInstance(message.destination);
+  return message === undefined ? "the receiver" : printInstance(message.destination);
 }
 
-/** A message that holds on to nothing but itself: as it arrives it is a view of all that came with it. */
+/** Copies the payload, so that a retained message does not pin the whole receive buffer. */
 export function detach<M extends Incoming>(message: M): M {
   return { ...message, payload: message.payload.slice() };
 }

@@ -4,32 +4,32 @@ type Key = string | undefined;
 
 interface Timer {
   readonly key: Key;
-  /** On the clock of `performance`. */
+  /** The deadline, as a `performance.now()` value. */
   readonly due: number;
   readonly lane: Lane;
   earlier: Timer | undefined;
   later: Timer | undefined;
 }
 
-/** Timers of one handler that were set to the same time, as a linked list: the one that was set first is due first. */
+/** A linked list of one handler's timers with the same delay. Insertion order is therefore deadline order. */
 interface Lane {
   readonly milliseconds: number;
   first: Timer | undefined;
   last: Timer | undefined;
-  /** Goes off when the first one is due, or before. */
+  /** Fires no later than the first deadline. */
   alarm: NodeJS.Timeout | undefined;
 }
 
 /** The timers of one handler. */
 interface Pending {
-  /** By their milliseconds. */
+  /** Keyed by delay. */
   readonly lanes: Map<number, Lane>;
   readonly timers: Map<Key, Timer>;
 }
 
-/** An alarm may go off so much early, in milliseconds: it counts whole ones. */
+/** Node's timeouts have millisecond resolution, so an alarm may fire this much early. */
 const TOLERANCE_MILLISECONDS = 1;
-/** Node turns a longer timeout into one of 1 ms. A longer wait is therefore made of several. */
+/** Node replaces a longer timeout with 1 ms, so longer delays use several timeouts. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
 /** Calls `fire` at an interval of any length. */
@@ -45,16 +45,16 @@ export function setLongInterval(fire: () => void, milliseconds: number): NodeJS.
 }
 
 /**
- * One-shot timers on the clock of the process. Protocols set one for everything that they begin, mostly to the same time, and clear
- * nearly all of them: so there is one alarm for all that were set to the same time, and a timer is an entry in a map.
+ * One-shot timers in real time. Protocols typically set one per operation, with the same delay, and clear nearly all of
+ * them. Timers with the same delay therefore share one Node timeout, and each costs only a map entry.
  */
 export class ProcessClock implements TimerClock {
   readonly #expire: (handler: string, key: Key) => boolean;
   readonly #pending = new Map<string, Pending>();
-  /** Those whose time has come, and which were not taken, in that order: keys by handler. */
+  /** The keys of expired timers that were deferred, by handler, in expiry order. */
   readonly #late = new Map<string, Set<Key>>();
 
-  /** @param expire takes a timer whose time has come; gives false when it has to wait for {@link catchUp} */
+  /** @param expire Fires a timer, or returns false to defer it until {@link catchUp}. */
   constructor(expire: (handler: string, key: string | undefined) => boolean) {
     this.#expire = expire;
   }
@@ -90,27 +90,27 @@ export class ProcessClock implements TimerClock {
     const expired: Timer[] = [];
     for (let timer = lane.first; timer !== undefined && timer.due <= now; timer = timer.later) expired.push(timer);
     for (const timer of expired) {
-      // One before it may have cleared it, or set it anew.
+      // An earlier handler may have cleared or reset this timer.
       if (timer !== lane.first) continue;
       this.clear(handler, timer.key);
-      if (!this.#expire(handler, timer.key)) this.#keep(handler, timer.key);
+      if (!this.#expire(handler, timer.key)) this.#defer(handler, timer.key);
     }
     if (lane.first !== undefined) this.#setAlarm(handler, lane, lane.first.due - performance.now());
   }
 
-  /** Tries those again that were not taken when their time came. */
+  /** Retries the deferred timers. */
   catchUp(): void {
     if (this.#late.size === 0) return;
     const late = [...this.#late].flatMap(([handler, keys]) => [...keys].map((key) => ({ handler, key })));
     for (const { handler, key } of late) {
-      // One that was taken before may have cleared it.
+      // An earlier handler may have cleared this timer.
       if (this.#late.get(handler)?.has(key) !== true) continue;
       this.clear(handler, key);
-      if (!this.#expire(handler, key)) this.#keep(handler, key);
+      if (!this.#expire(handler, key)) this.#defer(handler, key);
     }
   }
 
-  #keep(handler: string, key: Key): void {
+  #defer(handler: string, key: Key): void {
     const keys = this.#late.get(handler) ?? new Set<Key>();
     this.#late.set(handler, keys.add(key));
   }
@@ -132,7 +132,7 @@ export class ProcessClock implements TimerClock {
     if (late?.delete(key) === true && late.size === 0) this.#late.delete(handler);
   }
 
-  /** No timer fires any more. */
+  /** Cancels all timers. */
   stop(): void {
     for (const { lanes } of this.#pending.values()) {
       for (const lane of lanes.values()) {
@@ -151,6 +151,6 @@ function unlink(timer: Timer): void {
   else earlier.later = later;
   if (later === undefined) lane.last = earlier;
   else later.earlier = earlier;
-  // One that has grown old would keep all younger ones from the collector of the young generation.
+  // A dead timer in the old generation would otherwise keep its successors alive through minor collections.
   timer.earlier = timer.later = undefined;
 }

@@ -1,7 +1,7 @@
-/** Cuts a byte stream into lines of UTF-8, none of which is longer than it may be. */
+/** Splits a byte stream into UTF-8 lines of bounded length. */
 export interface LineEvents {
   readonly onLine: (line: string) => void;
-  /** A line that is none. Reading goes on with the next. */
+  /** Called for a line that is too long or not UTF-8. Reading continues with the next line. */
   readonly onInvalidLine: (problem: string) => void;
 }
 
@@ -9,16 +9,15 @@ const NEWLINE = 0x0a;
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 export class LineReader {
-  readonly #longest: number;
+  readonly #maxBytes: number;
   readonly #events: LineEvents;
-  #parts: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   #held = 0;
-  /** The line under way is too long, and its rest is thrown away. */
+  /** True while the rest of an overlong line is being discarded. */
   #skipping = false;
 
-  /** @param maxBytes in bytes */
   constructor(maxBytes: number, events: LineEvents) {
-    this.#longest = maxBytes;
+    this.#maxBytes = maxBytes;
     this.#events = events;
   }
 
@@ -34,24 +33,24 @@ export class LineReader {
 
   #hold(chunk: Uint8Array): void {
     if (this.#skipping || chunk.length === 0) return;
-    if (this.#held + chunk.length <= this.#longest) {
+    if (this.#held + chunk.length <= this.#maxBytes) {
       this.#held += chunk.length;
-      this.#parts.push(chunk);
+      this.#chunks.push(chunk);
       return;
     }
     this.#skipping = true;
-    this.#parts = [];
+    this.#chunks = [];
     this.#held = 0;
   }
 
   #finish(): void {
-    const line = Buffer.concat(this.#parts);
+    const line = Buffer.concat(this.#chunks);
     const isTooLong = this.#skipping;
-    this.#parts = [];
+    this.#chunks = [];
     this.#held = 0;
     this.#skipping = false;
     if (isTooLong) {
-      this.#events.onInvalidLine(`the line is longer than ${String(this.#longest)} bytes`);
+      this.#events.onInvalidLine(`the line is longer than ${String(this.#maxBytes)} bytes`);
       return;
     }
     let text: string;

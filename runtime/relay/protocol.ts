@@ -1,30 +1,38 @@
-/** The lines between a client and a relay: what they mean, and what is wrong with them. */
+/** Parses and validates the lines that a client sends to a relay. */
 import type { Deployment } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { ClientMessage } from "./relayDriver.ts";
 import { fromTaggedJson, TaggedJsonError } from "../wire/codec/taggedJson.ts";
 
-/** The version of the protocol, which a client may insist on. */
+/** The protocol version, which a client may require in its hello. */
 export const RELAY_VERSION = 1;
 
-/** What is wrong with a line. The client is told, and nothing else happens. */
+/** An invalid line. The relay reports it to the client and keeps the connection open. */
 export class InvalidLineError extends Error {
-  override readonly name = "BadLine";
+  override readonly name = "InvalidLineError";
 }
 
-/** Who a client wants to be: `{"hello": {"role": "Client", "id": "client-1"}, "riven": 1}`. @throws BadLine */
+/**
+ * Parses `{"hello": {"role": "Client", "id": "client-1"}, "riven": 1}` into the client's address.
+ *
+ * @throws InvalidLineError
+ */
 export function readHello(deployment: Deployment, line: string): LogicalAddress {
   const json = readObject(line);
-  if (!("hello" in json)) throw new InvalidLineError("the first line has to be a hello");
+  if (!("hello" in json)) throw new InvalidLineError("the first line must be a hello");
   const version = json["riven"];
   if (version !== undefined && version !== RELAY_VERSION) {
-    throw new InvalidLineError(`this relay speaks version ${String(RELAY_VERSION)}, and you ask for ${quote(version)}`);
+    throw new InvalidLineError(
+      `this relay supports version ${String(RELAY_VERSION)}, but the client requested ${quote(version)}`,
+    );
   }
   const address = readAddress(json["hello"], "hello");
   const role = deployment.roles.get(address.role);
   if (role?.external !== true) {
     const externals = [...deployment.roles.values()].filter(({ external }) => external).map(({ name }) => name);
-    throw new InvalidLineError(`${JSON.stringify(address.role)} is no external role; use ${externals.join(" or ")}`);
+    throw new InvalidLineError(
+      `${JSON.stringify(address.role)} is not an external role; use ${externals.join(" or ")}`,
+    );
   }
   if (!role.nodes.some(({ id }) => id === address.id)) {
     const ids = role.nodes.map(({ id }) => id);
@@ -35,18 +43,23 @@ export function readHello(deployment: Deployment, line: string): LogicalAddress 
   return address;
 }
 
-/** `{"to": {"role": "Leader", "id": "leader"}, "handler": "propose", "payload": {…}}` @throws BadLine */
+/**
+ * Parses `{"to": {"role": "Leader", "id": "leader"}, "handler": "propose", "payload": {…}}`.
+ *
+ * @throws InvalidLineError
+ */
 export function readMessage(deployment: Deployment, line: string): ClientMessage {
   const json = readObject(line);
   const to = readAddress(json["to"], "to");
   const role = deployment.roles.get(to.role);
-  if (role === undefined || role.external) throw new InvalidLineError(`there is no role ${JSON.stringify(to.role)} to send to`);
+  if (role === undefined || role.external)
+    throw new InvalidLineError(`there is no role ${JSON.stringify(to.role)} to send to`);
   if (!role.nodes.some(({ id }) => id === to.id)) {
     throw new InvalidLineError(`there is no ${to.role} ${JSON.stringify(to.id)}`);
   }
   const handler = json["handler"];
   if (typeof handler !== "string" || role.handlers.get(handler)?.internal !== false) {
-    throw new InvalidLineError(`${to.role} takes no message ${quote(handler)}`);
+    throw new InvalidLineError(`${to.role} has no message handler ${quote(handler)}`);
   }
   try {
     return { to, handler, payload: fromTaggedJson(json["payload"]) };
@@ -66,7 +79,7 @@ function readAddress(json: unknown, name: string): LogicalAddress {
     const { role, id } = json;
     if (typeof role === "string" && typeof id === "string") return { role, id };
   }
-  throw new InvalidLineError(`"${name}" has to be {"role": "...", "id": "..."}`);
+  throw new InvalidLineError(`"${name}" must be {"role": "...", "id": "..."}`);
 }
 
 function readObject(line: string): Readonly<Record<string, unknown>> {

@@ -1,6 +1,6 @@
 /**
- * Speaks for clients in any language: takes lines of JSON from them on a socket, and sends what they say under their
- * logical ids, by the routing table, which they need not know. To the system it is a process of clients.
+ * Connects clients in any language. The relay reads JSON lines from their sockets and routes the messages under their
+ * logical ids, so clients need no routing table. The system sees it as an ordinary client process.
  */
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { MAX_FRAME_BYTES } from "../wire/codec/frame.ts";
@@ -14,9 +14,9 @@ import { deployRelay, type ClientMessage } from "./relayDriver.ts";
 import { toTaggedJson } from "../wire/codec/taggedJson.ts";
 
 export interface RelayLimits {
-  /** A longer line is not read. Bytes. */
+  /** Longer lines are rejected. */
   readonly maxLineBytes: number;
-  /** Beyond this, messages to a client that does not read them are dropped. Bytes. */
+  /** Messages to a client are dropped while its unread output exceeds this size. */
   readonly maxQueueBytes: number;
 }
 
@@ -25,11 +25,11 @@ export const RELAY_LIMITS: RelayLimits = { maxLineBytes: MAX_FRAME_BYTES, maxQue
 const HOST = "127.0.0.1";
 
 export class Relay {
-  /** What to run the external nodes of this process with. */
+  /** The deployment with which this process must host its external nodes. */
   readonly deployment: Deployment;
   readonly #limits: RelayLimits;
   readonly #hosts = new Map<string, ComponentHost>();
-  /** By the role and id of the client. */
+  /** Keyed by the client's role and id. */
   readonly #connections = new Map<string, RelayConnection>();
   readonly #sockets = new Set<Socket>();
   #server: Server | undefined;
@@ -42,7 +42,7 @@ export class Relay {
     this.deployment = deployRelay({
       deployment,
       next: () => {
-        if (this.#message === undefined) throw new Error("A relay sends what its clients say, and nothing else.");
+        if (this.#message === undefined) throw new Error("The relay has no client message to send.");
         return this.#message;
       },
       onProblem: (problem) => {
@@ -55,18 +55,18 @@ export class Relay {
   }
 
   /**
-   * Takes clients.
+   * Starts accepting clients.
    *
-   * @param hosts those of the external nodes, made with {@link deployment}
-   * @param backPressure makes clients wait while what they say is not taken
-   * @param port 0 for any that is free
-   * @returns the port
-   * @throws Error when the port cannot be had.
+   * @param hosts The hosts of the external nodes, created from {@link deployment}.
+   * @param backPressure Pauses clients while the outbound queues are congested.
+   * @param port The port, or 0 for any free port.
+   * @returns the bound port.
+   * @throws Error when the port is unavailable.
    */
   listen(hosts: readonly ComponentHost[], backPressure: BackPressure, port: number): Promise<number> {
     for (const host of hosts) this.#hosts.set(printLogical(host.instance), host);
     const server = createServer({ noDelay: true }, (socket) => {
-      this.#take(socket, backPressure);
+      this.#accept(socket, backPressure);
     });
     this.#server = server;
     return new Promise((resolve, reject) => {
@@ -79,13 +79,13 @@ export class Relay {
     });
   }
 
-  /** Hangs up on all clients. */
+  /** Stops listening and disconnects all clients. */
   close(): void {
     this.#server?.close();
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #take(socket: Socket, backPressure: BackPressure): void {
+  #accept(socket: Socket, backPressure: BackPressure): void {
     this.#sockets.add(socket);
     backPressure.addClient(socket);
     let id: string | undefined;
@@ -94,7 +94,7 @@ export class Relay {
       deployment: this.deployment,
       onHello: (client) => {
         id = printLogical(client);
-        this.#connections.get(id)?.end(`another connection has said that it is ${client.id}`);
+        this.#connections.get(id)?.end(`replaced by a new connection for ${client.id}`);
         this.#connections.set(id, connection);
       },
       onMessage: (client, message) => {
@@ -109,7 +109,7 @@ export class Relay {
     });
   }
 
-  /** @throws BadLine when the payload cannot be sent. */
+  /** @throws InvalidLineError when the payload cannot be sent. */
   #send(client: LogicalAddress, message: ClientMessage): void {
     this.#message = message;
     this.#hosts.get(printLogical(client))?.request(0);

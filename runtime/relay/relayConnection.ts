@@ -1,4 +1,4 @@
-/** A client of a relay, from its hello to its end. */
+/** One client's connection to a relay. */
 import type { Socket } from "node:net";
 import type { Deployment } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
@@ -9,16 +9,16 @@ import type { ClientMessage } from "./relayDriver.ts";
 export interface RelayConnectionOptions {
   readonly deployment: Deployment;
   readonly maxLineBytes: number;
-  /** What may wait for a client that does not read. Beyond this, messages to it are dropped. Bytes. */
+  /** Messages to the client are dropped while its unread output exceeds this size. */
   readonly maxQueueBytes: number;
-  /** The client has said who it is. */
+  /** Called when the client has identified itself. */
   readonly onHello: (client: LogicalAddress) => void;
-  /** @throws BadLine when the message cannot be sent. */
+  /** @throws InvalidLineError when the message cannot be sent. */
   readonly onMessage: (client: LogicalAddress, message: ClientMessage) => void;
 }
 
 export class RelayConnection {
-  /** How many messages to this client were dropped, because it does not read. */
+  /** The number of messages dropped because the client read too slowly. */
   dropped = 0;
   readonly #socket: Socket;
   readonly #options: RelayConnectionOptions;
@@ -31,13 +31,13 @@ export class RelayConnection {
     const reader = new LineReader(options.maxLineBytes, {
       onLine: (line) => {
         this.#lines++;
-        this.#answering(() => {
+        this.#reportingErrors(() => {
           this.#read(line);
         });
       },
       onInvalidLine: (problem) => {
         this.#lines++;
-        this.#complain(problem);
+        this.#sendError(problem);
       },
     });
     socket.on("data", (bytes: Buffer) => {
@@ -48,13 +48,13 @@ export class RelayConnection {
     });
   }
 
-  /** Hands a message over, as a line. */
+  /** Writes a JSON line, or drops it if the queue is full. */
   send(line: object): void {
     if (this.#socket.writableLength > this.#options.maxQueueBytes) this.dropped++;
     else this.#write(line);
   }
 
-  /** Hangs up, and says why. */
+  /** Sends an error line and closes the connection. */
   end(reason: string): void {
     this.#socket.end(`${JSON.stringify({ error: reason })}\n`);
   }
@@ -64,7 +64,7 @@ export class RelayConnection {
   #reportDropped(): void {
     const lost = this.dropped - this.#reported;
     this.#reported = this.dropped;
-    this.#write({ error: `you did not read, and ${String(lost)} messages to you were dropped` });
+    this.#write({ error: `${String(lost)} messages were dropped because the client read too slowly` });
   }
 
   #read(line: string): void {
@@ -79,16 +79,16 @@ export class RelayConnection {
     this.#write({ welcome: client, riven: RELAY_VERSION, system: deployment.system.name, version: deployment.version });
   }
 
-  #answering(work: () => void): void {
+  #reportingErrors(work: () => void): void {
     try {
       work();
     } catch (error) {
       if (!(error instanceof InvalidLineError)) throw error;
-      this.#complain(error.message);
+      this.#sendError(error.message);
     }
   }
 
-  #complain(problem: string): void {
+  #sendError(problem: string): void {
     this.send({ error: problem, line: this.#lines });
   }
 

@@ -1,6 +1,6 @@
 /**
- * The class of external nodes that a relay speaks for: what the messages of the role have become for them. It stands
- * where the driver of a closed-loop client stands, so its messages are routed, stamped and put together like theirs.
+ * Generates the driver class for relayed external nodes. It replaces a load driver, so its messages are routed, stamped
+ * and merged in the same way.
  */
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
@@ -10,7 +10,7 @@ import type { LogicalAddress } from "../wire/address.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { NodeClass } from "../system/system.ts";
 
-/** A message from a client that has been checked: there are such a node and such a handler. */
+/** A client message whose destination node and handler are known to exist. */
 export interface ClientMessage {
   readonly to: LogicalAddress;
   readonly handler: string;
@@ -19,25 +19,25 @@ export interface ClientMessage {
 
 export interface RelayDriverOptions {
   readonly deployment: Deployment;
-  /** Takes a message to an external node. */
+  /** Receives each message to an external node. */
   readonly onMessage: (to: LogicalAddress, handler: string, payload: unknown, from: LogicalAddress) => void;
-  /** The message that is to be sent, while `request` runs. */
+  /** Returns the message that the current `request` call sends. */
   readonly next: () => ClientMessage;
-  /** It cannot be sent: its payload is not plain data, or the handler does not accept it. */
+  /** Called when the payload is not plain data or the handler does not accept it. */
   readonly onProblem: (problem: string) => void;
 }
 
 type Members = { readonly at: (id: string) => Readonly<Record<string, (payload: unknown) => void>> };
 
 /**
- * The same deployment, in which the external nodes are spoken for. Numbers, routes and version are those of the original.
+ * Returns the deployment with relay drivers for its external roles. Numbers, routes and version are unchanged.
  *
  * @throws Error when the system has no external role.
  */
 export function deployRelay(options: RelayDriverOptions): Deployment {
   const { deployment } = options;
   const externals = [...deployment.roles.values()].filter((role) => role.external);
-  if (externals.length === 0) throw new Error("The system has no external role, so there is nobody to relay for.");
+  if (externals.length === 0) throw new Error("The system has no external role, so it cannot have a relay.");
   const relayed = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass, configuration: [] }));

@@ -1,12 +1,12 @@
-/** A connection from outside the system, whose sender can be made to wait. */
+/** A connection from outside the system that can be paused. */
 export interface Pausable {
   pause(): void;
   resume(): void;
 }
 
 /**
- * While some outbound queue is beyond its soft limit, nothing is read from clients, so no new work enters. Connections
- * inside the system are never paused: nodes that wait for each other in a circle would wait for ever.
+ * Pauses reading from clients while any outbound queue exceeds its soft limit, so that no new work enters. Internal
+ * connections are never paused, because a cycle of waiting nodes would deadlock.
  */
 export class BackPressure {
   readonly #congested = new Set<object>();
@@ -25,13 +25,13 @@ export class BackPressure {
     this.#clients.delete(client);
   }
 
-  /** A queue went beyond its limit. */
+  /** Records that a queue exceeds its limit. */
   engage(queue: object): void {
     this.#congested.add(queue);
     if (this.#congested.size === 1) for (const client of this.#clients) client.pause();
   }
 
-  /** A queue has drained, or is gone. */
+  /** Records that a queue has drained or closed. */
   release(queue: object): void {
     if (this.#congested.delete(queue) && this.#congested.size === 0)
       for (const client of this.#clients) client.resume();

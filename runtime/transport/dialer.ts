@@ -1,4 +1,4 @@
-/** The other end does not want to talk to us, and will not change its mind. */
+/** The handshake was refused. Retrying cannot succeed. */
 export class RefusedError extends Error {
   override readonly name = "RefusedError";
 }
@@ -6,7 +6,7 @@ export class RefusedError extends Error {
 const SHORTEST_PAUSE_MILLISECONDS = 20;
 const LONGEST_PAUSE_MILLISECONDS = 1_000;
 
-/** A process that this one connects with, and again whenever the connection is lost. */
+/** Connects to one process, and reconnects when the connection is lost. */
 export class Dialer {
   readonly #dial: (connection: number) => Promise<void>;
   #connections = 0;
@@ -15,12 +15,12 @@ export class Dialer {
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
 
-  /** @param dial makes a connection, given how many were tried before */
+  /** @param dial Opens a connection, given the number of earlier attempts. */
   constructor(dial: (connection: number) => Promise<void>) {
     this.#dial = dial;
   }
 
-  /** Connects; once, however often it is called meanwhile. @throws what `dial` throws. */
+  /** Connects. Concurrent calls share one attempt, and errors from `dial` propagate. */
   connect(): Promise<void> {
     clearTimeout(this.#timer);
     this.#attempt ??= this.#dial(this.#connections++).finally(() => {
@@ -29,7 +29,7 @@ export class Dialer {
     return this.#attempt;
   }
 
-  /** The connection is lost: connects after a pause, which grows with every attempt in vain. Ends when it is refused. */
+  /** Reconnects with exponential backoff until an attempt succeeds or is refused. */
   reconnect(): void {
     if (this.#stopped) return;
     const pause = this.#pause;
@@ -38,7 +38,7 @@ export class Dialer {
     this.#timer = setTimeout(() => void this.#try(), pause);
   }
 
-  /** Connects no more. */
+  /** Stops reconnecting. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
@@ -53,7 +53,7 @@ export class Dialer {
     }
   }
 }
-/** Another process of the run does not answer. That it has ended is then the reason, and this is what follows. */
+/** Another process of the run does not respond. This is usually a symptom of that process having exited. */
 export class UnreachableError extends Error {
   override readonly name = "UnreachableError";
 }

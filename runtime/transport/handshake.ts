@@ -1,35 +1,41 @@
 /**
- * The first frame in each direction of a connection. Two ends that disagree about the protocol, the routing table or
- * the membership must not exchange a single message: half a system would be served by one table, half by another.
+ * The first frame in each direction of a connection. Processes that disagree about the protocol, routing table or
+ * membership must not exchange any message, or one system would be routed by two tables.
  */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 
-/** Changes with the format of frames or of payloads. */
+/** Incremented when the format of frames or payloads changes. */
 export const PROTOCOL_VERSION = 5;
 
-/** Which start of itself a process is. */
+/**
+ * Identifies one start of a process. A process without volatile state restarts alone, which advances its generation but
+ * not its node's incarnation.
+ */
 export interface ProcessEpoch {
-  /** How often the process has been started before in this run. */
+  /** The number of earlier starts of this process in the run. */
   readonly generation: number;
-  /** How often its node has lost its volatile state in this run: its components must not talk across that. */
+  /**
+   * The number of times that its node has lost volatile state. Components of different incarnations must not
+   * communicate.
+   */
   readonly incarnation: number;
 }
 
 export const INITIAL_EPOCH: ProcessEpoch = { generation: 0, incarnation: 0 };
 
-/** Who is at the other end. */
+/** The process at the other end of a connection. */
 export interface Peer extends ProcessEpoch {
-  /** For people: `Leader/leader#main.0`, or `Client/client-1#main.0 and 3 more`. */
+  /** A display name, such as `Leader/leader#main.0` or `Client/client-1#main.0 and 3 more`. */
   readonly name: string;
   readonly instances: readonly DeployedInstance[];
   /** The numbers of the nodes that its instances belong to. */
   readonly nodes: ReadonlySet<number>;
-  /** Outside the system: a process of clients. */
+  /** True for a client process. */
   readonly external: boolean;
-  /** How often this life of it has dialled us before; 0 when it does not dial us. */
+  /** The number of earlier connection attempts by this generation of the peer, or 0 if the peer does not dial. */
   readonly connection: number;
 }
 
@@ -37,62 +43,61 @@ export type HandshakeResult =
   { readonly accepted: true; readonly peer: Peer } | { readonly accepted: false; readonly reason: string };
 
 /**
- * The frame by which a process that runs `instances` introduces itself.
+ * Encodes the handshake of a process that hosts `instances`.
  *
- * @param connection how often this life of it has dialled the other end before
+ * @param connection The number of earlier attempts by this generation to connect to the peer.
  */
 export function encodeHello(
   deployment: Deployment,
   instances: readonly DeployedInstance[],
-  generation: ProcessEpoch,
+  epoch: ProcessEpoch,
   connection = 0,
 ): Uint8Array {
   return encodePayload({
     riven: PROTOCOL_VERSION,
     version: deployment.version,
     instances: instances.map(printInstance),
-    generation: generation.generation,
-    incarnation: generation.incarnation,
+    generation: epoch.generation,
+    incarnation: epoch.incarnation,
     connection,
   });
 }
 
-/** The frame by which a process says why it hangs up. */
+/** Encodes the reason for refusing a connection. */
 export function encodeRefusal(reason: string): Uint8Array {
   return encodePayload({ riven: PROTOCOL_VERSION, refused: reason });
 }
 
-/** Who is at the other end, by its first frame, or why we do not talk to it. */
+/** Identifies the peer from its first frame, or returns the reason for refusing it. */
 export function readHello(deployment: Deployment, body: Uint8Array): HandshakeResult {
   const hello = decodeHello(body);
   if (hello === undefined) return refuse("its first frame is not a Riven handshake");
-  if (typeof hello.refused === "string") return refuse(`it refuses: ${hello.refused}`);
+  if (typeof hello.refused === "string") return refuse(`it refused the connection: ${hello.refused}`);
   if (hello.riven !== PROTOCOL_VERSION) {
     return refuse(
-      `it speaks version ${String(hello.riven)} of the wire protocol, and we speak ${String(PROTOCOL_VERSION)}`,
+      `it uses version ${String(hello.riven)} of the wire protocol, but this process uses ${String(PROTOCOL_VERSION)}`,
     );
   }
   if (hello.version !== deployment.version) {
     return refuse(
-      `its messages, routing table and membership are ${String(hello.version)}, and ours are ${deployment.version}; ` +
+      `its messages, routing table and membership have version ${String(hello.version)}, but this process has ${deployment.version}; ` +
         "build and deploy both ends together",
     );
   }
   const instances = findInstances(deployment, hello.instances);
   const [first] = instances;
-  if (first === undefined) return refuse("it does not say which instances it runs");
+  if (first === undefined) return refuse("its handshake lists no instances, or an unknown one");
   const name =
     instances.length === 1 ? printInstance(first) : `${printInstance(first)} and ${String(instances.length - 1)} more`;
   const external = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
   const nodes = new Set(instances.map(({ node }) => node.number));
   const { generation, incarnation, connection } = hello;
   if (typeof generation !== "number" || typeof incarnation !== "number" || typeof connection !== "number") {
-    return refuse("it does not say which life it leads");
+    return refuse("its handshake lacks a generation, incarnation or connection number");
   }
   return { accepted: true, peer: { name, instances, nodes, external, generation, incarnation, connection } };
 }
 
-/** The first frame as it came: nothing about it is certain yet. */
 interface UncheckedHello {
   readonly riven: unknown;
   readonly version?: unknown;
@@ -112,7 +117,7 @@ function decodeHello(body: Uint8Array): UncheckedHello | undefined {
   }
 }
 
-/** The instances of these names; none when one of them is unknown. */
+/** Resolves instance names. Returns an empty list if any name is unknown. */
 function findInstances(deployment: Deployment, names: unknown): readonly DeployedInstance[] {
   if (!Array.isArray(names)) return [];
   const requested = new Set<unknown>(names);

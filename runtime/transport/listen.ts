@@ -1,14 +1,13 @@
 import type { AddressInfo, Server } from "node:net";
 
-/** Where processes of a run find each other: on one machine. */
+/** All processes of a run are on one machine. */
 export const HOST = "127.0.0.1";
 
 /**
- * Has a server listen.
+ * Starts listening and returns the bound port.
  *
- * @param port 0 for any that is free
- * @returns the port
- * @throws Error when the port is taken, or not ours to take.
+ * @param port The port, or 0 for any free port.
+ * @throws Error when the port is in use or privileged.
  */
 export function listenOn(server: Server, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -26,11 +25,11 @@ function explainListenError(error: NodeJS.ErrnoException, port: number): Error {
   switch (error.code) {
     case "EADDRINUSE":
       return new Error(
-        `The port ${where} is in use. Stop what listens there, choose another base port, or leave it out to take free ports.`,
+        `The port ${where} is in use. Stop the process that listens on it, choose another base port, or omit the base port to use free ports.`,
       );
     case "EACCES":
       return new Error(
-        `The port ${where} is not ours to take: ports below 1024 need privileges. Choose another base port.`,
+        `Permission to listen on ${where} was denied: ports below 1024 need privileges. Choose another base port.`,
       );
     default:
       return new Error(`Cannot listen on ${where}: ${error.message}.`);

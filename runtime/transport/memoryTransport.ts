@@ -2,14 +2,14 @@ import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Outgoing } from "../wire/message.ts";
 import { deliveryOf, type ChannelEvents, type Delivery, type Transport, type TransportCounters } from "./transport.ts";
 
-/** All instances in one process. Payloads are encoded and decoded as on any other transport. */
+/** Connects instances within one process. Payloads are still encoded and decoded, as on any other transport. */
 export class MemoryTransport implements Transport {
   readonly counters: TransportCounters = { queuedBytes: 0, dropped: 0, messages: 0, writes: 0 };
   readonly #receive: (delivery: Delivery) => void;
 
   readonly #events: ChannelEvents | undefined;
 
-  /** @param events hears of channels; needed when there are any */
+  /** @param events Required if the system has stateful channels. */
   constructor(receive: (delivery: Delivery) => void, events?: ChannelEvents) {
     this.#receive = receive;
     this.#events = events;
@@ -21,7 +21,8 @@ export class MemoryTransport implements Transport {
   }
 
   acknowledge(acknowledgement: Acknowledgement): void {
-    if (this.#events === undefined) throw new Error("There are channels inside nodes, and nobody hears of them.");
+    if (this.#events === undefined)
+      throw new Error("A system with stateful channels needs a transport with channel events.");
     this.#events.onAcknowledgement(acknowledgement);
   }
 

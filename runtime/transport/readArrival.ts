@@ -1,4 +1,4 @@
-/** What a frame means in this deployment, and whether the process at the other end may say so. */
+/** Resolves frames against the deployment, and checks that the peer is allowed to send them. */
 import type { Acknowledgement } from "../wire/stamp.ts";
 import {
   FrameError,
@@ -14,10 +14,10 @@ import type { Peer } from "./handshake.ts";
 import type { Delivery } from "./transport.ts";
 
 /**
- * The message that a frame carries.
+ * Returns the message in a frame.
  *
- * @param here the numbers of the instances of this process
- * @throws FrameError when it names what does not exist, or what its sender has no right to.
+ * @param localInstances The numbers of the instances in this process.
+ * @throws FrameError when the frame names an unknown handler, node or instance, or the peer may not send it.
  */
 export function readDelivery(
   deployment: Deployment,
@@ -30,25 +30,30 @@ export function readDelivery(
   const from = deployment.nodes[frame.from];
   if (handler === undefined) throw new FrameError(`the number ${String(frame.handler)}, which names no handler`);
   if (from === undefined) throw new FrameError(`the number ${String(frame.from)}, which names no node`);
-  if (!localInstances.has(to)) throw new FrameError(`a message for instance ${String(to)}, which is not here`);
+  if (!localInstances.has(to))
+    throw new FrameError(`a message for instance ${String(to)}, which this process does not host`);
   if (payload.length > MAX_PAYLOAD_BYTES) throw new FrameError(`a payload of ${String(payload.length)} bytes`);
   if (peer.external) checkExternalMessage(deployment, peer, to, frame.from, handler);
   if (stamp !== undefined && !mayForward(deployment, peer, stamp.sender, to)) {
-    throw new FrameError("a forward in somebody else's name");
+    throw new FrameError("a forward with a forged sender");
   }
   const fragment = frame.fragment && readFragment(deployment, peer, frame.fragment);
   return { to, handler, from, payload: fromWire(payload), stamp, round, fragment };
 }
 
-/** What clients send is whole. */
+/** Resolves a fragment header. Clients never send fragments. */
 function readFragment({ handlers }: Deployment, { external }: Peer, { by, ...fragment }: FrameFragment): Fragment {
   const name = handlers[by];
-  if (external) throw new FrameError("a part of a message");
+  if (external) throw new FrameError("a message fragment, which only servers send");
   if (name === undefined) throw new FrameError(`the number ${String(by)}, which names no handler`);
   return { ...fragment, by: name };
 }
 
-/** The acknowledgement that a frame carries. @throws FrameError when it is not the peer's to give. */
+/**
+ * Returns the acknowledgement in a frame.
+ *
+ * @throws FrameError when the peer may not send it.
+ */
 export function readAcknowledgement(
   deployment: Deployment,
   localInstances: ReadonlySet<number>,
@@ -57,24 +62,24 @@ export function readAcknowledgement(
 ): Acknowledgement {
   const { sender, receiver } = acknowledgement;
   if (!localInstances.has(sender)) {
-    throw new FrameError(`an acknowledgement for instance ${String(sender)}, which is not here`);
+    throw new FrameError(`an acknowledgement for instance ${String(sender)}, which this process does not host`);
   }
   if (!mayForward(deployment, peer, receiver, sender)) {
-    throw new FrameError("an acknowledgement in somebody else's name");
+    throw new FrameError("an acknowledgement with a forged sender");
   }
   return acknowledgement;
 }
 
-/** Clients may speak for themselves only, and may not use the channels inside a node. */
+/** Checks that a client sends under its own id and does not use a node's internal channels. */
 function checkExternalMessage(deployment: Deployment, peer: Peer, to: number, from: number, handler: string): void {
-  if (!peer.nodes.has(from)) throw new FrameError("a message in somebody else's name");
+  if (!peer.nodes.has(from)) throw new FrameError("a message with a forged sender");
   const role = deployment.instances[to]?.role ?? "";
   if (deployment.roles.get(role)?.handlers.get(handler)?.internal === true) {
     throw new FrameError(`a message on the internal channel ${handler}`);
   }
 }
 
-/** Stateful channels stay within a node, and each process speaks for its own instances. */
+/** Tests whether the peer hosts `remote` and both instances belong to one node, as stateful channels require. */
 function mayForward({ instances }: Deployment, peer: Peer, remote: number, local: number): boolean {
   return peer.instances.some(({ number }) => number === remote) && instances[remote]?.node === instances[local]?.node;
 }

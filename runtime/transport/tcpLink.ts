@@ -5,13 +5,13 @@ import type { BackPressure } from "./backPressure.ts";
 import type { Peer } from "./handshake.ts";
 import type { Log, TransportCounters } from "./transport.ts";
 
-/** What a process allows its connections. Sizes in bytes. */
+/** Size limits for each connection. */
 export interface TcpLimits {
-  /** A larger frame closes the connection that it came on. */
+  /** A larger incoming frame closes the connection. */
   readonly frameBytes: number;
-  /** Beyond this, clients are not read from until the queue has drained to half of it. */
+  /** Above this queue size, reading from clients pauses until the queue drains to half of it. */
   readonly softQueueBytes: number;
-  /** Beyond this, messages are dropped: an omission, which the fault model allows. */
+  /** Above this queue size, messages are dropped. The fault model allows such omissions. */
   readonly hardQueueBytes: number;
 }
 
@@ -24,24 +24,24 @@ export interface TcpLinkOptions {
 }
 
 const BUFFER_BYTES = 64 * 1024;
-/** A buffer that a burst has blown up beyond this is not kept. */
+/** Buffers that a burst has grown beyond this size are not reused. */
 const MAX_REUSED_BYTES = 1024 * 1024;
-/** How much may be with the operating system and the socket before we hold back, so that the queue is ours to see. */
+/** Limits the bytes handed to the socket, so that any backlog accumulates in the link's own buffer. */
 const MAX_UNCONFIRMED_BYTES = 256 * 1024;
 
-/** The sending half of a connection whose two ends have agreed to talk. */
+/** The sending side of a connection that has completed its handshake. */
 export class TcpLink {
   readonly peer: Peer;
   readonly #socket: Socket;
   readonly #options: TcpLinkOptions;
   #buffer = new FrameBuffer(BUFFER_BYTES);
   #spare: FrameBuffer | undefined;
-  /** Bytes that were written and of which the system has not yet said that it took them. */
+  /** Bytes written to the socket whose write callback has not run. */
   #unconfirmed = 0;
   #congested = false;
   #dropping = false;
   #closing = false;
-  #gone = false;
+  #isClosed = false;
 
   constructor(socket: Socket, peer: Peer, options: TcpLinkOptions) {
     this.peer = peer;
@@ -52,28 +52,28 @@ export class TcpLink {
       this.fail(error.message);
     });
     socket.on("close", () => {
-      this.#complain("the other end hung up");
+      this.#logClose("the peer disconnected");
       this.#closed();
     });
   }
 
-  /** Bytes that wait: not yet written, or written and not yet taken. */
+  /** Buffered and unconfirmed bytes. */
   get queuedBytes(): number {
     return this.#buffer.length + this.#unconfirmed;
   }
 
-  /** Whether there is nothing for {@link flush} to write. */
+  /** True if {@link flush} has nothing to write. */
   get isEmpty(): boolean {
     return this.#buffer.length === 0;
   }
 
-  /** Closes the connection: what came on it makes no sense. Costs the peer this connection, and nobody else anything. */
+  /** Logs the reason and closes this connection. Other connections are unaffected. */
   fail(reason: string): void {
-    this.#complain(reason);
+    this.#logClose(reason);
     this.destroy();
   }
 
-  /** Queues a message. Beyond the hard limit it is dropped, counted and, once for each burst, logged. */
+  /** Queues a message. Above the hard limit the message is dropped and counted, with one log line per burst. */
   send(handler: number, to: number, from: number, payload: Uint8Array): void {
     const before = this.queuedBytes;
     if (this.#isFull(before)) {
@@ -81,10 +81,10 @@ export class TcpLink {
       return;
     }
     this.#buffer.appendMessage(handler, to, from, payload);
-    this.#grown(before);
+    this.#accountForGrowth(before);
   }
 
-  /** Queues a part of a message. Beyond the hard limit it is dropped, as a message is. */
+  /** Queues a fragment, or drops it above the hard limit. */
   sendFragment(handler: number, to: number, from: number, payload: Uint8Array, fragment: FrameFragment): void {
     const before = this.queuedBytes;
     if (this.#isFull(before)) {
@@ -92,10 +92,10 @@ export class TcpLink {
       return;
     }
     this.#buffer.appendFragment(handler, to, from, payload, fragment);
-    this.#grown(before);
+    this.#accountForGrowth(before);
   }
 
-  /** Queues a forward. Beyond the hard limit it is not sent now: it comes again. */
+  /** Queues a forward. Above the hard limit it is skipped, and the sender retransmits it later. */
   forward(
     handler: number,
     to: number,
@@ -107,14 +107,14 @@ export class TcpLink {
     const before = this.queuedBytes;
     if (this.#isFull(before)) return;
     this.#buffer.appendForward(handler, to, from, payload, stamp, round);
-    this.#grown(before);
+    this.#accountForGrowth(before);
   }
 
-  /** Queues an acknowledgement, always: it is small, and the peer may wait for nothing else. */
+  /** Queues an acknowledgement regardless of the limits, because it is small and the peer may be blocked on it. */
   acknowledge(acknowledgement: Acknowledgement): void {
     const before = this.queuedBytes;
     this.#buffer.appendAcknowledgement(acknowledgement);
-    this.#grown(before);
+    this.#accountForGrowth(before);
   }
 
   /** Queues the reason why a message of the peer was rejected, unless the queue is full. */
@@ -122,7 +122,7 @@ export class TcpLink {
     const before = this.queuedBytes;
     if (this.#isFull(before)) return;
     this.#buffer.appendRejection(reason);
-    this.#grown(before);
+    this.#accountForGrowth(before);
   }
 
   #isFull(queued: number): boolean {
@@ -136,7 +136,7 @@ export class TcpLink {
     return true;
   }
 
-  #grown(before: number): void {
+  #accountForGrowth(before: number): void {
     const { limits, counters, backPressure } = this.#options;
     const queued = this.queuedBytes;
     counters.queuedBytes += queued - before;
@@ -146,7 +146,7 @@ export class TcpLink {
     }
   }
 
-  /** Writes what is queued, as one buffer; holds it back while the last ones are still under way. */
+  /** Writes the queue as one buffer, unless too many earlier bytes are unconfirmed. */
   flush(): void {
     const buffer = this.#buffer;
     const { length } = buffer;
@@ -160,7 +160,7 @@ export class TcpLink {
     });
   }
 
-  /** Lets the peer have what is queued, then hangs up. */
+  /** Writes the remaining queue, then closes the connection. */
   end(): void {
     this.#closing = true;
     const rest = this.#buffer.contents();
@@ -168,14 +168,14 @@ export class TcpLink {
     else this.#socket.end();
   }
 
-  /** Hangs up at once. */
+  /** Closes the connection immediately. */
   destroy(): void {
     this.#closing = true;
     this.#socket.destroy();
   }
 
   #confirm(buffer: FrameBuffer, length: number): void {
-    if (this.#gone) return;
+    if (this.#isClosed) return;
     this.#unconfirmed -= length;
     this.#options.counters.queuedBytes -= length;
     buffer.clear();
@@ -193,7 +193,7 @@ export class TcpLink {
 
   #closed(): void {
     this.#closing = true;
-    this.#gone = true;
+    this.#isClosed = true;
     this.#options.counters.queuedBytes -= this.queuedBytes;
     this.#buffer.clear();
     this.#unconfirmed = 0;
@@ -202,7 +202,7 @@ export class TcpLink {
     this.#options.onClose();
   }
 
-  #complain(reason: string): void {
+  #logClose(reason: string): void {
     if (!this.#closing) this.#options.log(`The connection to ${this.peer.name} is closed: ${reason}.`);
   }
 }

@@ -1,4 +1,4 @@
-/** Instances in processes of their own, on sockets. One connection between two processes, for both directions. */
+/** Connects processes over TCP, with one bidirectional connection per pair. */
 import { createServer, connect, type Server, type Socket } from "node:net";
 import {
   FrameBuffer,
@@ -43,27 +43,31 @@ export const DEFAULT_LIMITS: TcpLimits = {
   hardQueueBytes: 64 * 1024 * 1024,
 };
 
-/** Where a process of the run listens; clients have no port, they are the ones that connect. */
+/** The address of a process. Client processes have no port, because they only dial. */
 export interface ProcessAddress {
   /** The numbers of the instances that it runs. */
   readonly instances: readonly number[];
   readonly port: number | undefined;
-  /** How often it has been started before in this run; 0 unless said. */
+  /**
+   * The number of earlier starts of the process in this run.
+   *
+   * @defaultValue 0
+   */
   readonly generation?: number;
 }
 
 export interface TcpTransportOptions {
   readonly deployment: Deployment;
-  /** The instances of this process. */
+  /** The instances that this process hosts. */
   readonly instances: readonly DeployedInstance[];
   readonly receive: (delivery: Delivery) => void;
   readonly log: Log;
   readonly limits?: Partial<TcpLimits>;
-  /** The first life unless said. */
-  readonly generation?: ProcessEpoch;
-  /** Hears of channels; needed when there are any. */
+  /** @defaultValue {@link INITIAL_EPOCH} */
+  readonly epoch?: ProcessEpoch;
+  /** Required if the system has stateful channels. */
   readonly events?: ChannelEvents | undefined;
-  /** Shared with whoever else takes messages from outside. */
+  /** Shared with other sources of client messages, such as a relay. */
   readonly backPressure?: BackPressure | undefined;
 }
 
@@ -73,9 +77,9 @@ interface DialTarget {
   readonly dialer: Dialer;
 }
 
-/** A connection that has not introduced itself by then is closed. */
+/** A connection that sends no handshake within this time is closed. */
 const HANDSHAKE_MILLISECONDS = 10_000;
-/** How long a peer may take to hang up when we do. */
+/** The time that peers have to close their side during shutdown. */
 const CLOSE_MILLISECONDS = 1_000;
 
 export class TcpTransport implements Transport {
@@ -84,64 +88,66 @@ export class TcpTransport implements Transport {
   readonly #limits: TcpLimits;
   readonly #backPressure: BackPressure;
   readonly #handlerNumbers: ReadonlyMap<string, number>;
-  readonly #here: ReadonlySet<number>;
+  readonly #localInstances: ReadonlySet<number>;
   readonly #nodes: ReadonlySet<number>;
-  readonly #life: ProcessEpoch;
-  /** By instance number. */
+  readonly #epoch: ProcessEpoch;
+  /** Indexed by instance number. */
   readonly #links: (TcpLink | undefined)[] = [];
-  /** Links with something to send in this turn. */
+  /** The links to flush at the end of this turn. */
   readonly #waiting: TcpLink[] = [];
   readonly #sockets = new Set<Socket>();
-  /** By the number of the first instance of each process. */
+  /** Keyed by the number of each process's first instance. */
   readonly #dialled = new Map<number, DialTarget>();
   #server: Server | undefined;
   #onLinked: () => void = () => undefined;
   #closing = false;
 
   constructor(options: TcpTransportOptions) {
-    if (options.deployment.handlers.length > MAX_HANDLERS) throw new Error("There are too many handlers.");
+    if (options.deployment.handlers.length > MAX_HANDLERS)
+      throw new Error("The system has more handlers than the wire format can number.");
     this.#options = options;
     this.#limits = { ...DEFAULT_LIMITS, ...options.limits };
     this.#handlerNumbers = new Map(options.deployment.handlers.map((name, number) => [name, number]));
-    this.#here = new Set(options.instances.map(({ number }) => number));
+    this.#localInstances = new Set(options.instances.map(({ number }) => number));
     this.#nodes = new Set(options.instances.map(({ node }) => node.number));
-    this.#life = options.generation ?? INITIAL_EPOCH;
+    this.#epoch = options.epoch ?? INITIAL_EPOCH;
     this.#backPressure = options.backPressure ?? new BackPressure();
   }
 
-  /** Whether clients are being made to wait. */
+  /** True while back-pressure pauses clients. */
   get engaged(): boolean {
     return this.#backPressure.engaged;
   }
 
   /**
-   * Listens for the other processes.
+   * Listens for other processes and returns the bound port.
    *
-   * @param port 0 for any that is free
-   * @returns the port
-   * @throws Error when the port is taken, or not ours to take.
+   * @param port The port, or 0 for any free port.
+   * @throws Error when the port is in use or privileged.
    */
   listen(port: number): Promise<number> {
     const server = createServer({ noDelay: true }, (socket) => {
-      this.#greet(socket, undefined);
+      this.#readConnection(socket, undefined);
     });
     this.#server = server;
     return listenOn(server, port);
   }
 
   /**
-   * Connects with every other process of the run, and waits until all are connected. Of two processes the one with the
-   * smaller instance numbers connects; clients always do, and not with each other. Called again, when processes were
-   * started anew, it connects with those, and keeps the connections with the others. A connection that is lost is made
-   * again, by whoever made it.
+   * Connects to every other process of the run, and resolves when all are connected. Of two servers, the one with the
+   * lower instance number dials. Clients always dial, and never connect to each other. The dialling side also
+   * reconnects.
    *
-   * @throws Error when a process cannot be reached, or one end refuses the other.
+   * After a restart, calling this again connects to the new processes and leaves other connections open.
+   *
+   * @throws Error when a process is unreachable or either side refuses the handshake.
    */
   async join(processes: readonly ProcessAddress[]): Promise<void> {
     const others = processes.filter(
-      ({ instances, port }) => !instances.some((number) => this.#here.has(number)) && this.#meets(port),
+      ({ instances, port }) =>
+        !instances.some((number) => this.#localInstances.has(number)) && this.#connectsWith(port),
     );
-    for (const other of others) this.#abandonEarlierLife(other);
+    for (const other of others) this.#dropEarlierGeneration(other);
     const isLinked = ({ instances }: ProcessAddress): boolean =>
       instances.every((number) => this.#links[number] !== undefined);
     const complete = new Promise<void>((resolve) => {
@@ -150,7 +156,7 @@ export class TcpTransport implements Transport {
       };
     });
     const missing = others.filter((other) => this.#dials(other) && !isLinked(other));
-    await Promise.all(missing.map((other) => this.#dialledAs(other).connect()));
+    await Promise.all(missing.map((other) => this.#dialerFor(other).connect()));
     this.#onLinked();
     await complete;
   }
@@ -163,7 +169,7 @@ export class TcpTransport implements Transport {
         this.counters.messages++;
         if (link.isEmpty) this.#waiting.push(link);
         this.#write(link, message);
-      } else if (this.#here.has(destination.number)) {
+      } else if (this.#localInstances.has(destination.number)) {
         this.#options.receive(deliveryOf(message));
       } else if (stamp === undefined) {
         this.counters.dropped++; // the loss of the connection was logged when it happened
@@ -171,8 +177,8 @@ export class TcpTransport implements Transport {
     }
   }
 
-  #write(link: TcpLink, { destination, handler, from, payload: made, stamp, round, fragment }: Outgoing): void {
-    const payload = toWire(made);
+  #write(link: TcpLink, { destination, handler, from, payload: encoded, stamp, round, fragment }: Outgoing): void {
+    const payload = toWire(encoded);
     const number = this.#handlerNumbers.get(handler) ?? 0;
     if (stamp !== undefined) {
       link.forward(number, destination.number, from.number, payload, stamp, round);
@@ -189,7 +195,7 @@ export class TcpTransport implements Transport {
     if (link !== undefined) {
       if (link.isEmpty) this.#waiting.push(link);
       link.acknowledge(acknowledgement);
-    } else if (this.#here.has(acknowledgement.sender)) {
+    } else if (this.#localInstances.has(acknowledgement.sender)) {
       this.#options.events?.onAcknowledgement(acknowledgement);
     }
   }
@@ -223,8 +229,8 @@ export class TcpTransport implements Transport {
     clearTimeout(reaper);
   }
 
-  /** The messages that wait for a process which has been replaced are lost. */
-  #abandonEarlierLife({ instances, generation = 0 }: ProcessAddress): void {
+  /** Disconnects from a process that has been replaced. Messages queued for it are lost. */
+  #dropEarlierGeneration({ instances, generation = 0 }: ProcessAddress): void {
     const dialled = this.#dialled.get(instances[0] ?? 0);
     if (dialled !== undefined && dialled.generation < generation) {
       dialled.dialer.stop();
@@ -241,16 +247,16 @@ export class TcpTransport implements Transport {
     link.destroy();
   }
 
-  #meets(port: number | undefined): boolean {
+  #connectsWith(port: number | undefined): boolean {
     return port !== undefined || this.#server !== undefined;
   }
 
   #dials(other: ProcessAddress): boolean {
     if (this.#server === undefined) return true;
-    return other.port !== undefined && Math.min(...this.#here) < Math.min(...other.instances);
+    return other.port !== undefined && Math.min(...this.#localInstances) < Math.min(...other.instances);
   }
 
-  #dialledAs({ instances, port = 0, generation = 0 }: ProcessAddress): Dialer {
+  #dialerFor({ instances, port = 0, generation = 0 }: ProcessAddress): Dialer {
     const [first = 0] = instances;
     const known = this.#dialled.get(first);
     if (known !== undefined) return known.dialer;
@@ -271,11 +277,11 @@ export class TcpTransport implements Transport {
         fail(error.message);
       });
       socket.once("close", () => {
-        fail("it hung up");
+        fail("it closed the connection");
       });
       socket.once("connect", () => {
-        this.#introduce(socket, connection);
-        this.#greet(socket, (result) => {
+        this.#sendHello(socket, connection);
+        this.#readConnection(socket, (result) => {
           if (result.accepted) resolve();
           else reject(new RefusedError(explain(result.reason)));
         });
@@ -283,12 +289,12 @@ export class TcpTransport implements Transport {
     });
   }
 
-  #introduce(socket: Socket, connection: number): void {
-    writeFrame(socket, encodeHello(this.#options.deployment, this.#options.instances, this.#life, connection));
+  #sendHello(socket: Socket, connection: number): void {
+    writeFrame(socket, encodeHello(this.#options.deployment, this.#options.instances, this.#epoch, connection));
   }
 
-  /** Reads a connection: first the peer's handshake, then its messages. `onAnswer` is there when we have introduced ourselves first. */
-  #greet(socket: Socket, onAnswer: ((result: HandshakeResult) => void) | undefined): void {
+  /** Reads the peer's handshake, then its messages. `onAnswer` is given if this process dialled. */
+  #readConnection(socket: Socket, onAnswer: ((result: HandshakeResult) => void) | undefined): void {
     this.#sockets.add(socket);
     let link: TcpLink | undefined;
     let refused = false;
@@ -312,14 +318,14 @@ export class TcpTransport implements Transport {
         return;
       }
       clearTimeout(deadline);
-      if (onAnswer === undefined) this.#introduce(socket, 0);
+      if (onAnswer === undefined) this.#sendHello(socket, 0);
       link = this.#createLink(socket, result.peer);
       onAnswer?.(result);
     });
     const deadline = setTimeout(() => {
-      refuse(`it did not introduce itself within ${String(HANDSHAKE_MILLISECONDS / 1000)} seconds`);
+      refuse(`it sent no handshake within ${String(HANDSHAKE_MILLISECONDS / 1000)} seconds`);
     }, HANDSHAKE_MILLISECONDS);
-    socket.on("error", () => undefined); // before the handshake there is nobody to miss; afterwards the link reports it
+    socket.on("error", () => undefined); // irrelevant before the handshake, and reported by the link afterwards
     socket.on("close", () => {
       clearTimeout(deadline);
       this.#sockets.delete(socket);
@@ -337,23 +343,25 @@ export class TcpTransport implements Transport {
   }
 
   /**
-   * A second connection with the same instances would split their messages over two queues; one from a later life, or
-   * one that was dialled later because the first is lost, replaces the first. Components of one node talk within one incarnation only: what an earlier one sent is refused
-   * with its connection.
+   * Admits a peer. A second connection to the same instances would split their messages over two queues, so it is
+   * refused unless it comes from a later generation or a later attempt, in which case it replaces the first. Components
+   * of one node connect only within one incarnation, which keeps out the messages of earlier incarnations.
    */
   #check(result: HandshakeResult): HandshakeResult {
     if (!result.accepted) return result;
     const { peer } = result;
     if (this.#closing) return { accepted: false, reason: "this process is stopping" };
-    if (peer.incarnation !== this.#life.incarnation && [...peer.nodes].some((node) => this.#nodes.has(node))) {
+    if (peer.incarnation !== this.#epoch.incarnation && [...peer.nodes].some((node) => this.#nodes.has(node))) {
       return { accepted: false, reason: `${peer.name} belongs to another incarnation of this node` };
     }
     for (const { number } of peer.instances) {
       const link = this.#links[number];
       if (link !== undefined && isLater(peer, link.peer)) this.#unlink(link);
     }
-    const taken = peer.instances.some(({ number }) => this.#links[number] !== undefined || this.#here.has(number));
-    return taken ? { accepted: false, reason: `${peer.name} is connected already` } : result;
+    const taken = peer.instances.some(
+      ({ number }) => this.#links[number] !== undefined || this.#localInstances.has(number),
+    );
+    return taken ? { accepted: false, reason: `${peer.name} is already connected` } : result;
   }
 
   #createLink(socket: Socket, peer: Peer): TcpLink {
@@ -377,7 +385,7 @@ export class TcpTransport implements Transport {
   #receive(peer: Peer, frame: Frame): void {
     const { deployment, receive, events } = this.#options;
     if (frame.kind === "message") {
-      receive(readDelivery(deployment, this.#here, peer, frame));
+      receive(readDelivery(deployment, this.#localInstances, peer, frame));
       return;
     }
     if (frame.kind === "rejection") {
@@ -385,7 +393,7 @@ export class TcpTransport implements Transport {
       this.#options.log(frame.reason);
       return;
     }
-    const acknowledgement = readAcknowledgement(deployment, this.#here, peer, frame);
+    const acknowledgement = readAcknowledgement(deployment, this.#localInstances, peer, frame);
     events?.onAcknowledgement(acknowledgement);
   }
 }
@@ -401,5 +409,5 @@ function writeFrame(socket: Socket, body: Uint8Array): void {
 }
 
 function describeSocket(socket: Socket): string {
-  return `${socket.remoteAddress ?? "somebody"}:${String(socket.remotePort ?? "")}`;
+  return `${socket.remoteAddress ?? "unknown"}:${String(socket.remotePort ?? "")}`;
 }

@@ -1,4 +1,4 @@
-/** Lets somebody who interrupts this process wait until it has put away what it was at. */
+/** Defers termination signals until the process has cleaned up. */
 export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export class HeldSignals {
@@ -11,12 +11,12 @@ export class HeldSignals {
     for (const signal of SIGNALS) process.on(signal, this.#hold);
   }
 
-  /** @throws Error when there was a signal. */
+  /** @throws Error when a signal has been received. */
   throwIfAny(): void {
-    if (this.#held !== undefined) throw new Error(`It was interrupted by ${this.#held}.`);
+    if (this.#held !== undefined) throw new Error(`The operation was interrupted by ${this.#held}.`);
   }
 
-  /** From now on signals take effect, and one that was held does so at once. */
+  /** Stops deferring signals, and raises the deferred one, if any. */
   release(): void {
     for (const signal of SIGNALS) process.off(signal, this.#hold);
     if (this.#held !== undefined) process.kill(process.pid, this.#held);

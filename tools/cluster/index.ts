@@ -1,4 +1,4 @@
-/** Running systems: what `run.ts` of a protocol imports, and what tools build on. */
+/** `riven/runtime`: declares systems and runs them in memory or as processes. */
 export { system, instances } from "../../runtime/index.ts";
 export type {
   ClientDriver,

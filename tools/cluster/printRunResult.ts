@@ -1,16 +1,19 @@
 import type { RunResult } from "./runResult.ts";
 
-/** A run, for people: a few lines, ending in a line break. */
+/**
+ * Formats a result as a short summary that ends with a newline.
+ *
+ * @example
+ * process.stdout.write(printRunResult(await runInMemory(voting)));
+ */
 export function printRunResult(result: RunResult): string {
   const { load, latency, busiest } = result;
   const components = result.topology
     .map(({ component, instances }) => `${component} x ${String(instances)}`)
     .join(", ");
   const errors = result.processes.reduce(
-    (
-      sum,
-      { failures, deadLetters, dropped, parkedDropped = 0, shed = 0, stoppedDropped = 0, fragmentsDropped = 0 },
-    ) => sum + failures + deadLetters + dropped + parkedDropped + shed + stoppedDropped + fragmentsDropped,
+    (sum, { failures, deadLetters, dropped, parkedDropped = 0, shed = 0, stoppedDropped = 0, fragmentsDropped = 0 }) =>
+      sum + failures + deadLetters + dropped + parkedDropped + shed + stoppedDropped + fragmentsDropped,
     0,
   );
   const total = (name: "held" | "parked" | "rounds" | "stopped" | "fragments" | "rejected"): number =>
@@ -21,19 +24,19 @@ export function printRunResult(result: RunResult): string {
     `load       ${String(load.clients)} clients x ${String(load.inflight)} in flight, ${result.seconds.toFixed(1)} s`,
     `commands   ${Math.round(result.commandsPerSecond).toString()} per second`,
     `latency    p50 ${milliseconds(latency.p50Microseconds)}, p99 ${milliseconds(latency.p99Microseconds)}`,
-    `CPU        ${busiest.cpuMicrosecondsPerCommand.toFixed(1)} µs per command ${result.transport === "memory" ? "in all, clients included" : `in ${busiest.name}`}`,
+    `CPU        ${busiest.cpuMicrosecondsPerCommand.toFixed(1)} µs per command ${result.transport === "memory" ? "in total, including clients" : `in ${busiest.name}`}`,
     ...(held + parked === 0
       ? []
-      : [`waited     ${String(held)} messages for what was forwarded, ${String(parked)} for an entry`]),
+      : [`waited     ${String(held)} messages held for acknowledgements, ${String(parked)} parked for an entry`]),
     ...(rounds === 0
       ? []
       : [
-          `rounds     ${String(rounds)} by all partitions, ${String(total("stopped"))} messages waited for these, ${String(total("fragments"))} came in parts`,
+          `barriers   ${String(rounds)} rounds, ${String(total("stopped"))} messages queued, ${String(total("fragments"))} fragments received`,
         ]),
-    ...(errors === 0 ? [] : [`trouble    ${String(errors)} failures, dead letters and dropped messages`]),
+    ...(errors === 0 ? [] : [`errors     ${String(errors)} failures, dead letters and dropped messages`]),
     ...(total("rejected") === 0
       ? []
-      : [`rejected   ${String(total("rejected"))} messages had a wrong payload or sender`]),
+      : [`rejected   ${String(total("rejected"))} messages had an invalid payload or sender`]),
     ...(result.validated ? [] : ["input      not validated: no schema describes all roles (riven build writes one)"]),
   ];
   return `${lines.join("\n")}\n`;

@@ -1,7 +1,7 @@
 import type { HostCounters, NodeRuntime } from "../../runtime/index.ts";
 import type { ProcessMeasurement } from "./runResult.ts";
 
-/** What one process spends and does between {@link begin} and {@link end}. */
+/** Measures the CPU time and activity of one process between {@link begin} and {@link end}. */
 export class ProcessMeter {
   readonly #runtime: NodeRuntime;
   readonly #name: string;
@@ -21,7 +21,10 @@ export class ProcessMeter {
     this.#begun = performance.now();
   }
 
-  /** What went wrong counts from the start of the run, whenever it happened; everything else over the window. */
+  /**
+   * Ends the window. CPU time, activations, messages and writes cover the window; other counters cover the process's
+   * lifetime.
+   */
   end(): ProcessMeasurement {
     const before = this.#before;
     const now = this.#totals();

@@ -17,22 +17,41 @@ import { ProcessMeter } from "./processMeter.ts";
 import { summariseRun, type Load, type RunResult } from "./runResult.ts";
 
 export interface RunOptions extends DeploymentOptions {
-  /** Operations in flight of each logical client; 16 unless said. */
+  /**
+   * Operations in flight per logical client.
+   *
+   * @defaultValue 16
+   */
   readonly inflight?: number | undefined;
-  /** Before the measured window; 0.5 unless said. */
+  /**
+   * The time before the measured window.
+   *
+   * @defaultValue 0.5
+   */
   readonly warmUpSeconds?: number | undefined;
-  /** The measured window; 2 unless said. */
+  /**
+   * The length of the measured window.
+   *
+   * @defaultValue 2
+   */
   readonly seconds?: number | undefined;
-  /** Takes lines about failures; standard error unless said. */
+  /**
+   * Receives one line per failure.
+   *
+   * @defaultValue Writes to standard error.
+   */
   readonly log?: Log | undefined;
   /**
-   * The directory for durable state, which is there again in the next run. Unless said it is a temporary one, removed at
-   * the end.
+   * The directory for durable state, which a later run can recover.
+   *
+   * @defaultValue A temporary directory that is removed after the run.
    */
   readonly data?: string | undefined;
   /**
-   * After how long a client gives an operation up, and issues another one: processes that crash forget operations. Never
-   * unless said.
+   * The time after which a client abandons an operation and issues another. Set it when processes may crash, because a
+   * crash can lose operations.
+   *
+   * @defaultValue No timeout.
    */
   readonly giveUpSeconds?: number | undefined;
 }
@@ -44,9 +63,12 @@ export function logToStandardError(line: string): void {
 }
 
 /**
- * Runs a system, as written or rewritten, in this process, under closed-loop clients, and measures it.
+ * Runs an original or rewritten system in this process under closed-loop load, and measures it.
  *
- * @throws Error when the deployment does not fit the system or the data, or a class cannot be constructed.
+ * @throws Error when the deployment does not match the system or the stored data, or a class cannot be constructed.
+ * @example
+ * const result = await runInMemory(voting, { clients: 8, seconds: 5 });
+ * console.log(result.commandsPerSecond);
  */
 export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
   const clients = options.clients ?? RUN_DEFAULTS.clients;

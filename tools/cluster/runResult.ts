@@ -1,4 +1,4 @@
-/** What a measured run of a system says. Plain data: it is printed, compared and written to files. */
+/** The measurements of a run, as JSON-serializable data. */
 import { mergeMeasurements, type LatencySummary, type LoadMeasurement } from "./clients/loadMeter.ts";
 import { type Deployment, roleSchemaOf } from "../../runtime/index.ts";
 
@@ -6,23 +6,23 @@ export interface RunResult {
   readonly system: string;
   readonly transport: "memory" | "tcp";
   readonly rewritten: boolean;
-  /** Whether a schema describes every role, so that all input was validated. */
+  /** True if a schema describes every role, so that all input was validated. */
   readonly validated: boolean;
   /** The version of the routing table and membership. */
   readonly version: string;
-  /** How many processes the protocol itself runs in: one for each instance on TCP. Clients are not counted. */
+  /** The number of processes, excluding clients: one per instance over TCP, or 1 in memory. */
   readonly protocolProcesses: number;
-  /** Components by `Role.component`, with the instances of each. */
+  /** The number of instances of each component, named `Role.component`. */
   readonly topology: readonly ComponentCount[];
   readonly load: Load;
   readonly seconds: number;
   readonly commands: number;
   readonly commandsPerSecond: number;
   readonly latency: LatencySummary;
-  /** The longest time in which the clients of some process had no command completed. */
+  /** The longest interval in which one client process completed no command. */
   readonly longestPauseSeconds: number;
   readonly processes: readonly ProcessResult[];
-  /** The protocol process that needs most CPU for a command; on machines of one core it bounds the throughput. */
+  /** The protocol process with the most CPU time per command. With one core per process, it bounds throughput. */
   readonly busiest: { readonly name: string; readonly cpuMicrosecondsPerCommand: number };
 }
 
@@ -31,58 +31,58 @@ export interface ComponentCount {
   readonly instances: number;
 }
 
-/** What one process reports at the end of the measured window. */
+/** The measurements of one process. Optional counters are omitted when they are zero. */
 export interface ProcessMeasurement {
-  /** `Leader/leader#collector.2`, or `clients.1`, or `everything` when all runs in one process. */
+  /** A name such as `Leader/leader#collector.2` or `clients.1`, or `everything` for an in-memory run. */
   readonly name: string;
   readonly kind: "protocol" | "clients" | "everything";
-  /** Its own window: a process that is busy begins and ends it later than others. */
+  /** The length of this process's window. A busy process begins and ends its window late. */
   readonly seconds: number;
-  /** CPU time of user and system. */
+  /** User and system CPU time. */
   readonly cpuMicroseconds: number;
   readonly activations: number;
   readonly messages: number;
   readonly writes: number;
-  /** Since the process started. */
+  /** Failed activations. This counter and the following ones count from the start of the process. */
   readonly failures: number;
   readonly deadLetters: number;
   readonly dropped: number;
-  /** Messages whose payload or sender the handler does not accept; left out when there were none. */
+  /** Messages whose payload or sender the handler does not accept. */
   readonly rejected?: number;
-  /** Messages that waited until forwards inside their node had been applied; left out when there were none. */
+  /** Outgoing messages held until forwards within their node were applied. */
   readonly held?: number;
-  /** Messages that waited for an entry that another component feeds; left out when there were none. */
+  /** Messages parked until another component created the entry that they need. */
   readonly parked?: number;
-  /** Of these, messages that were dropped because too many waited; left out when there were none. */
+  /** Parked messages dropped on overflow. */
   readonly parkedDropped?: number;
-  /** Messages that were not taken because too many forwards were not acknowledged; left out when there were none. */
+  /** Messages dropped on arrival because too many forwards were unacknowledged. */
   readonly shed?: number;
-  /** Messages that were decided for all partitions of a component; left out when there were none. */
+  /** Barrier rounds that this process decided as a coordinator. */
   readonly rounds?: number;
-  /** Messages that waited because their partition stood still; left out when there were none. */
+  /** Messages queued while their partition was stopped at a barrier. */
   readonly stopped?: number;
-  /** Of these, messages that were dropped because too many waited; left out when there were none. */
+  /** Messages dropped from that queue on overflow. */
   readonly stoppedDropped?: number;
-  /** Parts of messages that arrived; left out when there were none. */
+  /** Message fragments received. */
   readonly fragments?: number;
-  /** Of these, parts of messages that were given up; left out when there were none. */
+  /** Fragments dropped before their message was complete. */
   readonly fragmentsDropped?: number;
 }
 
 export interface ProcessResult extends ProcessMeasurement {
   readonly cpuMicrosecondsPerCommand: number;
-  /** Messages for each write to a socket. */
+  /** The mean number of messages per socket write. */
   readonly messagesPerWrite: number;
 }
 
 export interface Load {
   /** Logical clients that issue operations, of all external roles. */
   readonly clients: number;
-  /** Operations in flight of each. */
+  /** Operations in flight per client. */
   readonly inflight: number;
 }
 
-/** Puts together what the processes of a run measured. */
+/** Combines the measurements of all processes of a run. */
 export function summariseRun(
   deployment: Deployment,
   transport: RunResult["transport"],
@@ -116,12 +116,12 @@ export function summariseRun(
   };
 }
 
-/** Tells whether activations failed or messages were rejected. Such a run measured something other than the protocol. */
+/** Tests whether activations failed or messages were rejected, which invalidates the measurements. */
 export function hasFailed({ processes }: Pick<RunResult, "processes">): boolean {
   return processes.some(({ failures, rejected = 0 }) => failures + rejected > 0);
 }
 
-/** How many instances each component has, external roles left out. */
+/** Counts the instances of each component, excluding external roles. */
 export function countComponents(deployment: Deployment): readonly ComponentCount[] {
   return [...deployment.roles.values()]
     .filter(({ external }) => !external)

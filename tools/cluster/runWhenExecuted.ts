@@ -6,12 +6,17 @@ import { hasFailed } from "./runResult.ts";
 import { readBuiltSchema, type SystemDefinition } from "../../runtime/index.ts";
 
 /**
- * Lets a module that describes a system also be a program: executed directly it runs the system as written, in this
- * process, and prints what was measured; imported it does nothing.
+ * Makes a system's module executable. If the module is the program's entry point, this runs the system in memory and
+ * prints the measurements. The exit code is 1 if the run fails, an activation fails or a message is rejected. Importing
+ * the module starts nothing.
  *
- *     export default runWhenExecuted(import.meta.url, system({ … }));
- *
- * @returns the system, for the default export, with the schema that `riven build` wrote beside the module.
+ * @param moduleUrl The module's `import.meta.url`.
+ * @returns the system, with the schema that `riven build` wrote beside the module.
+ * @example
+ * export default runWhenExecuted(
+ *   import.meta.url,
+ *   system({ name: "echo", roles: [instances(Server, 1)], clients: { driver: Caller } }),
+ * );
  */
 export function runWhenExecuted(
   moduleUrl: string,
@@ -42,6 +47,6 @@ function isProgram(moduleUrl: string): boolean {
   try {
     return realpathSync(program) === realpathSync(fileURLToPath(moduleUrl));
   } catch {
-    return false; // what is executed is not a file: an expression, or standard input
+    return false; // the entry point is an expression or standard input
   }
 }

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { copyBound, exceeds } from "../../../runtime/channels/bound.ts";
 
-/** Lexicographic order, written down another way: the first difference decides. */
+/** An independent implementation of lexicographic order. */
 function larger(one: readonly number[], other: readonly number[]): boolean {
   const difference = one.findIndex((part, index) => part !== other[index]);
   return difference >= 0 && (one[difference] ?? 0) > (other[difference] ?? 0);
 }
 
 describe("bounds", () => {
-  it("compare from the first part on", () => {
+  it("are compared lexicographically", () => {
     const tuple = fc.array(fc.integer({ min: 0, max: 3 }), { minLength: 3, maxLength: 3 });
     fc.assert(
       fc.property(tuple, tuple, (one, other) => {
@@ -45,11 +45,11 @@ describe("bounds", () => {
       ["a", 1],
       [2, 1],
     ],
-  ])("%p may exceed %p, which it cannot be compared with", (bound, other) => {
+  ])("%p may exceed the incomparable %p", (bound, other) => {
     expect(exceeds(bound, other)).toBe(true);
   });
 
-  it("stay as they are when what they were made of changes", () => {
+  it("are unaffected by changes to the original tuple", () => {
     const state = [1, [2, "x"]] as [number, (number | string)[]];
     const copy = copyBound(state);
     state[1].push(3);

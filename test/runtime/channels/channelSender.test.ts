@@ -13,8 +13,8 @@ function forwardOf(handler: string): Outgoing {
   return { destination: shelf, from: main.node, handler, payload: encodePayload(null), internal: true };
 }
 
-describe("what an instance acknowledges itself", () => {
-  it("waits for the forwards of the activation that applied it, and of earlier ones, as its messages do", () => {
+describe("an instance's own acknowledgement", () => {
+  it("waits for the forwards of the same and earlier activations", () => {
     const sender = new ChannelSender(7, () => undefined);
     const calls: string[] = [];
     sender.stamp(forwardOf("keep"), { channel: "acknowledged" }, null);

@@ -71,7 +71,7 @@ function happen(ends: TwoEnds, event: Event): void {
   }
 }
 
-/** Runs events, and asks after each of them. */
+/** Runs the events, and checks a property after each. */
 function whatever(check: (ends: TwoEnds) => void, atTheEnd: (ends: TwoEnds) => void = check): void {
   fc.assert(
     fc.property(fc.array(event, { maxLength: 120 }), (events) => {
@@ -88,7 +88,7 @@ function whatever(check: (ends: TwoEnds) => void, atTheEnd: (ends: TwoEnds) => v
   );
 }
 
-/** The sequence numbers of what was forwarded on a stream, by activations that succeeded. */
+/** Returns the sequence numbers that successful activations forwarded on a stream. */
 function forwardedOn(ends: TwoEnds, to: number, channel: InternalChannel): readonly number[] {
   return ends.committed.flatMap(({ messages }) =>
     messages.flatMap(({ destination, stamp }) =>
@@ -99,7 +99,7 @@ function forwardedOn(ends: TwoEnds, to: number, channel: InternalChannel): reado
 
 const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, i) => i + 1);
 
-describe("whatever the network does", () => {
+describe("channels on a faulty network", () => {
   it.each(["ordered", "acknowledged"] as const)("%s forwards are applied exactly once, in order", (channel) => {
     whatever(
       (ends) => {
@@ -125,7 +125,7 @@ describe("whatever the network does", () => {
     );
   });
 
-  it("streams have no gaps, though activations fail", () => {
+  it("streams have no gaps when activations fail", () => {
     whatever((ends) => {
       for (const to of [1, 2]) {
         for (const channel of CHANNELS) {
@@ -136,7 +136,7 @@ describe("whatever the network does", () => {
     });
   });
 
-  it("nothing is acknowledged that was not applied", () => {
+  it("only applied forwards are acknowledged", () => {
     whatever((ends) => {
       for (const { receiver, channel, sequence } of ends.acknowledgements) {
         const applied = new Set(ends.appliedOn(receiver, channel));
@@ -145,7 +145,7 @@ describe("whatever the network does", () => {
     });
   });
 
-  it("nothing but acknowledged forwards leaves before what was forwarded until then has been applied, and everything does then", () => {
+  it("output other than acknowledged forwards is held exactly until the earlier forwards are applied", () => {
     const owed = (ends: TwoEnds, activation: number): boolean =>
       ends.committed.some(
         ({ ordinal, messages }) =>
@@ -158,11 +158,11 @@ describe("whatever the network does", () => {
       );
     whatever(
       (ends) => {
-        // What has just left, or left before, had been covered: applied forwards stay applied.
+        // Applied forwards stay applied, so the condition holds for all output sent so far.
         for (const { message, activation } of ends.left) {
           if (message.stamp?.channel !== "acknowledged") expect(owed(ends, activation)).toBe(false);
         }
-        // What has been passed on, and depends on nothing that the sender has not heard of, has left.
+        // Output that depends only on acknowledged forwards has been sent.
         const waiting = ends.committed.filter(({ ordinal }) => ends.passed.has(ordinal));
         const left = new Set(ends.left.map(({ message }) => message));
         for (const { ordinal, messages } of waiting) {
@@ -180,14 +180,14 @@ describe("whatever the network does", () => {
     );
   });
 
-  it("nothing is sent again that has not left: it may wait for stable storage", () => {
+  it("a forward that waits for stable storage is not retransmitted", () => {
     whatever((ends) => {
       const left = new Set(ends.left.map(({ message }) => message));
       expect(ends.sender.inFlight().filter((message) => !left.has(message))).toEqual([]);
     });
   });
 
-  it("messages to one destination leave in the order of their activations", () => {
+  it("messages to one destination are sent in activation order", () => {
     whatever((ends) => {
       for (const acknowledged of [true, false]) {
         const order = ends.left
@@ -227,7 +227,8 @@ describe("whatever the network does", () => {
           if (acknowledgement?.channel !== "acknowledged") continue;
           for (const sequence of upTo(acknowledgement.sequence)) {
             const bound = bounds.get(`${String(acknowledgement.receiver)} ${String(sequence)}`);
-            if (bound !== undefined) applied.set(acknowledgement.receiver, Math.max(bound, applied.get(acknowledgement.receiver) ?? -1));
+            if (bound !== undefined)
+              applied.set(acknowledgement.receiver, Math.max(bound, applied.get(acknowledgement.receiver) ?? -1));
           }
         }
       }),

@@ -1,4 +1,4 @@
-/** The two parts of the hub as hosts, with a network that the test plays. */
+/** Hosts for the hub's two components, on a network that the test controls. */
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
@@ -36,7 +36,7 @@ export class HubComponent {
     return this.host.channels;
   }
 
-  /** As a process does it. */
+  /** Delivers a message as `NodeRuntime` does. */
   receive(incoming: Incoming): void {
     for (const message of this.channels.accept(incoming)) this.#deliver(message);
   }
@@ -46,7 +46,7 @@ export class HubComponent {
     this.receive({ handler, from, payload: encodePayload(payload) });
   }
 
-  /** Takes what has left: internal forwards as they are, what goes to clients as text. */
+  /** Removes and returns the output: forwards as objects, client messages as text. */
   take(): { readonly forwards: readonly Outgoing[]; readonly answers: readonly string[] } {
     const sent = this.sent.splice(0);
     return {
@@ -66,7 +66,7 @@ export class HubComponent {
 export interface Halves {
   readonly main: HubComponent;
   readonly shelf: HubComponent;
-  /** Ends a turn of the shelf: what it has to say is heard. */
+  /** Delivers the shelf's pending acknowledgements. */
   readonly acknowledge: () => void;
 }
 

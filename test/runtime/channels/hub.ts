@@ -1,4 +1,4 @@
-/** A node in two parts, as generated code would have it, for every kind of channel between them. */
+/** A node with two components, in the form of generated code, for each kind of channel. */
 import { component, On, peer, peers, Role, self, type Ref } from "../../../decorators/index.ts";
 import type { HandlerRoute, InternalChannel } from "../../../runtime/routing/routingTable.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
@@ -20,20 +20,20 @@ export class Hub {
   private readonly shelf = new Map<string, number>();
   private highest = 0;
 
-  /** Stores, and answers. */
+  /** Stores an entry and replies. */
   @On() put(m: Put, from: Ref<Writer>): void {
     this.shelf.set(m.id, m.n);
     this.log.push(m.id);
     from.done({ id: m.id });
   }
 
-  /** Raises, and answers. */
+  /** Raises the maximum and replies. */
   @On() raise(m: Put, from: Ref<Writer>): void {
     if (m.n > this.highest) this.highest = m.n;
     from.done({ id: m.id });
   }
 
-  /** Answers only. */
+  /** Replies without forwarding. */
   @On() greet(m: { id: string }, from: Ref<Writer>): void {
     from.done({ id: m.id });
   }
@@ -107,7 +107,7 @@ class HubShelf {
     if (n !== undefined) from.found({ id: m.id, n });
   }
 
-  /** For tests: what was stored, in order. */
+  /** Reports the stored entries, in order. */
   tell(): void {
     for (const writer of this.writers) writer.found({ id: this.log.join(" "), n: this.highest });
   }
@@ -115,7 +115,7 @@ class HubShelf {
 
 const key = (m: { id: string }): string => m.id;
 
-/** @param channel undefined for one that remembers nothing */
+/** @param channel The kind of channel, or undefined for a stateless one. */
 export function rewrittenHub(channel: InternalChannel | undefined, durable: readonly string[] = []): RewrittenSystem {
   const forward: HandlerRoute = { component: "shelf", internal: true, ...(channel && { channel }) };
   return {

@@ -14,7 +14,7 @@ interface Process {
   readonly transport: TcpTransport;
   readonly numbers: readonly number[];
   readonly log: string[];
-  /** What clients were told. */
+  /** The replies that clients received. */
   readonly replies: string[];
 }
 
@@ -60,7 +60,7 @@ describe("over TCP", () => {
     await network.close();
   });
 
-  /** The two halves of the hub, which talk through the relay, and clients. */
+  /** Starts the clients and the hub's two components, which communicate through a proxy. */
   async function connected(deployment: Deployment): Promise<{ main: Process; shelf: Process; writers: Process }> {
     const [main, shelf, writers] = [
       start(deployment, "Hub/hub#main.0"),
@@ -100,8 +100,8 @@ describe("over TCP", () => {
 
   it.each([
     ["and both ends notice", false],
-    ["and only who dialled notices", true],
-  ])("a connection that is lost is made again, nothing forwarded is lost or comes twice: %s", async (_, silently) => {
+    ["and only the dialling end notices", true],
+  ])("reconnects without losing or duplicating forwards when a connection breaks %s", async (_, silently) => {
     const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("acknowledged") }));
     for (let round = 0; round < 5; round++) {
       put(writers, main, 100, 100 * round);
@@ -116,7 +116,7 @@ describe("over TCP", () => {
     expect(main.transport.counters.dropped).toBe(0);
   });
 
-  it("one write carries the acknowledgements of a turn", async () => {
+  it("sends the acknowledgements of a turn in one write", async () => {
     const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("ordered") }));
     put(writers, main, 300, 0);
     await until(() => writers.replies.length === 300);
@@ -125,7 +125,7 @@ describe("over TCP", () => {
     expect(shelf.transport.counters.writes).toBeLessThan(100);
   });
 
-  describe("frames that nobody may send close their connection", () => {
+  describe("closes a connection that sends", () => {
     const deployment = deploy(hub, { rewritten: rewrittenHub("ordered") });
     const numberOf = (name: string): number =>
       deployment.instances.find((one) => printInstance(one) === name)?.number ?? -1;
@@ -141,40 +141,40 @@ describe("over TCP", () => {
 
     it.each([
       [
-        "of an old incarnation",
+        "a handshake from an old incarnation",
         hello(main, 1),
         [0xfd, 0x7f, 1, main, store, shelf, 0],
         /belongs to another incarnation/,
       ],
       ["a client's forward", hello(writer), [0xfd, 0x7f, 1, writer, store, shelf, 1], /on the internal channel store/],
       [
-        "a forward of somebody else",
+        "a forward with a forged sender",
         hello(main),
         [0xfd, 0x7f, 1, shelf, store, shelf, 0],
-        /a forward in somebody else's name/,
+        /a forward with a forged sender/,
       ],
       [
         "a client's acknowledgement",
         hello(writer),
         [0xff, 0x7f, 1, 1, shelf, writer],
-        /an acknowledgement in somebody/,
+        /an acknowledgement with a forged sender/,
       ],
       [
-        "an acknowledgement for nobody here",
+        "an acknowledgement for an instance hosted elsewhere",
         hello(main),
         [0xff, 0x7f, 1, 1, main, main],
         /an acknowledgement for instance/,
       ],
     ])("%s", async (_, introduction, body, reason) => {
-      const station = await network.station(deployment, "Hub/hub#shelf.0");
-      relay = await Relay.to(station.port ?? 0);
-      const intruder = await network.intruder(station);
+      const target = await network.startProcess(deployment, "Hub/hub#shelf.0");
+      relay = await Relay.to(target.port ?? 0);
+      const intruder = await network.intruder(target);
       const closed = new Promise((resolve) => intruder.once("close", resolve));
       intruder.on("data", () => undefined);
       intruder.write(Buffer.concat([frame(...introduction), frame(...body, ...payload)]));
       await closed;
-      expect(station.log).toEqual([expect.stringMatching(reason)]);
-      expect(station.received).toEqual([]);
+      expect(target.log).toEqual([expect.stringMatching(reason)]);
+      expect(target.received).toEqual([]);
     });
   });
 });

@@ -4,6 +4,7 @@ import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
 import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts";
 import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { hub, rewrittenHub } from "./hub.ts";
+import { longOnly } from "../../support/tier.ts";
 
 const log: string[] = [];
 const quick: LaunchOptions = {
@@ -32,8 +33,8 @@ describe("processes with channels between them", () => {
     expect(result.processes.find(({ name }) => name === "Hub/hub#main.0")?.held).toBeGreaterThan(0);
   }
 
-  it.each(["Hub/hub#main.0", "Hub/hub#shelf.0"])(
-    "the end of %s takes the whole node along, and all goes on",
+  it.each([...longOnly("Hub/hub#main.0"), "Hub/hub#shelf.0"])(
+    "restarts the whole node when %s crashes, and continues",
     async (name) => {
       await expectProgress();
       expect(await running.restart(name)).toEqual(["Hub/hub#main.0", "Hub/hub#shelf.0"]);
@@ -46,13 +47,13 @@ describe("processes with channels between them", () => {
 describe("a run", () => {
   const short = { clients: 2, inflight: 4, warmUpSeconds: 0, seconds: 0.1 };
 
-  it("says how many messages had to wait, when some had to", async () => {
+  it("reports the number of held and parked messages", async () => {
     const result = await runInMemory(hub, { ...short, rewritten: rewrittenHub("acknowledged") });
     expect(result.processes[0]?.held).toBeGreaterThanOrEqual(result.commands);
-    expect(printRunResult(result)).toMatch(/waited +\d+ messages for what was forwarded, \d+ for an entry/);
+    expect(printRunResult(result)).toMatch(/waited +\d+ messages held for acknowledgements, \d+ parked for an entry/);
   });
 
-  it("says nothing about it otherwise", async () => {
+  it("omits that line when no message waited", async () => {
     const result = await runInMemory(hub, short);
     expect(result.processes[0]).not.toHaveProperty("held");
     expect(printRunResult(result)).not.toMatch(/waited/);

@@ -1,4 +1,4 @@
-/** Stands between two ends of connections, and can cut them. */
+/** A TCP proxy that can break its connections. */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 
 export class Relay {
@@ -26,7 +26,11 @@ export class Relay {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Cuts the connections. @param silently whether who was dialled is not told */
+  /**
+   * Breaks the connections.
+   *
+   * @param silently Hides the break from the listening end.
+   */
   cut(silently: boolean): void {
     for (const { near, far } of this.#pairs) {
       near.destroy();

@@ -1,4 +1,4 @@
-/** A sender and a receiver, and between them a network that may do anything with what it carries. */
+/** A sender and its receivers on a network that may drop, duplicate and reorder messages. */
 import { ChannelReceiver, type Stamped } from "../../../runtime/channels/channelReceiver.ts";
 import { ChannelSender, type ForwardRoute } from "../../../runtime/channels/channelSender.ts";
 import type { Acknowledgement, Stamp } from "../../../runtime/wire/stamp.ts";
@@ -12,7 +12,7 @@ export function instance(number: number): DeployedInstance {
   return { role: "Hub", id: "hub", component: `part-${String(number)}`, partition: 0, number, node };
 }
 
-/** What an activation sends. `to` is the number of an instance; 9 is somebody outside. */
+/** A message of an activation. `to` is an instance number, and 9 denotes an external node. */
 export interface Sending {
   readonly to: number;
   readonly channel: InternalChannel | undefined;
@@ -37,12 +37,12 @@ export class TwoEnds {
   readonly receivers = [1, 2].map(
     (number) => new ChannelReceiver(number, { onOverflow: (stamp) => this.overflown.push(stamp) }),
   );
-  /** What is on its way: taken out by whoever delivers it, or left in to be delivered once more. */
+  /** The messages in flight. A delivery may leave its message here to duplicate it. */
   forwards: Outgoing[] = [];
   acknowledgements: Acknowledgement[] = [];
-  /** What each receiver applied, in order. */
+  /** The forwards that each receiver applied, in order. */
   readonly applied: (readonly Outgoing[])[] = [[], []];
-  /** Committed activations that have not been passed on: they wait for stable storage. */
+  /** Committed activations that wait for stable storage. */
   readonly unstable: Activation[] = [];
   readonly committed: Activation[] = [];
   readonly passed = new Set<number>();
@@ -69,7 +69,7 @@ export class TwoEnds {
     return activation;
   }
 
-  /** The oldest activation that waits for stable storage waits no longer. */
+  /** Releases the oldest activation that waits for stable storage. */
   pass(): void {
     const activation = this.unstable.shift();
     if (activation === undefined) return;
@@ -98,14 +98,14 @@ export class TwoEnds {
     if (acknowledgement !== undefined) this.sender.acknowledge(acknowledgement);
   }
 
-  /** The connection is lost, and made again. */
+  /** Simulates a reconnection. */
   reconnect(): void {
     this.forwards = [];
     this.acknowledgements = [];
     this.forwards.push(...this.sender.inFlight());
   }
 
-  /** From now on everything works. */
+  /** Runs without faults until quiescent. */
   heal(): void {
     while (this.unstable.length > 0) this.pass();
     for (let round = 0; this.sender.unacknowledged > 0; round++) {
@@ -117,7 +117,7 @@ export class TwoEnds {
     }
   }
 
-  /** The sequence numbers that a receiver has applied of one stream. */
+  /** Returns the sequence numbers that a receiver has applied on one stream. */
   appliedOn(to: number, channel: InternalChannel): readonly number[] {
     return (this.applied[to - 1] ?? []).flatMap(({ stamp }) => (stamp?.channel === channel ? [stamp.sequence] : []));
   }

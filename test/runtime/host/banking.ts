@@ -1,4 +1,4 @@
-/** A small system for the tests of the runtime: accounts that clients move money between, one by one. */
+/** A small banking system for the runtime tests. */
 import { component, Every, On, OnStart, peer, peers, Role, self, type Ref } from "../../../decorators/index.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
 
@@ -58,7 +58,7 @@ export class Bank {
     this.auditors.at("auditor-1").counted({ list: [from as never] });
   }
 
-  // A role must not do this; the compiler says so, and the runtime refuses it too.
+  // Both the compiler and the runtime reject this.
   @On() async wait(): Promise<void> {
     await Promise.resolve();
   }
@@ -98,7 +98,7 @@ export const banking = system({
   clients: { driver: Depositor },
 });
 
-/** As generated code would have it: deposits stay, confirmations go through another component, by customer. */
+/** The rewritten form: `main` handles deposits, and a component partitioned by customer sends confirmations. */
 class BankMain {
   private readonly balances = new Map<string, number>();
   private readonly clerk = component<BankClerk>("clerk");

@@ -12,7 +12,7 @@ import { banking, Depositor, rewrittenBanking, type Customer } from "./banking.t
 
 interface Stage {
   readonly host: ComponentHost;
-  /** What was emitted, one list for each activation. */
+  /** The emitted messages, grouped by activation. */
   readonly emitted: (readonly Outgoing[])[];
   readonly failures: ActivationFailure[];
   readonly lost: DeadLetter[];
@@ -40,7 +40,7 @@ function message(handler: string, payload: unknown, role = "Customer", id = "cus
   return { handler, from: { role, id }, payload: encodePayload(payload) };
 }
 
-/** Messages as people read them. */
+/** Formats messages as text. */
 function shown(stage: Stage): readonly string[] {
   return stage.emitted
     .flat()
@@ -53,7 +53,7 @@ function shown(stage: Stage): readonly string[] {
 const asWritten = deploy(banking, { clients: 2 });
 
 describe("an activation", () => {
-  it("sends to whom the message came from, and to members, when the handler has returned", () => {
+  it("emits messages to the sender and to members after the handler returns", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message("deposit", { id: "d1", amount: 5 }));
     bank.host.deliver(message("deposit", { id: "d2", amount: 5 }, "Customer", "customer-2"));
@@ -78,7 +78,7 @@ describe("an activation", () => {
     expect(bank.host.counters).toMatchObject({ activations: 3, failures: 1, sent: 2, deadLetters: 0 });
   });
 
-  it("sends what a payload was at the send statement", () => {
+  it("captures a payload at the send statement", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message("change", { list: [1] }));
     expect(bank.emitted[0]?.map(({ payload }) => decodePayload(payload))).toEqual([{ list: [1] }, { list: [1, 99] }]);
@@ -95,14 +95,14 @@ describe("an activation", () => {
     expect(bank.failures.map(({ error }) => String(error))).toEqual([expect.stringMatching(reason)]);
   });
 
-  it("fails, and hurts nobody, when the payload is garbage", () => {
+  it("fails without side effects on a malformed payload", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver({ ...message("deposit", {}), payload: Uint8Array.from([0xff]) });
     bank.host.deliver(message("deposit", { id: "d1", amount: 5 }));
     expect([bank.failures.length, bank.emitted.length]).toEqual([1, 1]);
   });
 
-  it("cannot send after it is over", () => {
+  it("cannot send after it has ended", () => {
     let escaped: Ref<Customer> | undefined;
     @Role()
     class Leaky {
@@ -122,7 +122,7 @@ describe("an activation", () => {
 });
 
 describe("dead letters", () => {
-  it("are messages to ids that nobody has", () => {
+  it("include messages to unknown ids", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message("notify", { customer: "customer-9" }));
     expect(bank.emitted).toEqual([]);
@@ -132,7 +132,7 @@ describe("dead letters", () => {
 
   const large = { id: "x".repeat(MAX_PAYLOAD_BYTES), amount: 5 };
 
-  it("are messages that no frame can carry", () => {
+  it("include messages too large for a frame", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message("deposit", large));
     expect(bank.emitted).toEqual([]);
@@ -141,7 +141,7 @@ describe("dead letters", () => {
     ]);
   });
 
-  it("are not what components forward to each other: the activation fails", () => {
+  it("exclude oversized forwards, which fail the activation", () => {
     const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0");
     main.host.deliver(message("deposit", large));
     expect([main.emitted, main.lost]).toEqual([[], []]);
@@ -150,7 +150,7 @@ describe("dead letters", () => {
     ]);
   });
 
-  it("are messages that the receiver does not handle, or from strangers", () => {
+  it("include messages without a handler or from an unknown sender", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message("withdraw", {}));
     bank.host.deliver(message("deposit", { id: "d", amount: 1 }, "Thief", "thief-1"));
@@ -165,7 +165,7 @@ describe("dead letters", () => {
 });
 
 describe("start handlers and timers", () => {
-  it("run when they are told to, as activations", () => {
+  it("run as activations when fired", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     expect(bank.host.timers).toEqual([{ handler: "tick", milliseconds: 1000 }]);
     bank.host.start();
@@ -187,7 +187,7 @@ describe("start handlers and timers", () => {
     ]);
   });
 
-  it("`others` leaves the node itself out", () => {
+  it("`others` excludes the node itself", () => {
     const auditor = host(asWritten, "Auditor/auditor-1#main.0");
     auditor.host.deliver(message("opened", { bank: "bank", started: 7 }, "Bank", "bank"));
     expect(shown(auditor)).toEqual(['Auditor/auditor-1 -> Auditor/auditor-2#main.0 counted {"list":[7]}']);
@@ -195,7 +195,7 @@ describe("start handlers and timers", () => {
 });
 
 describe("drivers", () => {
-  it("request operations, and say which one a message completes", () => {
+  it("issue operations and identify the one that a message completes", () => {
     const customer = host(asWritten, "Customer/customer-2#main.0");
     expect(customer.host.issuesOperations).toBe(true);
     expect(customer.host.request(3)).toBe("customer-2:3");
@@ -215,7 +215,7 @@ class Handless {
 describe("components of a rewritten role", () => {
   const rewritten = deploy(banking, { rewritten: rewrittenBanking, clients: 2, partitions: 4 });
 
-  it("forward to each other in the name of the original sender, by the key of the forward", () => {
+  it("forward under the original sender's id, routed by the forward's key", () => {
     const main = host(rewritten, "Bank/bank#main.0");
     main.host.deliver(message("deposit", { id: "d1", amount: 5 }, "Customer", "customer-2"));
     const partition = String(partitionOf(["d1", "customer-2"], 4));
@@ -230,18 +230,18 @@ describe("components of a rewritten role", () => {
     expect(shown(clerk)).toEqual(['Bank/bank -> Customer/customer-2#main.0 confirmed {"id":"d1","balance":5}']);
   });
 
-  it("forward what no message caused in their own name", () => {
+  it("forward under their own id when no message caused the activation", () => {
     const main = host(rewritten, "Bank/bank#main.0");
     main.host.start();
     expect(shown(main)).toEqual(['Bank/bank -> Bank/bank#clerk.0 opening (internal) {"bank":"bank"}']);
   });
 
-  it("have the timers that the table gives them, in one partition only", () => {
+  it("run their timers in one partition only", () => {
     const timersOf = (name: string): number => host(rewritten, name).host.timers.length;
     expect([timersOf("Bank/bank#main.0"), timersOf("Bank/bank#clerk.0")]).toEqual([1, 0]);
   });
 
-  it("must have the methods that the table sends to them", () => {
+  it("must have the methods that the routing table names", () => {
     const broken = deploy(banking, {
       rewritten: { ...rewrittenBanking, components: { Bank: { main: Handless, clerk: Handless } } },
     });

@@ -3,9 +3,9 @@ import { cpuBudget } from "../../../runtime/host/cpuBudget.ts";
 afterEach(() => jest.restoreAllMocks());
 
 it.each([
-  ["is not spent, and nobody asks for the CPU again, before the time has passed", 4, 4000, false, 1],
+  ["is not spent, and makes no further system call, before the wall time has passed", 4, 4000, false, 1],
   ["is not spent by time in which the process did not run", 100, 4000, false, 2],
-  ["is spent by the work of the process and of the system together", 5, 5000, true, 2],
+  ["is spent by user and system CPU time together", 5, 5000, true, 2],
 ])("a budget %s", (_, milliseconds, microseconds, expected, calls) => {
   let each = 1e6;
   const now = jest.spyOn(Date, "now").mockReturnValue(1000);

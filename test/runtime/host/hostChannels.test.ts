@@ -6,7 +6,7 @@ import { createHub } from "../channels/hosts.ts";
 import { hub, rewrittenHub } from "../channels/hub.ts";
 
 describe("an acknowledged channel", () => {
-  it("holds answers back until the other half has applied what was forwarded", () => {
+  it("holds replies until the downstream component has applied the forwards", () => {
     const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("put", { id: "a", n: 1 });
     const { forwards, answers } = main.take();
@@ -18,7 +18,7 @@ describe("an acknowledged channel", () => {
     expect([main.channels.held, main.host.counters.held]).toEqual([0, 1]);
   });
 
-  it("holds back what later activations send, whoever it goes to, and lets it go in order", () => {
+  it("holds the output of later activations to any destination, and releases it in order", () => {
     const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("put", { id: "a", n: 1 });
     main.ask("greet", { id: "b" });
@@ -34,18 +34,18 @@ describe("an acknowledged channel", () => {
     expect(main.take().answers).toEqual(['done {"id":"c"}', 'done {"id":"d"}']);
   });
 
-  it("costs nothing while nothing is forwarded", () => {
+  it("holds nothing while no forward is pending", () => {
     const { main } = createHub("acknowledged");
     main.ask("greet", { id: "a" });
     expect([main.take().answers, main.host.counters.held]).toEqual([['done {"id":"a"}'], 0]);
   });
 
-  it("does not carry what cannot matter, once it is known that it does not", () => {
+  it("suppresses a forward whose bound is known to be covered", () => {
     const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("raise", { id: "a", n: 5 });
     main.ask("raise", { id: "b", n: 5 });
     const { forwards } = main.take();
-    expect(forwards).toHaveLength(2); // nobody knows yet that the first has been applied
+    expect(forwards).toHaveLength(2); // the first is not yet acknowledged
     for (const forward of forwards) shelf.receive(forward);
     acknowledge();
     main.take();
@@ -56,7 +56,7 @@ describe("an acknowledged channel", () => {
     expect(main.take()).toMatchObject({ forwards: [{ handler: "lift" }], answers: [] });
   });
 
-  it("is acknowledged when what applying wrote is on stable storage", () => {
+  it("acknowledges a forward once its writes are on stable storage", () => {
     const { main, shelf, acknowledge } = createHub("acknowledged", ["shelf"]);
     main.ask("put", { id: "a", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
@@ -69,14 +69,14 @@ describe("an acknowledged channel", () => {
   });
 });
 
-describe("a receiver that says nothing", () => {
-  it("makes the sender take nothing more, loudly, until it does: no forward is given up", () => {
+describe("an unresponsive receiver", () => {
+  it("makes the sender shed and log input without dropping forwards", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     for (let n = 0; n < WINDOW_LIMIT; n++) main.ask("put", { id: "a", n });
     expect([main.take().forwards.length, main.channels.isFull, main.log]).toEqual([WINDOW_LIMIT, true, []]);
     main.ask("put", { id: "b", n: 1 });
     expect([main.take(), main.host.counters.shed]).toEqual([{ forwards: [], answers: [] }, 1]);
-    expect(main.log).toEqual([expect.stringMatching(/put is not taken, because 65536 forwards have not been/)]);
+    expect(main.log).toEqual([expect.stringMatching(/dropped message put, because 65536 forwards are unack/)]);
     for (const forward of main.channels.inFlight().slice(0, 10)) shelf.receive(forward);
     acknowledge();
     main.ask("put", { id: "c", n: 1 });
@@ -85,7 +85,7 @@ describe("a receiver that says nothing", () => {
 });
 
 describe("an ordered channel", () => {
-  it("is applied in order, whatever arrives first, and holds nothing back", () => {
+  it("applies forwards in order regardless of arrival order, and holds no output", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     for (const id of ["a", "b", "c"]) main.ask("put", { id, n: 1 });
     const { forwards, answers } = main.take();
@@ -98,7 +98,7 @@ describe("an ordered channel", () => {
     expect([main.channels.unacknowledged, shelf.channels.stashed]).toEqual([0, 0]);
   });
 
-  it("has no gap where an activation failed, and goes on where applying failed", () => {
+  it("leaves no gap after a failed activation, and continues after a failed forward", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     main.ask("put", { id: "a", n: -1 });
     main.ask("put", { id: "evil", n: 1 });
@@ -110,7 +110,7 @@ describe("an ordered channel", () => {
     expect([main.log, shelf.log, main.channels.unacknowledged]).toEqual([["Error: negative"], ["Error: evil"], 0]);
   });
 
-  it("is sent again when nothing was acknowledged for a while, and only then", () => {
+  it("retransmits only after an interval without acknowledgements", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     main.ask("put", { id: "a", n: 1 });
     main.ask("put", { id: "b", n: 1 });
@@ -130,7 +130,7 @@ describe("an ordered channel", () => {
 });
 
 describe("a repeatable channel", () => {
-  it("is applied when it comes, also twice", () => {
+  it("applies forwards on arrival, including duplicates", () => {
     const { main, shelf, acknowledge } = createHub("repeatable");
     for (const id of ["a", "b"]) main.ask("put", { id, n: 1 });
     const [first, second] = main.take().forwards;
@@ -148,7 +148,7 @@ describe("a repeatable channel", () => {
 });
 
 describe("a message that needs an entry", () => {
-  it("waits until a forward has made it", () => {
+  it("is parked until a forward creates the entry", () => {
     const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "a" });
     shelf.ask("fetch", { id: "b" });
@@ -162,7 +162,7 @@ describe("a message that needs an entry", () => {
     expect(shelf.take().answers).toEqual(['found {"id":"a","n":7}']);
   });
 
-  it("waits on when the forward has failed", () => {
+  it("stays parked when the forward fails", () => {
     const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "evil" });
     main.ask("put", { id: "evil", n: 1 });
@@ -170,7 +170,7 @@ describe("a message that needs an entry", () => {
     expect([shelf.take().answers, shelf.channels.parked.length]).toEqual([[], 1]);
   });
 
-  it("waits on when the forward has not made the entry", () => {
+  it("stays parked when the forward does not create the entry", () => {
     const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "late" });
     const rounds = [1, 2].map((n) => {
@@ -181,17 +181,19 @@ describe("a message that needs an entry", () => {
     expect(rounds).toEqual([[], ['found {"id":"late","n":2}']]);
   });
 
-  it("is dropped, loudly, when too many wait: the oldest goes", () => {
+  it("is dropped and logged, oldest first, when too many are parked", () => {
     const { main, shelf } = createHub("repeatable");
     for (let n = 0; n <= PARKING_LIMIT; n++) shelf.ask("fetch", { id: `key ${String(n)}` });
     expect(shelf.host.counters).toMatchObject({ parked: PARKING_LIMIT + 1, parkedDropped: 1 });
-    expect(shelf.log).toEqual([expect.stringMatching(/fetch has waited for an entry of shelf, and is dropped/)]);
+    expect(shelf.log).toEqual([
+      expect.stringMatching(/dropped message fetch, which was waiting for an entry of shelf/),
+    ]);
     for (const id of ["key 0", "key 1"]) main.ask("put", { id, n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
     expect(shelf.take().answers).toEqual(['found {"id":"key 1","n":1}']);
   });
 
-  it("is not parked when it makes no sense: it fails", () => {
+  it("fails instead of parking when it is malformed", () => {
     const { shelf } = createHub("repeatable");
     shelf.receive({ handler: "fetch", from: { role: "Writer", id: "writer-1" }, payload: Uint8Array.of(0xff) });
     expect([shelf.host.counters.failures, shelf.host.counters.parked]).toEqual([1, 0]);
@@ -200,14 +202,14 @@ describe("a message that needs an entry", () => {
 
 describe("a crash", () => {
   it.each([
-    ["takes the node along at both ends of a stateful channel", "ordered", true],
-    ["does not at an end without state of one that remembers nothing", undefined, false],
+    ["at either end of a stateful channel restarts the node", "ordered", true],
+    ["at a stateless end of a stateless channel does not restart the node", undefined, false],
   ] as const)("%s", (_, channel, expected) => {
     const { main, shelf } = createHub(channel);
     expect([main.host.hasVolatileState, shelf.host.hasVolatileState]).toEqual([expected, true]);
   });
 
-  it("does not concern channels where there are none", () => {
+  it("involves no channel state in a system without channels", () => {
     expect(createHub(undefined).main.host.channels).toBeUndefined();
   });
 });
@@ -227,7 +229,7 @@ describe("a routing table", () => {
     ["put", { wakes: [] }, /Hub\.put wakes messages, and is not internal/],
     ["lift", { channel: "ordered" }, /Hub\.lift has a bound, and its channel is not acknowledged/],
     ["store", { parks: { field: "shelf", key: () => 1 } }, /Hub\.store waits for an entry, and has a channel/],
-  ])("must make sense: %s", (handler, change, reason) => {
+  ])("is rejected when inconsistent: %s", (handler, change, reason) => {
     expect(withRoute(change, handler)).toThrow(reason);
   });
 });

@@ -6,7 +6,7 @@ function delivery(to: number): Delivery {
   return { to, handler: "h", from: { role: "R", id: "r" }, payload: new Uint8Array(0) };
 }
 
-/** An open mailbox with so many messages, each of which costs so many microseconds, and what each of its turns has handled. */
+/** Creates an open mailbox whose messages each cost a fixed CPU time, and records the messages of each turn. */
 function filled(count: number, microseconds: number): { mailbox: Mailbox; turns: number[][] } {
   const turns: number[][] = [];
   const handled: number[] = [];
@@ -29,16 +29,16 @@ function filled(count: number, microseconds: number): { mailbox: Mailbox; turns:
 
 describe("a mailbox with a large batch", () => {
   it.each([
-    ["one turn when it is little work", 1, [800]],
-    ["turns that are worth their writes when it is more", 20, [300, 300, 200]],
-    ["no more than eight turns, however much it is", 1e6, [100, 100, 100, 100, 100, 100, 100, 100]],
+    ["one turn for cheap messages", 1, [800]],
+    ["several turns for expensive messages", 20, [300, 300, 200]],
+    ["at most eight turns", 1e6, [100, 100, 100, 100, 100, 100, 100, 100]],
   ])("takes %s", async (_, microseconds, lengths) => {
     const { mailbox, turns } = filled(800, microseconds);
     while (mailbox.depth > 0) await turn();
     expect(turns.map(({ length }) => length)).toEqual(lengths);
   });
 
-  it("handles the rest of it before what has come meanwhile", async () => {
+  it("finishes the batch before later arrivals", async () => {
     const { mailbox, turns } = filled(20, 1000);
     await turn();
     mailbox.push(delivery(20));
@@ -47,13 +47,13 @@ describe("a mailbox with a large batch", () => {
     expect(turns.flat()).toEqual(Array.from({ length: 21 }, (_, to) => to));
   });
 
-  it("lets no more input in while it is flooded", async () => {
+  it("does not yield to input while overloaded", async () => {
     const { mailbox, turns } = filled(200_000, 1000);
     await turn();
     expect([mailbox.depth, turns.length]).toEqual([0, 1]);
   });
 
-  it("does not handle the rest of it when it is closed", async () => {
+  it("discards the rest of the batch when closed", async () => {
     const { mailbox, turns } = filled(20, 1000);
     await turn();
     mailbox.close();
@@ -63,7 +63,7 @@ describe("a mailbox with a large batch", () => {
 });
 
 describe("a mailbox", () => {
-  it("handles all that waits in one turn, and ends the turn once", async () => {
+  it("handles all queued messages in one turn, and ends the turn once", async () => {
     const log: string[] = [];
     const mailbox = new Mailbox(
       ({ to }) => log.push(`handle ${String(to)}`),
@@ -77,7 +77,7 @@ describe("a mailbox", () => {
     expect([mailbox.depth, log]).toEqual([0, ["handle 1", "handle 2", "end"]]);
   });
 
-  it("leaves what arrives meanwhile to the next turn, so that input and output get theirs", async () => {
+  it("defers new arrivals to the next turn, so that I/O can run", async () => {
     const log: string[] = [];
     const mailbox = new Mailbox(
       ({ to }) => {
@@ -95,7 +95,7 @@ describe("a mailbox", () => {
     expect(log).toEqual(["handle 1", "end", "handle 2", "end", "handle 3", "end"]);
   });
 
-  it("lets everything wait until it is opened, and again when it is closed", async () => {
+  it("handles no messages before it is opened or after it is closed", async () => {
     const log: string[] = [];
     const mailbox = new Mailbox(
       ({ to }) => log.push(`handle ${String(to)}`),
@@ -114,7 +114,7 @@ describe("a mailbox", () => {
     expect(log.filter((line) => line.startsWith("handle"))).toEqual(["handle 1"]);
   });
 
-  it("has a turn when there is only something to send", async () => {
+  it("runs a turn when there is only output to flush", async () => {
     let ends = 0;
     const mailbox = new Mailbox(
       () => undefined,

@@ -18,7 +18,7 @@ const vault = { role: "Vault", id: "vault", component: "main", partition: 0 };
 const quick = { clients: 2, inflight: 4, warmUpSeconds: 0, seconds: 0.1 };
 
 describe("a process with durable instances", () => {
-  it("finds what the last run left", async () => {
+  it("recovers the state of the previous run", async () => {
     for (const runs of [1, 2, 3]) {
       const before = readJournal(folder, vault, "ledger").length;
       const { commands, processes } = await runInMemory(saving, { ...quick, data: folder });
@@ -38,10 +38,10 @@ describe("a process with durable instances", () => {
           transport: (receive) => new MemoryTransport(receive),
           log: () => undefined,
         }),
-    ).toThrow(/Vault\/vault#main\.0 has durable state, and there is no data directory/);
+    ).toThrow(/Vault\/vault#main\.0 has durable state, but no data directory is configured/);
   });
 
-  it("stores nothing of a system without durable state", async () => {
+  it("stores nothing for a system without durable state", async () => {
     const data = join(folder, "nothing");
     await runInMemory(banking, { ...quick, data });
     expect(readJournal(data, { ...vault, role: "Bank", id: "bank" }, "ledger")).toEqual([]);
@@ -59,7 +59,7 @@ describe("the clock of a process", () => {
       return true;
     });
     use(clock);
-    clock.set("end", undefined, 30); // timers of the process fire in the order of their times
+    clock.set("end", undefined, 30); // timers fire in deadline order
     await ended;
     clock.stop();
     return log;
@@ -75,7 +75,7 @@ describe("the clock of a process", () => {
     ).toEqual(["a undefined", "a k", "b k"]);
   });
 
-  it("sets anew, and clears", async () => {
+  it("resets and clears timers", async () => {
     expect(
       await fired((clock) => {
         clock.set("a", "k", 1);

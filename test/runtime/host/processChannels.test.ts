@@ -30,7 +30,7 @@ function processOf(part: HubComponent): Process {
 }
 
 describe("a process", () => {
-  it("sends again what has not been acknowledged for a while, and says once that it waits", () => {
+  it("retransmits overdue forwards and logs a stall once", () => {
     const { main } = createHub("acknowledged");
     const { channels, sent, log } = processOf(main);
     for (let n = 0; n < 1500; n++) main.ask("put", { id: String(n), n });
@@ -42,11 +42,11 @@ describe("a process", () => {
     for (let n = 0; n < 20; n++) channels.retransmit();
     expect(log).toEqual([
       "Hub/hub#main.0: Hub/hub#shelf.0 has not acknowledged 1500 forwards for 5 seconds; " +
-        "1500 messages wait for that. They are sent again until it does.",
+        "1500 messages are held until it does. Retransmission continues.",
     ]);
   });
 
-  it("says so again when it waits again", () => {
+  it("logs a second stall", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     const { channels, log, sent } = processOf(main);
     main.ask("put", { id: "a", n: 1 });
@@ -59,7 +59,7 @@ describe("a process", () => {
     expect(log).toHaveLength(2);
   });
 
-  it("sends over a new connection what may have been lost with the last one, and a turn follows", () => {
+  it("retransmits forwards in flight on a new connection, and schedules a turn", () => {
     const { main, shelf } = createHub("ordered");
     const process = processOf(main);
     main.ask("put", { id: "a", n: 1 });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { ProcessClock, setLongInterval } from "../../../runtime/host/processClock.ts";
 
-describe("timers of an instance that stands still", () => {
+describe("timers of an instance stopped at a barrier", () => {
   beforeEach(() => {
     jest.useFakeTimers();
   });
@@ -18,7 +18,7 @@ describe("timers of an instance that stands still", () => {
     return { clock, tried };
   }
 
-  it("wait longer than Node's timers can", () => {
+  it("support delays beyond Node's maximum timeout", () => {
     const month = 30 * 24 * 3_600_000;
     const { clock, tried } = clockOf();
     clock.set("once", undefined, 2 * month);
@@ -31,7 +31,7 @@ describe("timers of an instance that stands still", () => {
     expect(tried).toEqual(["every", "once undefined", "every"]);
   });
 
-  it("are kept, cost nothing meanwhile, and then fire in order", () => {
+  it("are deferred without polling, and then fire in order", () => {
     const instance = { stopped: true };
     const { clock, tried } = clockOf(instance);
     for (const key of ["a", "b", "c"]) clock.set("late", key, 10);
@@ -50,7 +50,7 @@ describe("timers of an instance that stands still", () => {
     expect(tried).toEqual(["late a", "late c"]);
   });
 
-  it("do not fire when one before them has cleared them", () => {
+  it("do not fire when an earlier handler has cleared them", () => {
     const tried: string[] = [];
     let stopped = true;
     const clock = new ProcessClock((handler, key) => {
@@ -89,7 +89,7 @@ describe("timers of a busy instance", () => {
     milliseconds: fc.constantFrom(0, 1, 5, 20, 21),
   });
 
-  it("fire once each, when they are due, as one timeout for each of them would", () => {
+  it("fire once at their deadlines, as individual timeouts would", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const fired: string[] = [];
@@ -124,7 +124,7 @@ describe("timers of a busy instance", () => {
     );
   });
 
-  it("can set themselves again, each time once", () => {
+  it("can reset themselves, and fire once per setting", () => {
     const tried: number[] = [];
     const clock = new ProcessClock((handler, key) => {
       tried.push(performance.now());

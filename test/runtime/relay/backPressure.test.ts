@@ -8,8 +8,8 @@ import { BackPressure } from "../../../runtime/transport/backPressure.ts";
 import { MemoryTransport } from "../../../runtime/transport/memoryTransport.ts";
 import voting from "../../../samples/voting/run.ts";
 
-/** Voting as written and its relay, all in this process. */
-describe("a relay whose messages are not taken", () => {
+/** Starts the original voting system and its relay in this process. */
+describe("a relay under back-pressure", () => {
   const backPressure = new BackPressure();
   const relay = new Relay(deploy(voting, { clients: 1 }), { maxQueueBytes: -1 });
   const runtime = new NodeRuntime({
@@ -36,7 +36,7 @@ describe("a relay whose messages are not taken", () => {
     await runtime.stop();
   });
 
-  it("stops reading its clients, and goes on where it was", async () => {
+  it("pauses reading from clients, and resumes without loss", async () => {
     backPressure.engage(relay);
     socket.write(`${JSON.stringify({ hello: { role: "Client", id: "client-1" } })}\n`);
     const answer = lines.next();
@@ -46,10 +46,10 @@ describe("a relay whose messages are not taken", () => {
     expect((await answer).value).toContain('"welcome"');
   });
 
-  it("drops what a client does not read, and keeps the connection", async () => {
+  it("drops messages to a slow client, and keeps the connection open", async () => {
     const payload = { id: "b", payload: { $bytes: "" } };
     socket.write(`${JSON.stringify({ to: { role: "Leader", id: "leader" }, handler: "propose", payload })}\n`);
-    // Nothing may wait in this relay, so the answer is dropped; a hello is answered in any case.
+    // This relay queues nothing, so it drops the reply. The welcome line is always sent.
     socket.end();
     expect((await lines.next()).done).toBe(true);
   });

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 
-/** A client of a relay: a socket, and the lines that came. */
+/** A relay client that uses only a socket and JSON lines. */
 export class ForeignClient {
   readonly #socket: Socket;
   readonly #lines: AsyncIterator<string>;
@@ -24,7 +24,7 @@ export class ForeignClient {
 
   async read(): Promise<unknown> {
     const next = await this.#lines.next();
-    if (next.done === true) throw new Error("The relay hung up.");
+    if (next.done === true) throw new Error("The relay closed the connection.");
     return JSON.parse(next.value);
   }
 

@@ -24,7 +24,7 @@ describe("tagged JSON", () => {
     expect(encodePayload(fromTaggedJson(json))).toEqual(encodePayload(payload));
   });
 
-  it("carries every payload there and back", () => {
+  it("round-trips every payload", () => {
     const key = fc.oneof(fc.string(), fc.integer(), fc.bigInt(), fc.boolean());
     const { payload } = fc.letrec((tie) => ({
       payload: fc.oneof(
@@ -68,8 +68,8 @@ describe("tagged JSON", () => {
   });
 });
 
-describe("a reader of lines", () => {
-  it("finds the same lines however the bytes come", () => {
+describe("LineReader", () => {
+  it("yields the same lines for any chunking", () => {
     const line = fc.string({ unit: "grapheme", maxLength: 12 }).map((text) => text.replaceAll("\n", ""));
     fc.assert(
       fc.property(fc.array(line), fc.integer({ min: 1, max: 7 }), (lines, step) => {
@@ -85,7 +85,7 @@ describe("a reader of lines", () => {
     );
   });
 
-  it("skips a line that is too long, or not text, and no other", () => {
+  it("skips only lines that are too long or not UTF-8", () => {
     const read: string[] = [];
     const reader = new LineReader(4, {
       onLine: (text) => read.push(text),

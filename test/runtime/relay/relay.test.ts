@@ -1,4 +1,4 @@
-/** Voting through a relay, by programs that know nothing but sockets and JSON. */
+/** Runs voting through a relay, with clients that use only sockets and JSON. */
 import { join } from "node:path";
 import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import voting from "../../../samples/voting/run.ts";
@@ -41,7 +41,7 @@ describe("a relay", () => {
     await running.stop();
   });
 
-  it("routes for its clients, and hands each what is meant for it", async () => {
+  it("routes client messages and delivers each reply to its client", async () => {
     const [one, two] = [await join_(), await join_()];
     expect(await one.hello("client-1")).toMatchObject({
       welcome: { role: "Client", id: "client-1" },
@@ -63,17 +63,20 @@ describe("a relay", () => {
     await Promise.all([one.end(), two.end()]);
   });
 
-  it("says what is wrong with a line, and loses nothing for it", async () => {
+  it("reports an invalid line and processes the others", async () => {
     const client = await join_();
     const wrong: readonly (readonly [object | string, RegExp])[] = [
       ["no JSON", /^the line is not JSON: /],
-      [{ to: {} }, /^the first line has to be a hello$/],
-      [{ hello: { role: "Leader", id: "leader" } }, /^"Leader" is no external role; use Client$/],
+      [{ to: {} }, /^the first line must be a hello$/],
+      [{ hello: { role: "Leader", id: "leader" } }, /^"Leader" is not an external role; use Client$/],
       [
         { hello: { role: "Client", id: "client-9" } },
         /^there is no Client "client-9"; there are 2, the first is client-1$/,
       ],
-      [{ hello: { role: "Client", id: "client-1" }, riven: 7 }, /^this relay speaks version 1, and you ask for 7$/],
+      [
+        { hello: { role: "Client", id: "client-1" }, riven: 7 },
+        /^this relay supports version 1, but the client requested 7$/,
+      ],
     ];
     for (const [index, [line, error]] of wrong.entries()) {
       client.write(line);
@@ -83,8 +86,8 @@ describe("a relay", () => {
     const leader = { role: "Leader", id: "leader" };
     const bad: readonly (readonly [object | string, RegExp])[] = [
       ["[]", /^the line is not a JSON object$/],
-      [{ to: leader, handler: "sendVote", payload: {} }, /^Leader takes no message "sendVote"$/],
-      [{ to: { role: "Judge", id: "j" }, handler: "propose" }, /^there is no role "Judge" to send to$/],
+      [{ to: leader, handler: "sendVote", payload: {} }, /^Leader has no message handler "sendVote"$/],
+      [{ to: { role: "Arbiter", id: "j" }, handler: "propose" }, /^there is no role "Arbiter" to send to$/],
       [{ to: { role: "Leader", id: "j" }, handler: "propose" }, /^there is no Leader "j"$/],
       [{ to: leader, handler: "propose", payload: { $bytes: "?" } }, /^the payload has \$bytes with an invalid value/],
       [{ to: leader, handler: "voted" }, /^Leader.voted rejected a message from Client.client-1: only Participant/],
@@ -103,13 +106,13 @@ describe("a relay", () => {
     await client.end();
   });
 
-  it("hands a client that comes back what comes afterwards, and has one of each", async () => {
+  it("replaces the connection of a client that reconnects", async () => {
     const first = await join_();
     await first.hello("client-1");
     const second = await join_();
     await second.hello("client-1");
-    expect(await first.read()).toEqual({ error: "another connection has said that it is client-1" });
-    await expect(first.read()).rejects.toThrow("The relay hung up.");
+    expect(await first.read()).toEqual({ error: "replaced by a new connection for client-1" });
+    await expect(first.read()).rejects.toThrow("The relay closed the connection.");
     second.write(proposal("again"));
     expect(await second.read()).toEqual(decision("again"));
     await second.end();

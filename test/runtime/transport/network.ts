@@ -1,4 +1,4 @@
-/** Processes of a run, all in this one, on real sockets. */
+/** Simulates the processes of a run within this process, on real sockets. */
 import { connect, type Socket } from "node:net";
 import type { Deployment } from "../../../runtime/system/deployment.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
@@ -18,16 +18,16 @@ export interface TestProcess {
   readonly generation: number;
 }
 
-/** Stations of one test, all closed when it is over. */
+/** The processes of one test, which are closed together. */
 export class Network {
-  readonly #stations: TestProcess[] = [];
+  readonly #processes: TestProcess[] = [];
   readonly #sockets: Socket[] = [];
 
-  async station(
+  async startProcess(
     deployment: Deployment,
     selector: string,
     limits?: Partial<TcpLimits>,
-    generation: ProcessEpoch = INITIAL_EPOCH,
+    epoch: ProcessEpoch = INITIAL_EPOCH,
   ): Promise<TestProcess> {
     const instances = deployment.instances.filter(
       (instance) => instance.role === selector || printInstance(instance) === selector,
@@ -40,30 +40,30 @@ export class Network {
       receive: (delivery) => received.push({ ...delivery, payload: new Uint8Array(delivery.payload) }),
       log: (line) => log.push(line),
       ...(limits !== undefined && { limits }),
-      generation,
+      epoch,
     });
     const external = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
-    const station = {
+    const member = {
       transport,
       instances,
       received,
       log,
-      generation: generation.generation,
+      generation: epoch.generation,
       port: external ? undefined : await transport.listen(0),
     };
-    this.#stations.push(station);
-    return station;
+    this.#processes.push(member);
+    return member;
   }
 
-  /** Connects all stations with each other. */
+  /** Connects all processes to each other. */
   async join(): Promise<void> {
-    const processes = this.#stations.map(addressOf);
-    await Promise.all(this.#stations.map(({ transport }) => transport.join(processes)));
+    const processes = this.#processes.map(addressOf);
+    await Promise.all(this.#processes.map(({ transport }) => transport.join(processes)));
   }
 
-  /** A connection by somebody who need not keep to the protocol. */
-  async intruder(station: TestProcess): Promise<Socket> {
-    const socket = connect({ host: "127.0.0.1", port: station.port ?? 0 });
+  /** Opens a raw connection that need not follow the protocol. */
+  async intruder(member: TestProcess): Promise<Socket> {
+    const socket = connect({ host: "127.0.0.1", port: member.port ?? 0 });
     this.#sockets.push(socket);
     socket.on("error", () => undefined);
     await new Promise((resolve) => socket.once("connect", resolve));
@@ -72,7 +72,7 @@ export class Network {
 
   async close(): Promise<void> {
     for (const socket of this.#sockets) socket.destroy();
-    await Promise.all(this.#stations.map(({ transport }) => transport.close()));
+    await Promise.all(this.#processes.map(({ transport }) => transport.close()));
   }
 }
 
@@ -80,15 +80,15 @@ export function addressOf({ instances, port, generation }: TestProcess): Process
   return { instances: instances.map(({ number }) => number), port, generation };
 }
 
-/** A message between the first instances of two stations. */
+/** Creates a message between the first instances of two processes. */
 export function outgoing(from: TestProcess, to: TestProcess, handler: string, payload: unknown): Outgoing {
   const [sender] = from.instances;
   const [destination] = to.instances;
-  if (sender === undefined || destination === undefined) throw new Error("A station has an instance.");
+  if (sender === undefined || destination === undefined) throw new Error("A test process must host an instance.");
   return { destination, handler, from: sender.node, payload: encodePayload(payload), internal: false };
 }
 
-/** Waits until `condition` holds; Jest's own time limit ends a wait in vain. */
+/** Waits until `condition` holds, or until Jest's timeout. */
 export async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -19,7 +19,7 @@ describe("TCP", () => {
   });
   afterEach(() => network.close());
 
-  /** A bank, auditors and customers, connected. */
+  /** Starts and connects a bank, auditors and customers. */
   async function connected(limits = {}): Promise<{ bank: TestProcess; auditors: TestProcess; customers: TestProcess }> {
     const bank = await network.startProcess(deployment, "Bank", limits);
     const auditors = await network.startProcess(deployment, "Auditor", limits);
@@ -41,7 +41,7 @@ describe("TCP", () => {
     expect([payloadsOf(bank), payloadsOf(customers)]).toEqual([[{ id: "d", amount: 1 }], [{ id: "d", balance: 1 }]]);
   });
 
-  it("writes all that one turn sends to a peer at once, in order", async () => {
+  it("sends a turn's messages to a peer in one write, in order", async () => {
     const { bank, auditors, customers } = await connected();
     for (let n = 0; n < 500; n++) {
       bank.transport.send([outgoing(bank, auditors, "counted", { n }), outgoing(bank, customers, "confirmed", { n })]);
@@ -64,20 +64,20 @@ describe("TCP", () => {
     customers.transport.flush();
     await until(() => bank.received.length === 2);
     const [large, after] = payloadsOf(bank);
-    expect([Buffer.compare(large as Uint8Array, bytes), after]).toEqual([0, "after"]); // `toEqual` is slow on so many bytes
+    expect([Buffer.compare(large as Uint8Array, bytes), after]).toEqual([0, "after"]); // `toEqual` is slow on large arrays
   });
 
-  it("does not serve two routing tables: both ends say why", async () => {
+  it("refuses a different routing table, and both ends log the reason", async () => {
     const bank = await network.startProcess(deployment, "Bank");
     const customers = await network.startProcess(deploy(banking, { rewritten: rewrittenBanking }), "Customer");
     const reason =
-      /routing table and membership are [0-9a-f]{16}, and ours are [0-9a-f]{16}; build and deploy both ends together/;
+      /routing table and membership have version [0-9a-f]{16}, but this process has [0-9a-f]{16}; build and deploy both ends together/;
     await expect(customers.transport.join([addressOf(bank), addressOf(customers)])).rejects.toThrow(reason);
     expect(bank.log).toEqual([expect.stringMatching(reason)]);
     expect(customers.log).toEqual([expect.stringMatching(reason)]);
   });
 
-  it("says so when a process cannot be reached", async () => {
+  it("reports an unreachable process", async () => {
     const bank = await network.startProcess(deployment, "Bank");
     const customers = await network.startProcess(deployment, "Customer");
     await bank.transport.close();
@@ -86,7 +86,7 @@ describe("TCP", () => {
     );
   });
 
-  it("says which port is in use, and what to do", async () => {
+  it("names a port that is in use and suggests a fix", async () => {
     const bank = await network.startProcess(deployment, "Bank");
     const { transport } = await network.startProcess(deployment, "Customer");
     await expect(transport.listen(bank.port ?? 0)).rejects.toThrow(
@@ -94,7 +94,7 @@ describe("TCP", () => {
     );
   });
 
-  describe("closes one connection, with a reason, and goes on, when somebody sends", () => {
+  describe("logs a reason and closes only the offending connection on", () => {
     const hello = (role: string): Uint8Array =>
       encodeHello(
         deployment,
@@ -113,30 +113,34 @@ describe("TCP", () => {
         Buffer.from("GET / HTTP/1.1\r\n\r\n"),
         /a frame of \d+ bytes, and the limit is 1000/,
       ],
-      ["a frame that is no handshake", frame(1, 2, 3), /not a Riven handshake/],
+      ["a frame that is not a handshake", frame(1, 2, 3), /not a Riven handshake/],
       [
         "another protocol version",
         frame(...encodePayload({ riven: 99 })),
-        /speaks version 99 of the wire protocol, and we speak 5/,
+        /uses version 99 of the wire protocol, but this process uses 5/,
       ],
       [
         "no name",
         frame(...encodePayload({ riven: PROTOCOL_VERSION, version: deployment.version })),
-        /does not say which instances/,
+        /lists no instances/,
       ],
       [
-        "a name that nobody has",
+        "an unknown instance name",
         frame(...encodePayload({ riven: PROTOCOL_VERSION, version: deployment.version, instances: ["Bank/b#main.0"] })),
-        /does not say which/,
+        /or an unknown one/,
       ],
-      ["the name of the process itself", frame(...hello("Bank")), /Bank\/bank#main\.0 is connected already/],
-      ["the name of somebody connected", frame(...hello("Auditor")), /is connected already/],
+      ["the name of the process itself", frame(...hello("Bank")), /Bank\/bank#main\.0 is already connected/],
+      ["the name of a connected process", frame(...hello("Auditor")), /is already connected/],
       ["too large a frame", introduced(Buffer.from([0, 0, 4, 0])), /a frame of 1024 bytes, and the limit is 1000/],
       ["cut off numbers", introduced(frame(0x80)), /numbers are cut off/],
       ["an unknown handler", introduced(frame(99, 0, customer, ...payload)), /the number 99, which names no handler/],
       ["an unknown sender", introduced(frame(0, 0, 99, ...payload)), /the number 99, which names no node/],
-      ["to somebody who is not there", introduced(frame(0, 1, customer, ...payload)), /instance 1, which is not here/],
-      ["in another name", introduced(frame(handler("deposit"), 0, 0, ...payload)), /in somebody else's name/],
+      [
+        "a message for an instance hosted elsewhere",
+        introduced(frame(0, 1, customer, ...payload)),
+        /instance 1, which this process does not host/,
+      ],
+      ["a forged sender", introduced(frame(handler("deposit"), 0, 0, ...payload)), /with a forged sender/],
     ])("%s", async (_, bytes, reason) => {
       const bank = await network.startProcess(deployment, "Bank", { frameBytes: 1000 });
       const auditors = await network.startProcess(deployment, "Auditor");
@@ -192,12 +196,12 @@ describe("TCP", () => {
     });
   });
 
-  describe("when a process is started anew", () => {
+  describe("when a process restarts", () => {
     it.each([
       ["dials", "Bank"],
       ["is dialled", "Auditor"],
     ])(
-      "connects with its next life, which %s, even if the end of the last one has not been noticed",
+      "connects to its next generation, which %s, before noticing that the previous one exited",
       async (_, selector) => {
         const { bank, auditors, customers } = await connected();
         const again = await network.startProcess(deployment, selector, {}, { generation: 1, incarnation: 1 });
@@ -205,9 +209,9 @@ describe("TCP", () => {
         const addresses = [...others, again].map(addressOf);
         await Promise.all([...others, again].map(({ transport }) => transport.join(addresses)));
         for (const other of others) {
-          other.transport.send([outgoing(other, again, "deposit", "to the next life")]);
+          other.transport.send([outgoing(other, again, "deposit", "to the next generation")]);
           other.transport.flush();
-          again.transport.send([outgoing(again, other, "counted", "from the next life")]);
+          again.transport.send([outgoing(again, other, "counted", "from the next generation")]);
         }
         again.transport.flush();
         await until(() => again.received.length === 2 && others.every(({ received }) => received.length === 1));
@@ -215,7 +219,7 @@ describe("TCP", () => {
       },
     );
 
-    it("does not let components of different incarnations of a node talk", async () => {
+    it("refuses connections between different incarnations of a node", async () => {
       const split = deploy(banking, { rewritten: rewrittenBanking });
       const main = await network.startProcess(split, "Bank/bank#main.0", {}, { generation: 1, incarnation: 1 });
       const clerk = await network.startProcess(split, "Bank/bank#clerk.0");
@@ -226,12 +230,12 @@ describe("TCP", () => {
     });
   });
 
-  it("drops, counts and reports what is for a process that has gone", async () => {
+  it("drops, counts and reports messages to a disconnected process", async () => {
     const { bank, auditors } = await connected();
     await auditors.transport.close();
     await until(() => bank.log.length > 0);
     expect(bank.log).toEqual([
-      expect.stringMatching(/connection to Auditor\/auditor-1#main\.0 and 1 more is closed: the other end hung up/),
+      expect.stringMatching(/connection to Auditor\/auditor-1#main\.0 and 1 more is closed: the peer disconnected/),
     ]);
     bank.transport.send([outgoing(bank, auditors, "counted", {})]);
     expect(bank.transport.counters).toMatchObject({ dropped: 1, queuedBytes: 0 });
@@ -241,7 +245,7 @@ describe("TCP", () => {
     const limits = { softQueueBytes: 10_000, hardQueueBytes: 50_000 };
     const kilobyte = new Uint8Array(1000);
 
-    it("makes clients wait, and nobody else, until the queue has drained", async () => {
+    it("pauses only clients until the queue drains", async () => {
       const { bank, auditors, customers } = await connected(limits);
       for (let n = 0; n < 20; n++) bank.transport.send([outgoing(bank, auditors, "counted", kilobyte)]);
       expect(bank.transport.engaged).toBe(true);
@@ -261,7 +265,7 @@ describe("TCP", () => {
       expect(bank.transport.counters).toMatchObject({ queuedBytes: 0, dropped: 0 });
     });
 
-    it("drops what does not fit the queue any more, counts it, and says so once for each burst", async () => {
+    it("drops and counts messages beyond the queue limit, and logs once per burst", async () => {
       const { bank, auditors } = await connected(limits);
       const burst = (): void => {
         for (let n = 0; n < 60; n++) bank.transport.send([outgoing(bank, auditors, "counted", kilobyte)]);

@@ -53,7 +53,7 @@ load       2 clients x 8 in flight, 1.0 s
 commands   1000 per second
 latency    p50 1.50 ms, p99 20.00 ms
 CPU        10.0 µs per command in Server/a#main.0
-trouble    6 failures, dead letters and dropped messages
+errors     6 failures, dead letters and dropped messages
 
 process           CPU µs per command   activations   messages per write
 Server/a#main.0                 10.0          2000                 12.3

@@ -3,14 +3,14 @@ import { LoadClient } from "./loadClient.ts";
 import { LoadMeter } from "./loadMeter.ts";
 import { Pacer } from "./pacer.ts";
 
-/** What the clients of one process do together. */
+/** The combined load of a group of clients. */
 export type ClientLoad =
-  /** So many operations are in flight at any time. */
+  /** Closed loop: a fixed number of operations is in flight. */
   | { readonly kind: "closed"; readonly inflight: number }
-  /** So many operations begin in a second, whether or not earlier ones have completed. */
+  /** Open loop: operations start at a fixed rate, regardless of completions. */
   | { readonly kind: "open"; readonly perSecond: number };
 
-/** The logical clients of one process, with one meter. */
+/** The logical clients of one process, which share a meter. */
 export class ClientPool {
   readonly meter = new LoadMeter();
   readonly #clients = new Map<ComponentHost, LoadClient>();
@@ -19,9 +19,9 @@ export class ClientPool {
   #pace: Pacer | undefined;
 
   /**
-   * Makes a client of each driver among `hosts` that issues operations.
+   * Creates a client for each host whose driver issues operations.
    *
-   * @param giveUpSeconds After how long an operation is given up; undefined for never.
+   * @param giveUpSeconds The timeout of an operation, or undefined for none.
    */
   constructor(hosts: readonly ComponentHost[], giveUpSeconds: number | undefined) {
     this.#giveUpMilliseconds = giveUpSeconds === undefined ? undefined : giveUpSeconds * 1000;
@@ -30,12 +30,11 @@ export class ClientPool {
     }
   }
 
-  /** How many logical clients there are. */
   get size(): number {
     return this.#clients.size;
   }
 
-  /** Does this from now on, in place of what it did before. */
+  /** Replaces the current load. */
   load(load: ClientLoad): void {
     const clients = [...this.#clients.values()];
     if (clients.length === 0) return;
@@ -57,7 +56,7 @@ export class ClientPool {
     for (const client of this.#clients.values()) client.stop();
   }
 
-  /** What the driver of `host` returned for a message. */
+  /** Passes the return value of a driver's handler to its client. */
   complete(host: ComponentHost, result: unknown): void {
     this.#clients.get(host)?.complete(result);
   }
@@ -71,7 +70,7 @@ export class ClientPool {
   }
 }
 
-/** What one of several gets when `total` is shared out as evenly as whole numbers allow. */
+/** Returns the share at `index` when `total` is divided into integers as evenly as possible. */
 export function shareOf(total: number, sharers: number, index: number): number {
   return Math.floor(total / sharers) + (index < total % sharers ? 1 : 0);
 }

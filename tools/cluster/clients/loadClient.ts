@@ -2,8 +2,8 @@ import type { ComponentHost } from "../../../runtime/index.ts";
 import type { LoadMeter } from "./loadMeter.ts";
 
 /**
- * A logical client. It keeps so many operations in flight: when one completes, it issues the next, so the load is what the
- * system can take, and nothing piles up. Besides it issues what it is told to, at the time that it is told.
+ * A logical client. In a closed loop it replaces each completed operation, so the load matches the system's capacity.
+ * In an open loop the caller schedules operations with {@link issue}.
  */
 export class LoadClient {
   readonly #host: ComponentHost;
@@ -18,18 +18,18 @@ export class LoadClient {
     this.#meter = meter;
   }
 
-  /** How many operations wait for their completion. */
+  /** The number of operations in flight. */
   get waiting(): number {
     return this.#started.size;
   }
 
-  /** Keeps so many operations in flight from now on. Those that are more are not replaced when they complete. */
+  /** Sets the number of operations to keep in flight. Excess operations are not replaced when they complete. */
   setConcurrency(inflight: number): void {
     this.#inflight = inflight;
     for (let missing = inflight - this.waiting; missing > 0; missing--) this.issue(performance.now());
   }
 
-  /** Forgets the operations that were issued so long ago, and issues others. Their answers, should they come, are ignored. */
+  /** Abandons and replaces operations older than `milliseconds`. Late replies to them are ignored. */
   giveUp(milliseconds: number): void {
     const latest = performance.now() - milliseconds;
     const late = [...this.#started].filter(([, started]) => started < latest);
@@ -37,14 +37,13 @@ export class LoadClient {
     for (let i = 0; i < late.length; i++) this.#replace();
   }
 
-  /** Issues no more operations. */
   stop(): void {
     this.#stopped = true;
   }
 
   /**
-   * Takes what the driver returned for a message. An operation that is not in flight was completed before: protocols
-   * may answer twice, and the first answer counts.
+   * Completes the operation whose id the driver returned. Protocols may reply twice, so an id that is not in flight is
+   * ignored.
    */
   complete(operation: unknown): void {
     if (typeof operation !== "string") return;
@@ -56,8 +55,8 @@ export class LoadClient {
   }
 
   /**
-   * Issues an operation, whose latency counts from `due`: what had to wait until it was sent has waited. One whose request
-   * failed is reported by the host, and is not issued again.
+   * Issues an operation. Its latency counts from `due`, so it includes any delay in sending. If the request fails, the
+   * host reports it and it is not retried.
    */
   issue(due: number): void {
     if (this.#stopped) return;
@@ -65,7 +64,7 @@ export class LoadClient {
     if (operation === undefined) return;
     if (this.#started.has(operation)) {
       throw new Error(
-        `request() of ${this.#host.instance.role} gave the id ${JSON.stringify(operation)} to two operations in flight.`,
+        `request() of ${this.#host.instance.role} returned the id ${JSON.stringify(operation)} for two operations in flight.`,
       );
     }
     this.#started.set(operation, due);

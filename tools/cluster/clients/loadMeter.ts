@@ -1,9 +1,9 @@
 import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
 
-/** Latencies beyond this are recorded as this. */
+/** Longer latencies are clamped to this value. */
 const LONGEST_MICROSECONDS = 60_000_000;
 
-/** What was measured in a window: plain data, so that it travels between processes. */
+/** The measurements of one window, as plain data that can be sent between processes. */
 export interface LoadMeasurement {
   readonly seconds: number;
   readonly commands: number;
@@ -26,7 +26,7 @@ export class LoadMeter {
   #last = 0;
   #longestPause = 0;
 
-  /** Forgets what warm-up recorded, and begins the window. */
+  /** Discards the warm-up measurements and begins the window. */
   begin(): void {
     this.#histogram = createHistogram();
     this.#begun = performance.now();
@@ -34,13 +34,17 @@ export class LoadMeter {
     this.#longestPause = 0;
   }
 
-  /** A command was completed after so many milliseconds. */
+  /** Records the latency of a completed command. */
   record(milliseconds: number): void {
     this.#pauseEnds(performance.now());
     this.#histogram?.recordValue(Math.min(Math.max(1, Math.round(milliseconds * 1000)), LONGEST_MICROSECONDS));
   }
 
-  /** Ends the window. @throws Error when none was begun. */
+  /**
+   * Ends the window.
+   *
+   * @throws Error when no window has begun.
+   */
   end(): LoadMeasurement {
     const histogram = this.#histogram;
     if (histogram === undefined) throw new Error("The measurement was ended before it began.");
@@ -61,7 +65,7 @@ export class LoadMeter {
   }
 }
 
-/** What several client processes measured at the same time, as one. */
+/** Merges the concurrent measurements of several client processes. */
 export function mergeMeasurements(measurements: readonly LoadMeasurement[]): {
   readonly commands: number;
   readonly commandsPerSecond: number;

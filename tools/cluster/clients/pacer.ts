@@ -1,9 +1,8 @@
-/** How often it is looked for what is due. */
 const TICK_MILLISECONDS = 1;
 
 /**
- * Calls for something so often in a second, evenly. What is late is made up for, and told when it was due: a load that
- * waited with the system would leave out of its latencies those who would have come meanwhile (coordinated omission).
+ * Calls `onDue` at a fixed rate. Late calls are made up and receive their scheduled time. A load that slowed down with
+ * the system would hide the latency of the requests that it skipped (coordinated omission).
  */
 export class Pacer {
   readonly #timer: NodeJS.Timeout;

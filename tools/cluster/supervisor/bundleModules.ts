@@ -14,26 +14,26 @@ export interface BundleOptions {
   readonly entry: string;
   /** The absolute path of the `.mjs` file to write. */
   readonly outfile: string;
-  /** The configuration that applies to all modules; when undefined, each module has its nearest `tsconfig.json`. */
+  /** The configuration for all modules. If undefined, each module uses its nearest `tsconfig.json`. */
   readonly tsconfig: string | undefined;
   /** Changes the text of a module before it is compiled. */
   readonly rewrite?: (path: string, text: string) => Promise<string>;
-  /** Texts of TypeScript modules by absolute path, which take the place of the files; the files need not exist. */
+  /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
   readonly overlay?: { readonly [path: string]: string };
-  /** Whether installed packages other than Riven are bundled too. */
+  /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
 }
 
 /**
- * Writes the bundle. Installed JavaScript stays where it is, and is loaded from there.
+ * Writes the bundle. Installed JavaScript remains external and is loaded from its own location.
  *
  * @returns the absolute paths of the files that the bundle contains or loads, and of the installed packages' manifests.
- * @throws Error when a module cannot be compiled, naming the place.
+ * @throws Error with the source location when a module cannot be compiled.
  */
 export async function bundleModules(options: BundleOptions): Promise<readonly string[]> {
   const { entry, outfile, tsconfig, overlay = {} } = options;
   const inputs = new Set<string>();
-  const { build } = await import(/* webpackIgnore: true */ "esbuild"); // applications import this module, and most never get here
+  const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
     const { outputFiles } = await build({
       stdin: { contents: entry, resolveDir: dirname(childMainPath), sourcefile: "program" },
@@ -41,14 +41,18 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       bundle: true,
       format: "esm",
       platform: "node",
-      conditions: [], // Node's own, without the `module` condition of bundlers
+      conditions: [], // Node's conditions, without the bundler-only `module`
       target: `node${process.versions.node}`,
-      keepNames: true, // roles go by the names of their classes
+      keepNames: true, // roles are identified by class name
       sourcemap: true,
       sourcesContent: false,
       logLevel: "silent",
       write: false,
-      define: { "import.meta": IMPORT_META, __dirname: `${IMPORT_META}.dirname`, __filename: `${IMPORT_META}.filename` },
+      define: {
+        "import.meta": IMPORT_META,
+        __dirname: `${IMPORT_META}.dirname`,
+        __filename: `${IMPORT_META}.filename`,
+      },
       banner: { js: REQUIRE },
       plugins: [overlaid(overlay), installedPackages(inputs, options.withPackages === true), sources(options, inputs)],
       ...(tsconfig !== undefined && { tsconfig }),
@@ -64,13 +68,13 @@ const REQUIRE =
   'import { createRequire as rivenCreateRequire } from "node:module"; const require = rivenCreateRequire(import.meta.url);';
 
 /**
- * How esbuild keeps names, of functions too: a handler that makes a small function would spend more on its name than on the function.
- * Arrow functions have no prototype.
+ * esbuild's `keepNames` helper also names functions, which costs a handler more than creating a small closure does. The
+ * patched helper skips arrow functions, which have no prototype.
  */
 const NAMES_ALL = "var __name = (target, value) => ";
 const NAMES_CLASSES = `${NAMES_ALL}target.prototype === undefined ? target : `;
 
-/** What `import.meta` becomes: a module knows where it was before it was put into one file with others. */
+/** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";
 
 function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
@@ -114,7 +118,10 @@ function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plug
   };
 }
 
-/** Packages may load files that lie beside them, and those of Riven must be the ones that the system imports. */
+/**
+ * Keeps installed packages external. They may load adjacent files, and Riven must be the same copy that the system
+ * imports.
+ */
 const installedPackages = (inputs: Set<string>, withPackages: boolean): Plugin => ({
   name: "installed-packages",
   setup(builder) {

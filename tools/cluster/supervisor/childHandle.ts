@@ -6,26 +6,26 @@ import type { Log } from "../../../runtime/index.ts";
 import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
 
 const LAST_LINES = 12;
-/** How long a child may take to end what it has begun. */
+/** The time that a child has to complete its barrier rounds. */
 const SETTLE_MILLISECONDS = 2_000;
-/** How long it may take to stop. A child that is killed has not sealed its log, and a slow disk needs seconds. */
+/** The time that a child has to stop. Killing it leaves its log unsealed, and a slow disk needs seconds. */
 const STOP_MILLISECONDS = 10_000;
 
 export interface ChildOptions {
-  /** The file that it executes; see writeProgram. */
+  /** The file to execute, from `writeProgram`. */
   readonly file: string;
   readonly log: Log;
   /** The lock of the data directory. The child holds it too, because it may outlive a supervisor that is killed. */
   readonly lock?: Server | undefined;
-  /** The child has received a signal that asks for a clean stop. */
+  /** Called when the child receives a termination signal. */
   readonly onSignal?: (signal: NodeJS.Signals) => void;
-  /** The child ended although it was not told to, or says that it cannot go on. Called at most once. */
+  /** Called at most once, when the child exits unexpectedly or reports a fatal error. */
   readonly onFailure: (error: Error) => void;
-  /** The child cannot go on because it cannot reach another one. Called instead, at most once. */
+  /** Called instead of `onFailure` when the child cannot reach another process. */
   readonly onPeerUnreachable: (error: Error) => void;
 }
 
-/** One forked process, from its start to its certain end. */
+/** Controls one forked process and guarantees that it exits. */
 export class ChildHandle {
   readonly plan: ProcessPlan;
   readonly #child: ChildProcess;
@@ -40,14 +40,14 @@ export class ChildHandle {
     this.plan = plan;
     this.#options = options;
     this.#child = fork(options.file, [], {
-      // Idle for some seconds, V8 would give up memory, and compiled code with it: the next burst would meet a cold process.
+      // After a few idle seconds V8 would discard compiled code to save memory, and the next burst would run cold.
       execArgv: ["--enable-source-maps", "--no-memory-reducer"],
-      env: process.env, // fork would pass on that of the real process, which is another one under Jest
+      env: process.env, // under Jest, this differs from the real environment that fork uses by default
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     if (options.lock !== undefined) this.#child.send({ kind: "lock" } satisfies ToChild, options.lock);
     this.#child.on("message", (message) => {
-      this.#hear(message as FromChild);
+      this.#onMessage(message as FromChild);
     });
     this.#child.on("error", (error) => {
       this.#fail(`cannot be started: ${error.message}`);
@@ -75,7 +75,7 @@ export class ChildHandle {
     if (this.#child.connected) this.#child.send(message);
   }
 
-  /** The next message of a kind. Never settles when the child fails first; that is what `onFailure` is for. */
+  /** Resolves with the next message of a kind. If the child fails first, it never settles and `onFailure` is called. */
   receive<K extends FromChild["kind"]>(kind: K): Promise<Extract<FromChild, { readonly kind: K }>> {
     return new Promise((resolve) => {
       this.#waiting.set(kind, (message) => {
@@ -84,7 +84,9 @@ export class ChildHandle {
     });
   }
 
-  /** Has the child end what it has begun together with others, if it can. Nothing stops before all have. */
+  /**
+   * Asks the child to complete its barrier rounds, and waits for a limited time. All children settle before any stops.
+   */
   async settle(): Promise<void> {
     const timeout = new AbortController();
     const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
@@ -94,7 +96,7 @@ export class ChildHandle {
     timeout.abort();
   }
 
-  /** Has the child stop, and makes sure that it did. What it said on standard error is not lost. */
+  /** Stops the child, killing it after a timeout, and logs the last lines of its standard error. */
   async stop(): Promise<void> {
     this.#stopping = true;
     this.send({ kind: "stop" });
@@ -106,14 +108,14 @@ export class ChildHandle {
     if (!this.#failed) for (const line of this.#lastLines) this.#options.log(`[${this.plan.name}] ${line}`);
   }
 
-  /** Ends the child at once. @returns when it has ended. */
+  /** Kills the child, and resolves when it has exited. */
   kill(): Promise<void> {
     this.#stopping = true;
     this.#child.kill("SIGKILL");
     return this.#ended;
   }
 
-  #hear(message: FromChild): void {
+  #onMessage(message: FromChild): void {
     switch (message.kind) {
       case "log":
         if (!this.#stopping) this.#options.log(`[${this.plan.name}] ${message.line}`);
@@ -132,12 +134,12 @@ export class ChildHandle {
     }
   }
 
-  #fail(what: string, lastLines: readonly string[] = [], isPeerUnreachable = false): void {
+  #fail(reason: string, lastLines: readonly string[] = [], isPeerUnreachable = false): void {
     if (this.#failed || this.#stopping) return;
     this.#failed = true;
     const process = this.pid === undefined ? "" : ` (process ${String(this.pid)})`;
     const error = new Error(
-      [`${this.plan.name}${process}: ${what}`, ...lastLines.map((line) => `  ${line}`)].join("\n"),
+      [`${this.plan.name}${process}: ${reason}`, ...lastLines.map((line) => `  ${line}`)].join("\n"),
     );
     if (isPeerUnreachable) this.#options.onPeerUnreachable(error);
     else this.#options.onFailure(error);
@@ -146,7 +148,7 @@ export class ChildHandle {
 
 function describeEnd(code: number | null, signal: NodeJS.Signals | null): string {
   const how = signal === null ? `with exit code ${String(code)}` : `by ${signal}`;
-  return `ended unexpectedly, ${how}. The run is over; nothing is restarted.`;
+  return `ended unexpectedly, ${how}. The run has failed; processes are not restarted automatically.`;
 }
 
 function onLines(stream: Readable | null, onLine: (line: string) => void): void {

@@ -1,4 +1,4 @@
-/** What the program of a child process does. It lives as long as its channel to the supervisor. */
+/** The entry point of a child process, which exits when its IPC channel to the supervisor closes. */
 import type { Server } from "node:net";
 import { SIGNALS } from "../heldSignals.ts";
 import { holdLock, UnreachableError } from "../../../runtime/index.ts";
@@ -9,16 +9,16 @@ function send(message: FromChild): void {
   if (process.connected) process.send?.(message);
 }
 
-/** Does what the supervisor says, until it says stop. */
+/** Executes the supervisor's commands in order, until `stop`. */
 export function runChild(importModule: ImportModule): void {
   const program = new ChildProgram(send, importModule);
-  let doneSoFar = Promise.resolve();
+  let pending = Promise.resolve();
   process.on("disconnect", () => process.exit());
   // A signal may go to one process or to all at once. Either way the supervisor stops the run cleanly.
   for (const signal of SIGNALS) process.on(signal, () => send({ kind: "signalled", signal }));
   process.on("message", (message: ToChild, handle) => {
     if (message.kind === "lock") holdLock(handle as Server);
-    else doneSoFar = doneSoFar.then(() => execute(program, message));
+    else pending = pending.then(() => execute(program, message));
   });
 }
 
@@ -35,5 +35,5 @@ async function execute(program: ChildProgram, message: Exclude<ToChild, { kind: 
 function explain(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if ((error as NodeJS.ErrnoException).code !== "ERR_UNKNOWN_FILE_EXTENSION") return error.message;
-  return `${error.message}. A system is compiled before its processes start: import TypeScript by a path that is written out, not computed.`;
+  return `${error.message}. A system is compiled before its processes start: import TypeScript by a literal path, not a computed one.`;
 }

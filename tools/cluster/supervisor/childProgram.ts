@@ -1,4 +1,4 @@
-/** One process of a run: the instances that it was told to be, until it is told to stop. */
+/** Runs the instances that the supervisor assigns to one child process. */
 import { ClientPool } from "../clients/clientPool.ts";
 import {
   BackPressure,
@@ -14,27 +14,27 @@ import { generateSystem } from "../../workload/generateSystem.ts";
 import type { FromChild, ProcessPlan, RunPlan, ToChild } from "./ipc.ts";
 import { profileProcess } from "./profile.ts";
 
-/** Gives the module at an absolute path. */
+/** Imports the module at an absolute path. */
 export type ImportModule = (path: string) => Promise<{ readonly default?: unknown }>;
 
 export class ChildProgram {
-  readonly #tell: (message: FromChild) => void;
+  readonly #send: (message: FromChild) => void;
   readonly #import: ImportModule;
-  #part: ProcessState | undefined;
+  #state: ProcessState | undefined;
 
   constructor(send: (message: FromChild) => void, importModule: ImportModule) {
-    this.#tell = send;
+    this.#send = send;
     this.#import = importModule;
   }
 
-  /** Does what the supervisor says. @returns whether to go on. */
+  /** Executes a supervisor command. Returns false if the process should exit. */
   async execute(message: Exclude<ToChild, { kind: "lock" }>): Promise<boolean> {
     switch (message.kind) {
       case "initialize": {
-        const state = await createProcessState(message.run, message.process, this.#tell, this.#import);
-        this.#part = state;
+        const state = await createProcessState(message.run, message.process, this.#send, this.#import);
+        this.#state = state;
         const { port } = message.process;
-        this.#tell({
+        this.#send({
           kind: "listening",
           ...(port !== undefined && { port: await state.transport.listen(port) }),
           hasVolatileState: state.runtime.hosts.some((host) => host.hasVolatileState),
@@ -43,12 +43,12 @@ export class ChildProgram {
       }
       case "join":
         await this.#require().transport.join(message.processes);
-        this.#tell({ kind: "joined" });
+        this.#send({ kind: "joined" });
         return true;
       case "start":
         this.#require().runtime.start();
         this.#require().pool.load({ kind: "closed", inflight: this.#require().inflight });
-        this.#tell({ kind: "started", ...(await this.#takeClients()) });
+        this.#send({ kind: "started", ...(await this.#startRelay()) });
         return true;
       case "load":
         this.#require().pool.load(message.load);
@@ -58,32 +58,32 @@ export class ChildProgram {
         this.#require().pool.meter.begin();
         return true;
       case "end":
-        this.#tell(this.#measure());
+        this.#send(this.#measure());
         return true;
       case "profile":
-        this.#tell({ kind: "profiled", entries: await profileProcess(message.seconds) });
+        this.#send({ kind: "profiled", entries: await profileProcess(message.seconds) });
         return true;
       case "settle":
-        this.#takeNoWork();
-        await this.#part?.runtime.settle();
-        this.#tell({ kind: "settled" });
+        this.#stopClients();
+        await this.#state?.runtime.settle();
+        this.#send({ kind: "settled" });
         return true;
       case "stop":
-        this.#takeNoWork();
-        await this.#part?.runtime.stop();
+        this.#stopClients();
+        await this.#state?.runtime.stop();
         return false;
     }
   }
 
-  /** Of a relay: where it takes clients from now on. */
-  async #takeClients(): Promise<{ readonly relayPort?: number }> {
+  /** Starts the relay, if this process has one, and returns its port. */
+  async #startRelay(): Promise<{ readonly relayPort?: number }> {
     const { relay, runtime, backPressure, relayPort = 0 } = this.#require();
     return relay === undefined ? {} : { relayPort: await relay.listen(runtime.hosts, backPressure, relayPort) };
   }
 
-  #takeNoWork(): void {
-    this.#part?.pool.stop();
-    this.#part?.relay?.close();
+  #stopClients(): void {
+    this.#state?.pool.stop();
+    this.#state?.relay?.close();
   }
 
   #measure(): FromChild {
@@ -92,8 +92,8 @@ export class ChildProgram {
   }
 
   #require(): ProcessState {
-    if (this.#part === undefined) throw new Error("A process of a run was told to act before it was told what it is.");
-    return this.#part;
+    if (this.#state === undefined) throw new Error("The process received a command before it was initialized.");
+    return this.#state;
   }
 }
 
@@ -102,11 +102,10 @@ interface ProcessState {
   readonly runtime: NodeRuntime;
   readonly transport: TcpTransport;
   readonly pool: ClientPool;
-  /** Operations that its clients have in flight until they are told otherwise. */
+  /** The initial number of operations in flight, over all clients of the process. */
   readonly inflight: number;
   readonly meter: ProcessMeter;
   readonly backPressure: BackPressure;
-  /** There when this process speaks for clients of other programs. */
   readonly relay: Relay | undefined;
   readonly relayPort: number | undefined;
 }
@@ -132,7 +131,7 @@ async function createProcessState(
     deployment: relay?.deployment ?? deployment,
     instances,
     transport: (receive, events) => {
-      const transport = new TcpTransport({ deployment, instances, receive, events, log, generation: plan, backPressure });
+      const transport = new TcpTransport({ deployment, instances, receive, events, log, epoch: plan, backPressure });
       transports.push(transport);
       return transport;
     },
@@ -148,7 +147,7 @@ async function createProcessState(
   });
   const pool = new ClientPool(relay === undefined ? runtime.hosts : [], run.giveUpSeconds);
   const [transport] = transports;
-  if (transport === undefined) throw new Error("The runtime made no transport.");
+  if (transport === undefined) throw new Error("The runtime did not create a transport.");
   const { kind, name, relayPort } = plan;
   const meter = new ProcessMeter(runtime, name, kind === "relay" ? "clients" : kind);
   const inflight = run.inflight * pool.size;
@@ -166,7 +165,7 @@ async function loadSystem(
   return generateSystem(generated.spec, modules, generated.style);
 }
 
-/** The default export of a module, through the wrapper that a CommonJS module gets when it is imported. */
+/** Returns a module's default export, unwrapping the extra layer of an imported CommonJS module. */
 export function defaultOf({ default: exported }: { readonly default?: unknown }): unknown {
   return typeof exported === "object" && exported !== null && "default" in exported ? exported.default : exported;
 }

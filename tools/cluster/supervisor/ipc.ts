@@ -1,4 +1,4 @@
-/** What the supervisor and its processes tell each other, over the channel that `fork` gives them. */
+/** The IPC messages between the supervisor and its child processes. */
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import type { ClientLoad } from "../clients/clientPool.ts";
 import type { LoadMeasurement } from "../clients/loadMeter.ts";
@@ -6,20 +6,20 @@ import type { ProcessMeasurement } from "../runResult.ts";
 import type { ProcessEpoch, ProcessAddress, SystemDefinition } from "../../../runtime/index.ts";
 import type { ProfileEntry } from "./profile.ts";
 
-/** Everything a process needs to know to become its part of the run. */
+/** The configuration of one process. */
 export interface ProcessPlan extends ProcessEpoch {
-  /** `Leader/leader#main.0`, or `clients.1`, or `relay`. */
+  /** A name such as `Leader/leader#main.0`, `clients.1` or `relay`. */
   readonly name: string;
   readonly kind: "protocol" | "clients" | "relay";
   /** The numbers of the instances that it runs. */
   readonly instances: readonly number[];
-  /** 0 for any free port. Clients do not listen. */
+  /** The port, or 0 for any free port. It is undefined for clients, which do not listen. */
   readonly port: number | undefined;
-  /** Where a relay takes clients; 0 for any free port. */
+  /** The port on which a relay accepts clients, or 0 for any free port. */
   readonly relayPort?: number | undefined;
 }
 
-/** What all processes of a run have in common; each lays out the same deployment from it. */
+/** The configuration that all processes share. Each derives the same deployment from it. */
 export interface RunPlan {
   /** The absolute path of the module whose default export is the system. */
   readonly modulePath: string;
@@ -34,22 +34,22 @@ export interface RunPlan {
   readonly partitions: number | undefined;
   /** The absolute path of the directory for durable state. */
   readonly data: string;
-  /** After how long a client gives an operation up; undefined for never. */
+  /** The timeout of a client operation, or undefined for none. */
   readonly giveUpSeconds: number | undefined;
 }
 
 export type ToChild =
-  /** Comes with the server that locks the data directory. */
+  /** Sent with the server handle that locks the data directory. */
   | { readonly kind: "lock" }
   | { readonly kind: "initialize"; readonly run: RunPlan; readonly process: ProcessPlan }
   | { readonly kind: "join"; readonly processes: readonly ProcessAddress[] }
   | { readonly kind: "start" }
-  /** From now on clients do this. */
+  /** Replaces the clients' load. */
   | { readonly kind: "load"; readonly load: ClientLoad }
   | { readonly kind: "begin" }
   | { readonly kind: "end" }
   | { readonly kind: "profile"; readonly seconds: number }
-  /** Take no more work, and do what is decided. */
+  /** Stops the clients and completes the decided barrier rounds. */
   | { readonly kind: "settle" }
   | { readonly kind: "stop" };
 
@@ -57,11 +57,11 @@ export type FromChild =
   | {
       readonly kind: "listening";
       readonly port?: number;
-      /** Whether its end takes volatile state along. */
+      /** True if a crash of this process loses volatile state. */
       readonly hasVolatileState: boolean;
     }
   | { readonly kind: "joined" }
-  | { readonly kind: "started"; /** Of a relay: where it takes clients. */ readonly relayPort?: number }
+  | { readonly kind: "started"; /** Present for a relay. */ readonly relayPort?: number }
   | { readonly kind: "measured"; readonly process: ProcessMeasurement; readonly load?: LoadMeasurement }
   | { readonly kind: "profiled"; readonly entries: readonly ProfileEntry[] }
   | { readonly kind: "settled" }
@@ -70,6 +70,5 @@ export type FromChild =
   | {
       readonly kind: "failed";
       readonly message: string;
-      /** Whether it is another process that could not be reached. */
       readonly isPeerUnreachable?: boolean;
     };

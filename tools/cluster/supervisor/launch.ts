@@ -1,33 +1,49 @@
-/** Runs a system as one operating-system process for each instance, under closed-loop clients, and measures it. */
+/** The options of {@link launch} and {@link RunningSystem.start}. */
 import { RUN_DEFAULTS, type RunOptions } from "../runInMemory.ts";
 import type { RunResult } from "../runResult.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
 import { RunningSystem } from "./runningSystem.ts";
 
 export interface LaunchOptions extends RunOptions {
-  /** The absolute path of the module whose default export is the system; the processes import it themselves. */
+  /** The absolute path of the module whose default export is the system. Each process imports it. */
   readonly modulePath: string;
-  /** The absolute path of the module whose default export is `rewritten`. Needed exactly when that is given. */
+  /** The absolute path of the module whose default export is `rewritten`. The two options must be given together. */
   readonly rewrittenPath?: string | undefined;
-  /** The configuration with which the modules are compiled. By default each module has its nearest `tsconfig.json`. */
+  /**
+   * The configuration with which the modules are compiled.
+   *
+   * @defaultValue The nearest `tsconfig.json` of each module.
+   */
   readonly tsconfig?: string | undefined;
-  /** Over how many processes the clients are shared out; 1 unless said. */
+  /**
+   * The number of processes that host the clients.
+   *
+   * @defaultValue 1
+   */
   readonly clientProcesses?: number | undefined;
-  /** The port of the first process, the next one for the second and so on. Any free ports unless said. */
+  /**
+   * The port of the first process. The others use consecutive ports.
+   *
+   * @defaultValue Any free ports.
+   */
   readonly basePort?: number | undefined;
-  /** Where a relay takes all clients, instead of clients of our own; 0 for any free port. See docs/reference/relay.md. */
+  /** Replaces the built-in clients with a relay on this port, or on any free port if 0. See docs/reference/relay.md. */
   readonly relayPort?: number | undefined;
-  /** Disturbs the run while it is measured: kills and restarts processes. The window lasts at least as long. */
+  /** Runs during the measured window, to kill and restart processes. The window stays open until it resolves. */
   readonly injectFaults?: ((running: RunningSystem) => Promise<void>) | undefined;
 }
 
 /**
- * Starts the processes, runs the load, measures, and stops every process, whatever happens: also when this process is
- * interrupted, or ends.
+ * Runs a system with one operating-system process per instance under closed-loop load, and measures it. Every child
+ * process is stopped afterwards, even if this process is interrupted or exits.
  *
- * @param system the default export of `modulePath`, loaded by the caller
- * @throws Error, one message, when the data directory cannot be used, when a process cannot start, cannot reach another,
- *   or ends before the run does.
+ * @param system The default export of `options.modulePath`.
+ * @throws Error when the data directory is unusable, or a process cannot start, cannot reach another or exits early.
+ * @example
+ * import voting from "./run.ts";
+ *
+ * const result = await launch(voting, { modulePath: resolve("run.ts"), seconds: 10 });
+ * console.log(result.busiest.name);
  */
 export async function launch(system: SystemDefinition, options: LaunchOptions): Promise<RunResult> {
   const running = await RunningSystem.start(system, options);

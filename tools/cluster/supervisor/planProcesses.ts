@@ -2,10 +2,10 @@ import { type Deployment, INITIAL_EPOCH, issuingInstances, printInstance } from 
 import type { ProcessPlan } from "./ipc.ts";
 
 /**
- * One process for each instance of the protocol, and the clients shared out over some more.
+ * Plans one process per protocol instance, and distributes the clients over further processes.
  *
- * @param basePort the port of the first process, the next one for the second and so on; undefined for any free ones
- * @param relayPort where one relay takes all clients instead; undefined for clients of our own
+ * @param basePort The first of the consecutive ports, or undefined for any free ports.
+ * @param relayPort The port of a relay that replaces the built-in clients, if any.
  */
 export function planProcesses(
   deployment: Deployment,

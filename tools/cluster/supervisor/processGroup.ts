@@ -3,29 +3,26 @@ import { HeldSignals } from "../heldSignals.ts";
 import type { ChildHandle } from "./childHandle.ts";
 import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
 
-/** How long the end of a process may take to be known after others have noticed that they cannot reach it. */
+/** The time allowed for observing a process's exit after another process reports it unreachable. */
 const CAUSE_MILLISECONDS = 1_000;
 
-/**
- * The processes of one run. They live and die together: the first failure of any is the failure of all. One that is
- * removed has not failed.
- */
+/** The processes of one run. The first failure of any member fails the group. Removing a member is not a failure. */
 export class ProcessGroup {
-  /** By the names of the processes. */
+  /** Keyed by process name. */
   readonly #members = new Map<string, ChildHandle>();
   readonly #failure: Promise<never>;
   #reportFailure: (error: Error) => void = () => undefined;
   readonly #signals = new HeldSignals((signal) => {
     this.interrupt(signal);
   });
-  /** Whether something is missing, so that the others can end nothing together. */
+  /** True after a failure, when the remaining members cannot complete barrier rounds. */
   #broken = false;
 
   constructor() {
     this.#failure = new Promise((_, reject) => {
       this.#reportFailure = reject;
     });
-    this.#failure.catch(() => undefined); // whoever waits is told; nobody may be waiting just now
+    this.#failure.catch(() => undefined); // avoids an unhandled rejection while no caller is waiting
     process.on("exit", this.#killAll);
   }
 
@@ -33,25 +30,24 @@ export class ProcessGroup {
     this.#members.set(member.plan.name, member);
   }
 
-  /** The members that are there. */
   get members(): readonly ChildHandle[] {
     return [...this.#members.values()];
   }
 
-  /** Kills processes, on purpose. @returns when they have ended. */
+  /** Kills processes deliberately, and resolves when they have exited. */
   async remove(names: readonly string[]): Promise<void> {
     const removed = names.flatMap((name) => this.#members.get(name) ?? []);
     for (const { plan } of removed) this.#members.delete(plan.name);
     await Promise.all(removed.map((member) => member.kill()));
   }
 
-  /** Ends the run with this error. Only the first counts: what follows is its consequence. */
+  /** Fails the run. Only the first error is reported, because later ones are its consequences. */
   fail(error: Error): void {
     this.#broken = true;
     this.#reportFailure(error);
   }
 
-  /** Somebody complains of another process, whose end may be known in a moment: then that is the failure, and not this. */
+  /** Fails the run after a delay, so that the exit of an unreachable process is reported as the cause instead. */
   failAfterGracePeriod(error: Error): void {
     this.#broken = true;
     setTimeout(() => {
@@ -59,7 +55,7 @@ export class ProcessGroup {
     }, CAUSE_MILLISECONDS).unref();
   }
 
-  /** Lets the run go on for so long. */
+  /** Waits for `seconds`, or rejects if the run fails first. */
   async elapse(seconds: number): Promise<void> {
     const end = new AbortController();
     try {
@@ -69,7 +65,7 @@ export class ProcessGroup {
     }
   }
 
-  /** Tells members (all unless said) something, and gives their answers of one kind, in the order of the members. */
+  /** Sends a message to each of `members`, and returns their replies of kind `answer` in the same order. */
   exchange<K extends FromChild["kind"]>(
     answer: K,
     messageFor: (plan: ProcessPlan) => ToChild,
@@ -84,15 +80,15 @@ export class ProcessGroup {
     for (const member of members) member.send(message);
   }
 
-  /** What `work` gives, or the failure of the run. */
+  /** Waits for `work`, or rejects if the run fails first. */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
     return Promise.race([work, this.#failure]);
   }
 
   /**
-   * Stops every process, when all have ended what they had begun together; then a signal that interrupted the run takes effect.
+   * Lets all processes complete their barrier rounds, stops them, and then raises any deferred signal.
    *
-   * @param cleanUp runs before that signal ends this process
+   * @param cleanUp Runs before that signal terminates this process.
    */
   async stop(cleanUp?: () => void): Promise<void> {
     try {

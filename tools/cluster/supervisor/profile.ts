@@ -1,19 +1,19 @@
-/** Where a process spends its time, by the sampling profiler of V8. */
+/** Profiles a process with V8's sampling profiler. */
 import type { Profiler, Runtime } from "node:inspector";
 import { findSourceMap } from "node:module";
 import { basename, dirname } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 
-/** What was running when samples were taken; what the engine has inlined, or does itself, counts for the caller. */
+/** The samples of one source file. Inlined and built-in code is attributed to its caller. */
 export interface ProfileEntry {
-  /** A source file with its folder, `codec/frame.ts`; or in brackets what has none, `(garbage collector)`. */
+  /** A file with its folder, such as `codec/frame.ts`, or a category such as `(garbage collector)`. */
   readonly place: string;
   readonly samples: number;
 }
 
-/** Samples this process for so long. @returns the places, the busiest first; without the time in which it was idle. */
+/** Samples this process for `seconds`. Returns the entries by descending sample count, excluding idle time. */
 export async function profileProcess(seconds: number): Promise<readonly ProfileEntry[]> {
-  const { Session } = await import("node:inspector/promises"); // Node can be built without
+  const { Session } = await import("node:inspector/promises"); // Node can be built without the inspector
   const session = new Session();
   session.connect();
   try {
@@ -26,11 +26,11 @@ export async function profileProcess(seconds: number): Promise<readonly ProfileE
   }
 }
 
-/** Adds up the samples of a call tree by place. Code without a file, native or made at run time, counts for who called it. */
+/** Sums the samples of a call tree by file. Native and generated code is attributed to its caller. */
 export function summariseProfile(nodes: readonly Profiler.ProfileNode[]): readonly ProfileEntry[] {
   const callers = new Map<number, string>();
   const samples = new Map<string, number>();
-  // Callers come before what they call.
+  // Callers precede their callees.
   for (const { id, callFrame, hitCount = 0, children = [] } of nodes) {
     const place = placeOf(callFrame) ?? callers.get(id) ?? "(program)";
     for (const child of children) callers.set(child, place);

@@ -1,13 +1,13 @@
 /**
- * What the processes of a run execute, as one file. A system that is written in TypeScript would otherwise be compiled and linked
- * by each of its processes, and forty of them take half a minute for that.
+ * Bundles the program of the child processes into one file. Otherwise each process would compile and link the
+ * TypeScript itself, which takes half a minute for forty processes.
  */
 import { join } from "node:path";
 import { temporaryDirectory, type TemporaryDirectory } from "../../../runtime/index.ts";
 import { bundleModules } from "./bundleModules.ts";
 import { childMainPath } from "./childMainPath.ts";
 
-/** An ended run removes what it executed. */
+/** A bundled program, which is deleted when the run ends. */
 export interface Program extends TemporaryDirectory {
   /** The absolute path of the file to fork. */
   readonly file: string;
@@ -16,9 +16,9 @@ export interface Program extends TemporaryDirectory {
 /**
  * Writes the program that runs the instances of a system.
  *
- * @param modules the absolute paths of the modules that the processes will ask for
- * @param tsconfig the tsconfig.json whose import aliases and options they rely on
- * @throws Error when a module cannot be compiled, naming the place.
+ * @param modules The absolute paths of the modules that the processes import.
+ * @param tsconfig The configuration that defines their import aliases and compiler options.
+ * @throws Error with the source location when a module cannot be compiled.
  */
 export async function writeProgram(modules: readonly string[], tsconfig: string | undefined): Promise<Program> {
   const directory = temporaryDirectory("riven-program-");

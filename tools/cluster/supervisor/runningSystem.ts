@@ -1,4 +1,17 @@
-/** A system that runs as processes, and can be disturbed while it does. */
+/**
+ * A system that runs as one process per instance. Its processes can be killed, restarted and measured.
+ *
+ * @example
+ * const running = await RunningSystem.start(voting, { modulePath: resolve("run.ts"), giveUpSeconds: 1 });
+ * try {
+ *   running.beginWindow();
+ *   await running.restart("Leader/leader#main.0");
+ *   await running.elapse(2);
+ *   console.log((await running.endWindow()).longestPauseSeconds);
+ * } finally {
+ *   await running.stop();
+ * }
+ */
 import { shareOf, type ClientLoad } from "../clients/clientPool.ts";
 import {
   type DataDirectory,
@@ -22,7 +35,7 @@ import type { ProfileEntry } from "./profile.ts";
 import { writeProgram, type Program } from "./program.ts";
 
 export class RunningSystem {
-  /** Where durable state is. */
+  /** The directory that holds durable state. */
   readonly data: string;
   readonly #group: ProcessGroup;
   readonly #options: LaunchOptions;
@@ -30,15 +43,15 @@ export class RunningSystem {
   readonly #load: Load;
   readonly #run: RunPlan;
   readonly #directory: DataDirectory;
-  /** The current life of every process, by name: also of those that are dead. */
+  /** The latest generation of every process, live or dead, by name. */
   readonly #plans: Map<string, ProcessPlan>;
-  /** The ports of those that are alive. */
+  /** The ports of the live processes. */
   readonly #ports = new Map<string, number | undefined>();
   readonly #volatile = new Set<string>();
   #program: Program | undefined;
   #measuring = false;
   #relayPort: number | undefined;
-  /** Disturbances happen one after another. */
+  /** The last kill or restart. These operations run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
 
   private constructor(
@@ -70,18 +83,18 @@ export class RunningSystem {
       clients,
       inflight,
     };
-    this.#group = new ProcessGroup(); // last: it listens for signals until it is stopped
+    this.#group = new ProcessGroup(); // created last, because it handles signals until it is stopped
   }
 
   /**
    * Starts the processes and their load.
    *
-   * @throws Error, one message, when the data directory cannot be used, when a process cannot start, or when it cannot
-   *   reach another. No process is left then.
+   * @throws Error when the data directory is unusable, or a process cannot start or reach another. All processes are
+   *   stopped first.
    */
   static async start(system: SystemDefinition, options: LaunchOptions): Promise<RunningSystem> {
     if ((options.rewritten === undefined) !== (options.rewrittenPath === undefined)) {
-      throw new Error("A rewritten system is launched with both its value and the path of its module.");
+      throw new Error("The options rewritten and rewrittenPath must be given together.");
     }
     const schema =
       system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema ?? readBuiltSchema(options.modulePath);
@@ -103,66 +116,74 @@ export class RunningSystem {
     }
   }
 
-  /** The processes of the protocol, as `Role/id#component.partition`, also those that are dead. */
+  /** The names of all protocol processes, live or dead, in the form `Role/id#component.partition`. */
   get processes(): readonly string[] {
     return [...this.#plans.values()].filter(({ kind }) => kind === "protocol").map(({ name }) => name);
   }
 
-  /** Where the relay takes clients; undefined when there is none. */
+  /** The port on which the relay accepts clients, or undefined if there is no relay. */
   get relayPort(): number | undefined {
     return this.#relayPort;
   }
 
-  /** Those that are alive. */
+  /** The names of the live protocol processes. */
   get alive(): readonly string[] {
     return this.processes.filter((name) => this.#ports.has(name));
   }
 
   /**
-   * Ends a process at once (SIGKILL) and leaves it dead; does nothing when it is. Messages to it are lost.
+   * Kills a process with SIGKILL, if it is alive. Messages to it are lost until it is restarted.
    *
    * @throws Error when there is no such process, or the run has failed.
    */
   kill(name: string): Promise<void> {
     this.#require(name);
-    return this.#inTurn(() => this.#kill([name]));
+    return this.#serialize(() => this.#kill([name]));
   }
 
   /**
-   * Kills a process, if it is alive, and starts it again over its durable state; the others connect with it anew. If it
-   * had volatile state, its whole node begins a new incarnation: all of its processes are killed and started again.
+   * Kills a process, if it is alive, and restarts it from its durable state. If the process had volatile state, its
+   * node begins a new incarnation, and all of the node's processes restart.
    *
-   * @returns the processes that were started.
-   * @throws Error when there is no such process, when one cannot be started, or the run has failed.
+   * @returns the names of the restarted processes.
+   * @throws Error when there is no such process, a process cannot start, or the run has failed.
    */
   restart(name: string): Promise<readonly string[]> {
     this.#require(name);
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       const restartsNode = this.#volatile.has(name);
       const affected = restartsNode ? this.#processesOfNode(name) : [name];
       await this.#kill(affected);
-      const plans = affected.map((process) => this.#nextLife(process, restartsNode));
+      const plans = affected.map((process) => this.#nextGeneration(process, restartsNode));
       await this.#begin(plans);
       return affected;
     });
   }
 
-  /** Lets the run go on for so long. @throws Error when it fails meanwhile. */
+  /**
+   * Waits for `seconds`.
+   *
+   * @throws Error when the run fails first.
+   */
   elapse(seconds: number): Promise<void> {
     return this.#group.elapse(seconds);
   }
 
-  /** What `work` gives. @throws Error when the run fails meanwhile. */
+  /**
+   * Waits for `work` and returns its result.
+   *
+   * @throws Error when the run fails first.
+   */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
     return this.#group.unlessFailed(work);
   }
 
-  /** The process ids of those that are alive, by name: also of the clients. */
+  /** The ids of the live processes, including clients, by name. */
   get pids(): ReadonlyMap<string, number> {
     return new Map(this.#group.members.flatMap(({ plan, pid }) => (pid === undefined ? [] : [[plan.name, pid]])));
   }
 
-  /** Has all clients together do this from now on, instead of what they were started with. */
+  /** Replaces the current load. `load` is the total over all clients. */
   load(load: ClientLoad): void {
     const clients = this.#group.members.filter(({ plan }) => plan.kind === "clients");
     for (const [index, client] of clients.entries()) {
@@ -176,7 +197,9 @@ export class RunningSystem {
     this.#group.broadcast({ kind: "begin" });
   }
 
-  /** Ends it. Of processes that were started meanwhile their last life counts; those that are dead are left out. */
+  /**
+   * Ends the measured window. A restarted process reports only its latest generation, and dead processes are omitted.
+   */
   async endWindow(): Promise<RunResult> {
     await this.#last;
     this.#measuring = false;
@@ -188,9 +211,9 @@ export class RunningSystem {
   }
 
   /**
-   * Where a process spends its time, sampled for so many seconds; nothing when it is dead.
+   * Profiles a process for `seconds`. The result is empty if the process is dead.
    *
-   * @throws Error when there is no such process, or the run fails meanwhile.
+   * @throws Error when there is no such process, or the run fails first.
    */
   async profile(name: string, seconds: number): Promise<readonly ProfileEntry[]> {
     this.#require(name);
@@ -199,7 +222,7 @@ export class RunningSystem {
     return answers.flatMap(({ entries }) => entries);
   }
 
-  /** Stops every process, for certain. */
+  /** Stops every process, killing any that does not exit in time. */
   stop(): Promise<void> {
     return this.#group.stop(() => {
       this.#directory.release();
@@ -207,7 +230,7 @@ export class RunningSystem {
     });
   }
 
-  /** Starts processes, and connects everybody with them. */
+  /** Starts processes and connects them to the rest of the run. */
   async #begin(plans: readonly ProcessPlan[]): Promise<void> {
     const numbers = new Set(plans.flatMap(({ instances }) => instances));
     this.#directory.requireLogs(this.#deployment.instances.filter(({ number }) => numbers.has(number)));
@@ -247,7 +270,7 @@ export class RunningSystem {
     );
   }
 
-  #nextLife(name: string, newIncarnation: boolean): ProcessPlan {
+  #nextGeneration(name: string, newIncarnation: boolean): ProcessPlan {
     const plan = this.#require(name);
     return { ...plan, generation: plan.generation + 1, incarnation: plan.incarnation + (newIncarnation ? 1 : 0) };
   }
@@ -264,14 +287,14 @@ export class RunningSystem {
     throw new Error(`There is no process ${name} in this run. There are: ${this.processes.join(", ")}.`);
   }
 
-  #inTurn<T>(operation: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(() => this.#group.unlessFailed(operation()));
-    this.#last = turn.catch(() => undefined); // whoever disturbed is told
-    return turn;
+  #serialize<T>(operation: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(() => this.#group.unlessFailed(operation()));
+    this.#last = result.catch(() => undefined); // the caller receives the error
+    return result;
   }
 
   #childOptions(): ChildOptions {
-    if (this.#program === undefined) throw new Error("A run has no process before its program is written.");
+    if (this.#program === undefined) throw new Error("Cannot start a process before its program is written.");
     return {
       file: this.#program.file,
       log: this.#options.log ?? logToStandardError,

@@ -28,14 +28,14 @@ describe("runInMemory", () => {
     expect(printRunResult(result)).toMatch(/banking, as written, memory: Bank\.main x 1, Auditor\.main x 2\n/);
   });
 
-  it("runs it rewritten", async () => {
+  it("runs a rewritten system", async () => {
     const result = await runInMemory(banking, { ...quick, rewritten: rewrittenBanking, partitions: 2 });
     expect(result).toMatchObject({ rewritten: true, processes: [{ failures: 0, deadLetters: 0 }] });
     expect(result.topology).toContainEqual({ component: "Bank.clerk", instances: 2 });
     expect(result.commands).toBeGreaterThan(0);
   });
 
-  it("says what went wrong, and goes on", async () => {
+  it("logs failures and continues", async () => {
     const failing = {
       ...rewrittenBanking,
       components: {
@@ -46,7 +46,7 @@ describe("runInMemory", () => {
               throw new Error("no paper");
             }
             opening(): void {
-              // Nobody is told.
+              // Sends no confirmation.
             }
           },
         },
@@ -71,18 +71,18 @@ describe("load measurements", () => {
     return meter.end();
   }
 
-  it("merge over processes", () => {
+  it("merge across processes", () => {
     const merged = mergeMeasurements([measured(1, 2, 3), measured(100)]);
     expect(merged.commands).toBe(4);
     expect(merged.latency.p50Microseconds).toBe(2000);
     expect(merged.latency.maxMicroseconds / 100_000).toBeCloseTo(1, 2);
   });
 
-  it("are nothing when nothing happened", () => {
+  it("are zero when no command completed", () => {
     expect(mergeMeasurements([measured()])).toMatchObject({ commands: 0, commandsPerSecond: 0 });
   });
 
-  it("record what took too long as the longest there is", () => {
+  it("clamp latencies to the maximum", () => {
     expect(mergeMeasurements([measured(1e9)]).latency.maxMicroseconds / 60e6).toBeCloseTo(1, 2);
   });
 });

@@ -74,14 +74,14 @@ describe("a system with several external roles", () => {
   });
 });
 
-describe("a forgotten or misplaced external role", () => {
+describe("a missing or misplaced external role", () => {
   const entry = "clients: [{ driver: … }, { driver: AuditorDriver, nodes: 1 }]";
 
-  it("is to be added to clients when it is missing", async () => {
+  it("is reported with the entry to add to clients", async () => {
     await expect(runInMemory({ ...market, clients: { driver: Buying } })).rejects.toThrow(entry);
   });
 
-  it("is to be moved to clients when it is among the roles", () => {
+  it("is reported when it is listed among the roles", () => {
     expect(() => system({ ...market, roles: [instances(Market, 1), instances(Auditing, 1)] })).toThrow(entry);
   });
 

@@ -1,4 +1,4 @@
-/** Banks that do what no role may do, to see what the supervisor makes of it. */
+/** A role that crashes its process, to test how the supervisor reports failures. */
 import { On, Role } from "../../../../decorators/index.ts";
 import { instances, system } from "../../../../runtime/system/system.ts";
 import { Auditor, Bank, Depositor } from "../../../runtime/host/banking.ts";
@@ -12,7 +12,7 @@ class Saboteur {
   }
 
   @On() wait(): void {
-    // Nobody calls; it is there to be a role.
+    // Never called. A role needs a handler.
   }
 
   private exit(): void {

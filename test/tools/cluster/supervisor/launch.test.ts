@@ -6,11 +6,12 @@ import { launch } from "../../../../tools/cluster/supervisor/launch.ts";
 import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
 import { until } from "../../../runtime/transport/network.ts";
 import crashing from "./crashing.run.ts";
+import { itLong, longOnly } from "../../../support/tier.ts";
 
 const modulePath = join(__dirname, "banking.run.ts");
 const quick = { clients: 2, inflight: 4, warmUpSeconds: 0.1, seconds: 0.3 };
 
-/** The pids of the children that a process has forked for a run. */
+/** Returns the pids of the children that a process has forked for a run. */
 function childrenOf(pid: number): readonly number[] {
   const processes = execFileSync("ps", ["-eo", "pid=,ppid=,args="], { encoding: "utf8" });
   return [...processes.matchAll(/^\s*(\d+)\s+(\d+)\s.*riven-program-\S+\/child\.mjs/gm)].flatMap(([, child, parent]) =>
@@ -76,7 +77,7 @@ describe("launch", () => {
 
   it("needs the path of the rewritten system together with its value", async () => {
     await expect(launch(banking, { modulePath, rewritten: rewrittenBanking })).rejects.toThrow(
-      /both its value and the path/,
+      /rewritten and rewrittenPath must be given together/,
     );
   });
 
@@ -136,21 +137,24 @@ describe("when the launching program", () => {
     return new Promise((resolve) => program.once("exit", (code, signal) => resolve({ code, signal })));
   }
 
-  it.each(["SIGINT", "SIGTERM"] as const)("gets %s, it stops every process and takes the signal", async (signal) => {
-    const { program, children } = await started();
-    expect(children).toHaveLength(4);
-    program.kill(signal);
-    expect(await ended(program)).toEqual({ code: null, signal });
-    expect(children.filter(isAlive)).toEqual([]);
-  });
+  it.each(["SIGINT", ...longOnly("SIGTERM")] as const)(
+    "receives %s, it stops every process and exits with that signal",
+    async (signal) => {
+      const { program, children } = await started();
+      expect(children).toHaveLength(4);
+      program.kill(signal);
+      expect(await ended(program)).toEqual({ code: null, signal });
+      expect(children.filter(isAlive)).toEqual([]);
+    },
+  );
 
-  it("throws, no process is left", async () => {
+  itLong("throws, no process is left", async () => {
     const { program, children } = await started("throw");
     expect((await ended(program)).code).not.toBe(0);
     await until(() => !children.some(isAlive));
   });
 
-  it("is killed, its processes notice and end", async () => {
+  it("is killed, its children exit", async () => {
     const { program, children } = await started();
     program.kill("SIGKILL");
     await ended(program);

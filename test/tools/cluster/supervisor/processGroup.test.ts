@@ -1,6 +1,6 @@
 import { ProcessGroup } from "../../../../tools/cluster/supervisor/processGroup.ts";
 
-describe("the failure of a crew", () => {
+describe("a failing process group", () => {
   let group: ProcessGroup;
 
   beforeEach(() => {
@@ -15,14 +15,14 @@ describe("the failure of a crew", () => {
 
   const outcome = (): Promise<never> => group.unlessFailed(new Promise<never>(() => undefined));
 
-  it("is the end of a process, and not that others cannot reach it", async () => {
+  it("reports the exit of a process instead of the resulting connection errors", async () => {
     group.failAfterGracePeriod(new Error("cannot join"));
     group.fail(new Error("ended unexpectedly"));
     jest.runAllTimers();
     await expect(outcome()).rejects.toThrow("ended unexpectedly");
   });
 
-  it("is that a process cannot be reached when nothing else comes to light", async () => {
+  it("reports an unreachable process when no exit is observed", async () => {
     group.failAfterGracePeriod(new Error("cannot join"));
     jest.runAllTimers();
     await expect(outcome()).rejects.toThrow("cannot join");

@@ -11,7 +11,7 @@ function call(
   return { id, hitCount, children, callFrame: { functionName, url, scriptId: "0", lineNumber: 0, columnNumber: 0 } };
 }
 
-test("samples count for their file, those of code without one for its caller, and waiting for nothing", () => {
+test("attributes samples to their file or their caller's, and ignores idle time", () => {
   expect(
     summariseProfile([
       call(1, "(root)", "", 0, 2, 3, 4, 8),

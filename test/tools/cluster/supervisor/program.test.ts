@@ -21,7 +21,7 @@ function write(files: Readonly<Record<string, string>>): void {
   }
 }
 
-/** What a process of the program says when the module that it imports throws. */
+/** Returns the error that a child process reports when its imported module throws. */
 async function failureOf(modulePath: string): Promise<string> {
   const program = await writeProgram([modulePath], join(project, "tsconfig.json"));
   const child = fork(program.file, [], {
@@ -48,7 +48,7 @@ async function failureOf(modulePath: string): Promise<string> {
 }
 
 describe("the program of a run", () => {
-  it("leaves modules their places, names and aliases, and packages where they are installed", async () => {
+  it("preserves module locations, names and aliases, and keeps packages external", async () => {
     write({
       "tsconfig.json": `{ "compilerOptions": { "paths": { "#twin": ["./lib/twin.ts"] } } }`,
       "lib/twin.ts": "export class Twin {}\nexport const place: string = import.meta.url;\n",
@@ -67,7 +67,7 @@ describe("the program of a run", () => {
     );
   });
 
-  it("prefers a source to the JavaScript that tsc once left beside it", async () => {
+  it("prefers a source file to stale JavaScript beside it", async () => {
     write({
       "tsconfig.json": `{ "compilerOptions": { "paths": { "#lib/*": ["./*"] } } }`,
       "age.ts": 'export const age = "fresh";',
@@ -79,16 +79,16 @@ describe("the program of a run", () => {
     expect(await failureOf(join(project, "system.ts"))).toBe("fresh fresh");
   });
 
-  it("says what to do about a module that is found too late to be compiled", async () => {
+  it("explains how to fix a computed import of TypeScript", async () => {
     write({
       "tsconfig.json": "{}",
       "late.tsx": "export {};\n",
       "system.ts": 'await import(new URL("late.tsx", import.meta.url).href);\nexport {};\n',
     });
-    expect(await failureOf(join(project, "system.ts"))).toMatch(/late\.tsx.*a path that is written out/);
+    expect(await failureOf(join(project, "system.ts"))).toMatch(/late\.tsx.*a literal path/);
   });
 
-  it("names the place of what cannot be compiled, and leaves nothing behind", async () => {
+  it("reports the location of a compile error, and leaves no files behind", async () => {
     write({ "system.ts": 'import "./missing.ts";\n' });
     await expect(writeProgram([join(project, "system.ts")], undefined)).rejects.toThrow(
       /system\.ts:1:8: Could not resolve "\.\/missing\.ts"$/,

@@ -37,14 +37,14 @@ const bankRun: LaunchOptions = {
   partitions: 2,
 };
 
-/** The driver throws when something that was acknowledged has been forgotten. */
+/** The driver throws when an acknowledged write has been lost. */
 function expectNothingForgotten({ processes, commands }: RunResult): void {
   expect(processes.map(({ failures }) => failures)).toEqual(processes.map(() => 0));
   expect(commands).toBeGreaterThan(0);
 }
 
 describe("a system with durable state", () => {
-  it("forgets nothing that was acknowledged when it is killed, again and again", async () => {
+  it("loses no acknowledged write across repeated kills", async () => {
     const data = folder();
     let restarts = 0;
     const result = await launch(saving, {
@@ -62,13 +62,13 @@ describe("a system with durable state", () => {
     const saved = readJournal(data, vault, "ledger").length;
     expect(saved).toBeGreaterThanOrEqual(result.commands);
 
-    // The next run finds it all, and goes on.
+    // The next run recovers all of the state.
     const next = await launch(saving, { ...quick, data });
     expect(next.commands).toBeGreaterThan(0);
     expect(readJournal(data, vault, "ledger").length).toBeGreaterThan(saved);
   });
 
-  it("keeps its data in a temporary directory unless told otherwise", async () => {
+  it("stores its data in a temporary directory by default", async () => {
     let data = "";
     const result = await launch(saving, {
       ...quick,
@@ -82,7 +82,7 @@ describe("a system with durable state", () => {
     expect(existsSync(data)).toBe(false);
   });
 
-  it("refuses another number of partitions over its data, and somebody else's data", async () => {
+  it("refuses data from another partition count or another system", async () => {
     const data = folder();
     const rewritten = {
       rewritten: partitionedSaving,
@@ -109,14 +109,14 @@ describe("a running system", () => {
   });
   afterAll(() => running.stop());
 
-  it("restarts a part without state alone, and goes on", async () => {
+  it("restarts a stateless instance alone, and continues", async () => {
     expect(await running.restart("Bank/bank#clerk.1")).toEqual(["Bank/bank#clerk.1"]);
     running.beginWindow();
     await running.elapse(0.8);
     expect((await running.endWindow()).commands).toBeGreaterThan(0);
   });
 
-  it("restarts the whole node when a part had volatile state, and goes on", async () => {
+  it("restarts the whole node when an instance had volatile state, and continues", async () => {
     expect(await running.restart("Bank/bank#main.0")).toEqual([
       "Bank/bank#main.0",
       "Bank/bank#clerk.0",
@@ -129,7 +129,7 @@ describe("a running system", () => {
     expect(processes).toHaveLength(6);
   });
 
-  it("leaves what is killed dead, until it is restarted", async () => {
+  it("leaves a killed process dead until it is restarted", async () => {
     await running.kill("Auditor/auditor-1#main.0");
     await running.kill("Auditor/auditor-1#main.0");
     expect(running.alive).toEqual(running.processes.filter((name) => name !== "Auditor/auditor-1#main.0"));
@@ -140,7 +140,7 @@ describe("a running system", () => {
     expect(running.alive).toEqual(running.processes);
   });
 
-  it("knows its processes", () => {
+  it("lists its processes", () => {
     expect(() => running.kill("Bank/bank#vault.0")).toThrow(
       /There is no process Bank\/bank#vault\.0 in this run\. There are: Bank\/bank#main\.0, /,
     );

@@ -185,12 +185,12 @@ class Search<State, Input, Output> {
 
   /** Applies a completed read if one is possible. No alternative needs to be tried. */
   private applyRead(): boolean {
-    const { entries, current: here } = this;
+    const { entries, current } = this;
     let call = entries.after(entries.head);
     for (; at(entries.isReturn, call) === 0; call = entries.after(call)) {
       const isRead = at(this.reads, at(entries.operationOf, call)) === 1;
-      if (isRead && this.stepCompleted(call) === here.state) {
-        this.make(call, here.state, true);
+      if (isRead && this.stepCompleted(call) === current.state) {
+        this.make(call, current.state, true);
         return true;
       }
     }
@@ -213,7 +213,7 @@ class Search<State, Input, Output> {
   }
 
   private tryOpenMove(from: number): boolean {
-    const { entries, current: here, twins, tookEffect } = this;
+    const { entries, current, twins, tookEffect } = this;
     if (from >= tookEffect.length) return false;
     const deadline = this.firstReturn();
     for (let operation = from; operation < tookEffect.length; operation++) {
@@ -222,7 +222,7 @@ class Search<State, Input, Output> {
       const twin = at(twins, operation);
       if (twin !== NONE && at(tookEffect, twin) === 0) continue;
       const state = this.step(entries.open[operation]);
-      if (state !== here.state && this.tryMove(this.firstOpen + 1 + operation, state)) return true;
+      if (state !== current.state && this.tryMove(this.firstOpen + 1 + operation, state)) return true;
     }
     return false;
   }
@@ -240,37 +240,37 @@ class Search<State, Input, Output> {
   }
 
   private make(move: number, state: number, isForced: boolean): void {
-    const { depth, current: here, entries } = this;
+    const { depth, current, entries } = this;
     this.moves[depth] = move;
-    this.statesBefore[depth] = here.state;
-    this.highsBefore[depth] = here.high;
+    this.statesBefore[depth] = current.state;
+    this.highsBefore[depth] = current.high;
     this.forced[depth] = isForced ? 1 : 0;
     this.depth += 1;
-    here.state = state;
+    current.state = state;
     if (move > this.firstOpen) {
       const operation = move - this.firstOpen - 1;
       this.tookEffect[operation] = 1;
-      insert(here.open, here.openCount++, operation);
+      insert(current.open, current.openCount++, operation);
     } else {
       const operation = at(entries.operationOf, move);
       entries.lift(operation);
-      here.high = Math.max(here.high, operation + 1);
+      current.high = Math.max(current.high, operation + 1);
       this.placed += 1;
     }
   }
 
   /** Reverts the last move and returns it. */
   private undo(): number {
-    const { current: here, entries } = this;
+    const { current, entries } = this;
     this.depth -= 1;
     const move = at(this.moves, this.depth);
     this.shared = Math.min(this.shared, this.depth);
-    here.state = at(this.statesBefore, this.depth);
-    here.high = at(this.highsBefore, this.depth);
+    current.state = at(this.statesBefore, this.depth);
+    current.high = at(this.highsBefore, this.depth);
     if (move > this.firstOpen) {
       const operation = move - this.firstOpen - 1;
       this.tookEffect[operation] = 0;
-      remove(here.open, here.openCount--, operation);
+      remove(current.open, current.openCount--, operation);
     } else {
       entries.unlift(at(entries.operationOf, move));
       this.placed -= 1;
@@ -288,13 +288,13 @@ class Search<State, Input, Output> {
   }
 
   private findStragglers(): void {
-    const { entries, current: here } = this;
-    here.stragglerCount = 0;
+    const { entries, current } = this;
+    current.stragglerCount = 0;
     let call = entries.after(entries.head);
     for (; call < entries.head && at(entries.isReturn, call) === 0; call = entries.after(call)) {
       const operation = at(entries.operationOf, call);
-      if (operation >= here.high) return;
-      here.stragglers[here.stragglerCount++] = operation;
+      if (operation >= current.high) return;
+      current.stragglers[current.stragglerCount++] = operation;
     }
   }
 

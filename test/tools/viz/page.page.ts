@@ -106,7 +106,7 @@ test("steps through a run with buttons and keys", async () => {
   await page.goto(pathToFileURL(fileOfRun).href);
   const isAt = (moment: number): Promise<void> =>
     page.locator(".moment").nth(moment).and(page.locator(".present")).waitFor();
-  await page.locator(".moment .icon").nth(8).click();
+  await page.locator(".moment").nth(8).click();
   await isAt(8);
   const before = await details().innerText();
   await page.getByRole("button", { name: "Next", exact: true }).click();

@@ -98,7 +98,13 @@ export function App({ picture, layouts }: PageData): JSX.Element {
         <h1>{picture.name}</h1>
         <div class="tabs" role="group" aria-label="View">
           {tabs.map(({ tab: one, name, key }) => (
-            <button key={one} type="button" aria-pressed={one === tab} title={`Shortcut: ${key}`} onClick={() => setTab(one)}>
+            <button
+              key={one}
+              type="button"
+              aria-pressed={one === tab}
+              title={`Shortcut: ${key}`}
+              onClick={() => setTab(one)}
+            >
               {name}
             </button>
           ))}
@@ -115,9 +121,7 @@ export function App({ picture, layouts }: PageData): JSX.Element {
       </header>
       <main>
         <div class="canvas" tabIndex={0} role="region" aria-label="Diagram">
-          {tab === "run" && run !== null && (
-            <RunView picture={picture} recording={run} moment={moment} onChoose={stepTo} />
-          )}
+          {tab === "run" && run !== null && <RunView recording={run} moment={moment} onChoose={stepTo} />}
           <div class={`views ${tab}`}>
             {views.map((view) => (
               <figure key={tab === "both" ? view : "one"} style={{ minWidth: minWidthOf(layouts[view]) }}>

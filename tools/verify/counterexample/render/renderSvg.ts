@@ -19,8 +19,18 @@ const REMARK_WIDTH = 64;
 const MIN_COLUMN = 84;
 const LONGEST_LABEL = 20;
 
-interface Placed {
+/** The y coordinate at which the lifeline boxes of a panel end. */
+export const HEADER_BOTTOM = 26 + HEADER;
+
+/** The marker definitions to which a panel's arrows refer. */
+export const ARROW_HEADS = `<defs>${(["plain", "difference", "cycle", "fault"] as const).map(arrowHead).join("")}</defs>`;
+
+export interface RenderedPanel {
   readonly svg: string;
+  /** Only the heading and the lifeline boxes, which `svg` also contains. */
+  readonly header: string;
+  /** The vertical extent of each row, and the centre of its dot. */
+  readonly bands: readonly { readonly top: number; readonly height: number; readonly x: number; readonly y: number }[];
   readonly width: number;
   readonly height: number;
 }
@@ -36,7 +46,7 @@ export function renderDiagramAsSvg({ title, summary, rewritten, original }: Diag
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${px(width)}" height="${px(height)}" viewBox="0 0 ${px(width)} ${px(height)}" role="img" aria-label="${escape(`${title}: ${summary}`)}">`,
     `<style>${STYLE}</style>`,
-    `<defs>${(["plain", "difference", "cycle", "fault"] as const).map(arrowHead).join("")}</defs>`,
+    ARROW_HEADS,
     `<rect class="page" width="100%" height="100%"/>`,
     label(title, MARGIN, MARGIN + 14, "title"),
     ...summaryLines.map((line, i) => label(line, MARGIN, MARGIN + 40 + i * LINE, "summary")),
@@ -48,7 +58,8 @@ export function renderDiagramAsSvg({ title, summary, rewritten, original }: Diag
   ].join("\n");
 }
 
-function renderPanel(panel: Panel): Placed {
+/** Renders the sequence diagram of one run. The page of `riven viz` also calls this function, in a browser. */
+export function renderPanel(panel: Panel): RenderedPanel {
   const { heading, lifelines, rows, remarks } = panel;
   const columns = columnsOf(lifelines);
   const textAt = columns.end + TEXT_GAP;
@@ -62,10 +73,15 @@ function renderPanel(panel: Panel): Placed {
     longest(remarkLines.map(({ line }) => line)) + 14,
     heading.length * 8.6,
   );
-  const tops = rows.map((_, i) =>
-    rows.slice(0, i).reduce((sum, row) => sum + heightOf(row), 26 + (lifelines.length === 0 ? 0 : HEADER + 14)),
-  );
-  const end = rows.reduce((sum, row) => sum + heightOf(row), tops[0] ?? 26);
+  let end = rows.length === 0 || lifelines.length === 0 ? 26 : HEADER_BOTTOM + 14;
+  const bands = rows.map((row) => {
+    const band = { top: end, height: heightOf(row), x: columns.at[row.at] ?? 0, y: middleOf(end) };
+    end += band.height;
+    return band;
+  });
+  const tops = bands.map(({ top }) => top);
+  const lifelinesTo = (bottom: number): readonly string[] =>
+    lifelines.map((lifeline, i) => renderLifeline(lifeline, columns.at[i] ?? 0, columns.widths[i] ?? 0, bottom));
   const remarksTop = end + (rows.length === 0 ? 14 : 26);
   let y = remarksTop;
   const remarkSvg = remarkLines.map(({ line, mark, first }, i) => {
@@ -76,12 +92,13 @@ function renderPanel(panel: Panel): Placed {
   const svg = [
     label(heading, 0, 10, "heading"),
     ...rows.map((row, i) => renderBackground(row, tops[i] ?? 0, width)),
-    ...lifelines.map((lifeline, i) => renderLifeline(lifeline, columns.at[i] ?? 0, columns.widths[i] ?? 0, end)),
+    ...lifelinesTo(end),
     ...rows.map((row, i) => renderArrow(row, columns.at, tops, i)),
     ...rows.map((row, i) => renderRow(row, rows, columns.at, tops[i] ?? 0, textAt)),
     ...remarkSvg,
   ].join("\n");
-  return { svg, width, height: Math.max(end, y) + 8 };
+  const header = [label(heading, 0, 10, "heading"), ...lifelinesTo(HEADER_BOTTOM)].join("\n");
+  return { svg, header, bands, width, height: Math.max(end, y) + 8 };
 }
 
 interface Columns {
@@ -113,7 +130,7 @@ function renderLifeline({ node, instance, external }: Lifeline, x: number, width
     instance === undefined
       ? label(fit(node, LONGEST_LABEL), x, middle + 4.5, "name centred")
       : label(fit(node, LONGEST_LABEL), x, middle - 4, "name centred") +
-        label(fit(instance, LONGEST_LABEL), x, middle + 13, "part centred"),
+        label(fit(instance, LONGEST_LABEL), x, middle + 13, "instance centred"),
   ].join("");
 }
 

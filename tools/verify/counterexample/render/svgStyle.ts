@@ -3,7 +3,7 @@
  * support CSS variables.
  */
 
-interface Palette {
+export interface Palette {
   readonly page: string;
   readonly ink: string;
   readonly dim: string;
@@ -44,7 +44,7 @@ text{font-family:ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",m
 .title{font-size:17px;font-weight:700}
 .heading{font-size:13.5px;font-weight:700}
 .name{font-weight:700}
-.part{font-size:11.5px}
+.instance{font-size:11.5px}
 .number{font-size:11px;font-weight:700}
 .centred{text-anchor:middle}
 .node{stroke-width:1.2}
@@ -63,13 +63,18 @@ ${colours(DARK)}
 }
 `;
 
+/** Returns the style rules of a sequence diagram in a single palette. */
+export function sequenceStyle(palette: Palette): string {
+  return `${SHAPES}\n${colours(palette)}`;
+}
+
 function colours({ page, ink, dim, line, inside, external, dot, wrong, fault }: Palette): string {
   const [wrongInk, wrongTint] = wrong;
   const [faultInk, faultTint] = fault;
   return [
     `.page{fill:${page}}`,
     `text{fill:${ink}}`,
-    `.summary,.part,.detail{fill:${dim}}`,
+    `.summary,.instance,.detail{fill:${dim}}`,
     `.lifeline,.divider{stroke:${line}}`,
     `.inside{fill:${inside[0]};stroke:${inside[1]}}`,
     `.external{fill:${external[0]};stroke:${external[1]}}`,

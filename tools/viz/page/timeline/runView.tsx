@@ -1,25 +1,17 @@
 /** Shows a recorded run with controls for stepping through it. */
 import type { JSX } from "preact";
-import type { Picture } from "../../picture/picture.ts";
 import type { Recording } from "../../run/recording.ts";
-import { markOf, type Mark } from "../palette.ts";
 import { Timeline } from "./timeline.tsx";
 
 interface RunViewProps {
-  readonly picture: Picture;
   readonly recording: Recording;
   readonly moment: number;
   readonly onChoose: (moment: number) => void;
 }
 
-export function RunView({ picture, recording, moment, onChoose }: RunViewProps): JSX.Element {
-  const { run, original, problem, title, roles } = recording;
+export function RunView({ recording, moment, onChoose }: RunViewProps): JSX.Element {
+  const { run, original, title } = recording;
   const last = run.rows.length - 1;
-  const markOfLane = (lane: number): Mark => {
-    const { node = "", instance = "main" } = run.lifelines[lane] ?? {};
-    const card = picture.cards.find(({ id }) => id === `${roles[node] ?? ""}.${instance.replace(/\.\d+$/, "")}`);
-    return markOf(card?.decoupledBy ?? null);
-  };
   /** The number identifies the same activation in the original run. */
   const number = run.rows[moment]?.number;
   const counterpart = original?.rows.findIndex((row) => number !== undefined && row.number === number);
@@ -57,17 +49,16 @@ export function RunView({ picture, recording, moment, onChoose }: RunViewProps):
         </output>
         <small>{title}</small>
       </div>
-      <Timeline panel={run} current={moment} markOfLane={markOfLane} numbered={problem !== null} onChoose={onChoose} />
+      <Timeline panel={run} current={moment} onChoose={onChoose} />
       <Remarks remarks={run.remarks} />
       {original !== null && (
         <>
-          <h2>{original.heading}</h2>
-          {original.rows.length > 0 && (
+          {original.rows.length === 0 ? (
+            <h2>{original.heading}</h2>
+          ) : (
             <Timeline
               panel={original}
               current={counterpart === undefined || counterpart < 0 ? undefined : counterpart}
-              markOfLane={() => "plain"}
-              numbered
               onChoose={(row) => {
                 const same = run.rows.findIndex((one) => one.number === original.rows[row]?.number);
                 if (same >= 0) onChoose(same);

@@ -15,7 +15,12 @@ const END = 0xff;
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
 
-/** Returns the partition that owns `key`, from 0 to `partitions - 1`. */
+/**
+ * Returns the partition that owns `key`, from 0 to `partitions - 1`.
+ *
+ * @example
+ * const partition = partitionOf("alice", 4);
+ */
 export function partitionOf(key: KeyValue, partitions: number): number {
   return partitions === 1 ? 0 : hashKey(key) % partitions;
 }

@@ -16,6 +16,7 @@ import { HeldSignals } from "./heldSignals.ts";
 import { ProcessMeter } from "./processMeter.ts";
 import { summariseRun, type Load, type RunResult } from "./runResult.ts";
 
+/** The deployment, load and duration of a measured run. */
 export interface RunOptions extends DeploymentOptions {
   /**
    * Operations in flight per logical client.

@@ -26,6 +26,7 @@ export interface RunResult {
   readonly busiest: { readonly name: string; readonly cpuMicrosecondsPerCommand: number };
 }
 
+/** The number of instances of one component, over all nodes of its role. */
 export interface ComponentCount {
   readonly component: string;
   readonly instances: number;
@@ -69,6 +70,7 @@ export interface ProcessMeasurement {
   readonly fragmentsDropped?: number;
 }
 
+/** The measurements of one process, with derived ratios. */
 export interface ProcessResult extends ProcessMeasurement {
   readonly cpuMicrosecondsPerCommand: number;
   /** The mean number of messages per socket write. */

@@ -13,6 +13,7 @@ export interface LoadMeasurement {
   readonly longestPauseSeconds: number;
 }
 
+/** The median, 99th percentile and maximum latency of completed commands. */
 export interface LatencySummary {
   readonly p50Microseconds: number;
   readonly p99Microseconds: number;

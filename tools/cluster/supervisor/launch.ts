@@ -1,9 +1,9 @@
-/** The options of {@link launch} and {@link RunningSystem.start}. */
 import { RUN_DEFAULTS, type RunOptions } from "../runInMemory.ts";
 import type { RunResult } from "../runResult.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
 import { RunningSystem } from "./runningSystem.ts";
 
+/** The options of {@link launch} and {@link RunningSystem.start}. */
 export interface LaunchOptions extends RunOptions {
   /** The absolute path of the module whose default export is the system. Each process imports it. */
   readonly modulePath: string;

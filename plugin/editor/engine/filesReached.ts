@@ -5,9 +5,9 @@ import type { OpenProject } from "../../frontend/project/project.ts";
  * Returns the files that can affect a protocol's analysis: its own files and their transitive imports. Returns
  * undefined, meaning all files, if one of them declares global types (a script, or `declare global`).
  */
-export function filesReached({ folder, sources, plan, cache: kept }: OpenProject): ReadonlySet<string> | undefined {
+export function filesReached({ folder, sources, plan, cache }: OpenProject): ReadonlySet<string> | undefined {
   const find = (): ReadonlySet<string> | undefined => reach(sources, new Set());
-  const reached = kept === undefined ? find() : kept.filesReached.get(folder, find);
+  const reached = cache === undefined ? find() : cache.filesReached.get(folder, find);
   // A plan's imports have usually been reached already.
   return reached === undefined || plan === undefined ? reached : reach([plan], reached);
 }

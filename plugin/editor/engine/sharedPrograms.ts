@@ -51,10 +51,10 @@ export class SharedPrograms {
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(path) || existsSync(path)) ?? join(folder, PLAN_FILE);
     const program = workspace.programOf([...files, plan]);
     const place = { root, folder, files, plan: program.getSourceFile(plan) === undefined ? undefined : plan };
-    const kept = this.#readings.get(folder) ?? new CachedReadings();
-    this.#readings.set(folder, kept);
+    const cache = this.#readings.get(folder) ?? new CachedReadings();
+    this.#readings.set(folder, cache);
     const opened = openProgram(program, place, (before, texts) => workspace.changed(before, texts));
-    return refuseWithoutRole({ ...opened, kept }, folder);
+    return refuseWithoutRole({ ...opened, cache }, folder);
   }
 
   /** Reloads a file in every workspace that contains it. */

@@ -245,12 +245,12 @@ function sourceOf(
   };
 }
 
-function askOf({ cache: kept }: OpenProject): Ask {
-  return kept?.ask ?? askAnew;
+function askOf({ cache }: OpenProject): Ask {
+  return cache?.ask ?? askAnew;
 }
 
-function askNamesOf({ cache: kept }: OpenProject): AskNames {
-  return kept?.askNames ?? askNamesAnew;
+function askNamesOf({ cache }: OpenProject): AskNames {
+  return cache?.askNames ?? askNamesAnew;
 }
 
 function readHandler(
@@ -259,7 +259,7 @@ function readHandler(
   known: KnownOfRole,
   open: OpenProject,
 ): Handler {
-  const { root, cache: kept } = open;
+  const { root, cache } = open;
   const { method, trigger } = handler;
   const span = (node: Node): Span => spanOf(node, root);
   const [payload, from] = trigger.kind === "message" ? method.getParameters() : [];
@@ -276,11 +276,11 @@ function readHandler(
         ? undefined
         : {
             ...parameter(payload, root),
-            columns: visible(kept?.columns, payload, () => columnsOf(payload.getType(), payload)),
+            columns: visible(cache?.columns, payload, () => columnsOf(payload.getType(), payload)),
           },
     from: from === undefined ? undefined : { ...parameter(from, root), roles: source.senderRoles },
     ...promisesOf(method),
-    body: declaration.external ? undefined : kept === undefined ? lower() : kept.lower(source, root, lower),
+    body: declaration.external ? undefined : cache === undefined ? lower() : cache.lower(source, root, lower),
   };
 }
 

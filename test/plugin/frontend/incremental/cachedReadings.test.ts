@@ -37,10 +37,10 @@ describe("CachedReadings", () => {
     const open = openInMemory(
       Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])),
     );
-    const kept = new CachedReadings();
+    const cache = new CachedReadings();
     const check = (): void => {
-      expect(readProtocol({ ...open, cache: kept })).toEqual(readProtocol(open));
-      expect(validateLanguage({ ...open, cache: kept })).toEqual(validateLanguage(open));
+      expect(readProtocol({ ...open, cache })).toEqual(readProtocol(open));
+      expect(validateLanguage({ ...open, cache })).toEqual(validateLanguage(open));
     };
     check();
     const edited = (file: SourceFile, text: string): void => {
@@ -69,9 +69,9 @@ describe("CachedReadings", () => {
 }
 `,
     });
-    const kept = new CachedReadings();
+    const cache = new CachedReadings();
     const bodies = (): readonly unknown[] =>
-      readProtocol({ ...open, cache: kept }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
+      readProtocol({ ...open, cache }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
     const [put, take] = bodies();
     const [file] = open.sources;
     file?.replaceWithText(file.getFullText().replace(".delete(m.title);", ".delete(`${m.title}!`);"));

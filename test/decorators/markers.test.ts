@@ -9,6 +9,7 @@ import * as decorators from "../../decorators/index.ts";
 import * as invariant from "../../decorators/invariant.ts";
 import * as markers from "../../decorators/markers.ts";
 import { describeDurable, describeHandlers, describeRole } from "../../decorators/markers.ts";
+import { itLong } from "../support/tier.ts";
 
 const root = join(__dirname, "../..");
 const fixture = join(root, "test/fixtures/decorators");
@@ -129,7 +130,8 @@ describe.each([
     expect(JSON.parse(output)).toEqual(expected);
   });
 
-  it.each(modes)("checked and compiled by tsc, %s decorators", (mode) => {
+  // Each run of tsc takes seconds, so the standard tier runs it on one program only.
+  (name === "marked" ? it : itLong).each(modes)("checked and compiled by tsc, %s decorators", (mode) => {
     const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
     try {
       symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));

@@ -6,11 +6,16 @@ import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
+import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
 const NOT_SIMULATED = ["RVN310", "RVN316", "RVN320", "RVN324", "RVN325"];
 
-it.each(CODES)("%s is reported for its wrong example as quoted, and not for its right example", (code) => {
+/** These examples need a verified build, which takes seconds. Other tests in the standard tier produce the same codes. */
+const SLOW = ["RVN432", "RVN435"];
+const CHECKED = byTier({ standard: CODES.filter((code) => !SLOW.includes(code)), long: CODES });
+
+it.each(CHECKED)("%s is reported for its wrong example as quoted, and not for its right example", (code) => {
   const page = readPage(code);
   const diagnostics = checkExample(page.wrong);
   expect(codesOf(diagnostics)).toEqual(expectedCodes(code));

@@ -10,3 +10,11 @@ export function byTier<S, L>(values: { readonly standard: S; readonly long: L })
 export function describeLong(title: string, declare: () => void): void {
   (isLong ? describe : describe.skip)(title, declare);
 }
+
+/** Declares a test that runs only in the long tier. */
+export const itLong = isLong ? it : it.skip;
+
+/** Returns `cases` in the long tier, and no cases otherwise. Spread the result into a table of cases. */
+export function longOnly<const T>(...cases: readonly T[]): readonly T[] {
+  return isLong ? cases : [];
+}

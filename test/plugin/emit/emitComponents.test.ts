@@ -13,6 +13,7 @@ import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";
+import { itLong } from "../../support/tier.ts";
 
 const root = join(__dirname, "..", "..", "..");
 const fixtures = join(root, "test", "fixtures", "emit");
@@ -298,7 +299,8 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
     for (const { path, text } of files) expect(text).toBe(readFileSync(join(fixtures, fixture, path), "utf8"));
   });
 
-  it("type-checks without unused names", () => {
+  // In the standard tier, test/verdicts type-checks the output of every accepted fixture.
+  (fixture === "voting" ? it : itLong)("type-checks without unused names", () => {
     const project = new Project({
       tsConfigFilePath: join(root, "tsconfig.json"),
       skipAddingFilesFromTsConfig: true,

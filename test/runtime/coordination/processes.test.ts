@@ -10,6 +10,7 @@ import { readWholeLog } from "../../../runtime/storage/fileLog.ts";
 import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts";
 import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { register, rewrittenRegister } from "./register.ts";
+import { longOnly } from "../../support/tier.ts";
 
 const data = mkdtempSync(join(tmpdir(), "riven-register-"));
 const log: string[] = [];
@@ -56,7 +57,7 @@ describe("partitions and their coordinator, as processes", () => {
     expect(clients?.fragmentsDropped).toBeUndefined();
   }
 
-  it.each(["Register/register#coordinator.0", "Register/register#main.1"])(
+  it.each(["Register/register#coordinator.0", ...longOnly("Register/register#main.1")])(
     "restart as one node and make progress after %s is killed during rounds",
     async (name) => {
       expect(running.processes).toEqual(processNames);

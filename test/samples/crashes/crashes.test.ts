@@ -1,6 +1,6 @@
 /**
- * Samples as processes that are killed and come back: their invariants hold of what the clients see, what was
- * acknowledged is not lost, and work goes on. `npm run test:long -- crashes` does the same with all of them, for longer.
+ * Kills and restarts the samples' processes, and checks that invariants hold, acknowledged data survives, and the
+ * system makes progress. `npm run test:long -- crashes` runs a longer version on every sample.
  */
 import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { readJournal } from "../../../runtime/durability/readJournal.ts";
 import { surviveCrashes } from "./crashRun.ts";
 import { loadSample } from "../sampleNames.ts";
-import { byTier } from "../../support/tier.ts";
+import { byTier, longOnly } from "../../support/tier.ts";
 
-/** State that is lost, journals, durable state behind an order, copies with a coordinator, and timers. */
+/** These samples cover volatile state, journals, ordered durable state, coordinated replicas, and timers. */
 const SAMPLES = byTier({
   standard: ["twopc"] as const,
   long: ["voting", "twopc", "kvs", "rset/partial", "lock-server"] as const,
@@ -27,7 +27,7 @@ afterAll(() => {
 const directoryOf = (sample: string, form: string): string => join(data, `${sample.replace("/", "-")}, ${form}`);
 
 describe.each(SAMPLES)("samples/%s", (sample) => {
-  it.each(["as written", "rewritten"])("survives kill -9 of its processes, %s", async (form) => {
+  it.each([...longOnly("as written"), "rewritten"])("survives kill -9 of its processes, %s", async (form) => {
     const { system, rewritten } = await loadSample(sample);
     await surviveCrashes({
       sample,
@@ -41,11 +41,8 @@ describe.each(SAMPLES)("samples/%s", (sample) => {
 });
 
 describe("the journals of samples/twopc", () => {
-  it.each([
-    ["as written", "main", "main", "main"],
-    ["rewritten", "ender", "voter", "acker"],
-  ])(
-    "%s, say that what was ended was prepared and committed everywhere, and aborted nowhere",
+  it.each([...longOnly(["as written", "main", "main", "main"]), ["rewritten", "ender", "voter", "acker"] as const])(
+    "%s: every ended transaction was prepared and committed everywhere, and aborted nowhere",
     (form, ender, voter, acker) => {
       const read = (
         role: string,

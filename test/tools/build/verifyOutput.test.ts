@@ -5,7 +5,7 @@ import { openCacheEntry, type CacheEntry } from "../../../tools/build/verificati
 import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
 import { BuiltProtocols } from "../../../tools/bundler/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
-import { describeLong } from "../../support/tier.ts";
+import { describeLong, itLong } from "../../support/tier.ts";
 import { riven, type CommandResult } from "../cli/riven.ts";
 
 /** The rewrite is unsafe if the function in `key.ts` is not injective, which the static checker assumes. */
@@ -193,7 +193,7 @@ describeLong("a role that is not rewritten", () => {
   });
 });
 
-it("refuses a key that an installed package salts when it loads", async () => {
+itLong("refuses a key that an installed package salts when it loads", async () => {
   const plan = `import { plan } from "riven";
     import { SALT } from "salt";
     import { Pages } from "./protocol.ts";

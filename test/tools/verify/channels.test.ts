@@ -8,6 +8,7 @@ import * as banks from "../../fixtures/verify/bank.ts";
 import * as petitions from "../../fixtures/verify/petition.ts";
 import * as registries from "../../fixtures/verify/registry.ts";
 import { rewrittenVoting, voting } from "../../fixtures/verify/voting.ts";
+import { byTier } from "../../support/tier.ts";
 
 const { assembly } = assemblies;
 const { ballots } = quorums;
@@ -111,7 +112,9 @@ describe("accepts a correct decoupling with state in both components", () => {
     expect(witnessRuns > 0).toBe(needsWitness === true);
   });
 
-  it.each(right)("$title, under all faults", ({ system, rewritten }) => {
+  // The standard tier injects faults into one rewrite of each system.
+  const onePerSystem = right.filter(({ system }, i) => right.findIndex((other) => other.system === system) === i);
+  it.each(byTier({ standard: onePerSystem, long: right }))("$title, under all faults", ({ system, rewritten }) => {
     const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, faults: true });
     expectRefinement(result);
     const { crashes, losses, restarts } = result.coverage;

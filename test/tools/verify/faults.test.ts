@@ -16,6 +16,7 @@ import { shipping } from "../../fixtures/verify/shipping.ts";
 import * as vaults from "../../fixtures/verify/vault.ts";
 import * as voters from "../../fixtures/verify/voter.ts";
 import { rewrittenVoting, voting, votingByVoter } from "../../fixtures/verify/voting.ts";
+import { longOnly } from "../../support/tier.ts";
 
 const { vault } = vaults;
 const { voter } = voters;
@@ -36,12 +37,11 @@ function expectRefinement(result: Verification): void {
 
 describe("under loss and delay", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem | undefined])[] = [
-    ["voting", voting, rewrittenVoting],
+    ...longOnly(["voting", voting, rewrittenVoting]),
     ["a lock server by lock", lockServer, locksByLock],
     ["an inventory by article", inventory, stockBySku],
     ["a broker by topic", broker, topicsByTopic],
-    ["shipping as its own rewrite", shipping, undefined],
-    ["a gate as its own rewrite", gate, undefined],
+    ...longOnly(["shipping as its own rewrite", shipping, undefined], ["a gate as its own rewrite", gate, undefined]),
     ["a replica that relies on order, as its own rewrite", replica, undefined],
     ["timers and start handlers as their own rewrite", heartbeat, undefined],
     ["a batcher as its own rewrite", batcher, undefined],

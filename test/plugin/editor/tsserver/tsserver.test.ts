@@ -8,6 +8,7 @@ import { compile } from "../../../../plugin/pipeline.ts";
 import { installRiven } from "./installRiven.ts";
 import { TypeScriptServer, type ServerDiagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
 import { fixtureFolder } from "../../../support/fixtureFolders.ts";
+import { longOnly } from "../../../support/tier.ts";
 
 const FIXTURES = ["acks-without-key", "banned-in-the-downstream-component", "marks-by-label"];
 
@@ -76,7 +77,7 @@ function sent({ code, span, ...diagnostic }: Diagnostic): object {
   };
 }
 
-describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (typescript) => {
+describe.each(["typescript", ...longOnly("typescript-5.9")] as const)("the plugin in %s", (typescript) => {
   let server: TypeScriptServer;
   let log: string;
 

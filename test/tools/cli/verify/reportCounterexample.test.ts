@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { dirname, join } from "node:path";
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 import { repository, riven, type CommandResult } from "../riven.ts";
+import { itLong } from "../../../support/tier.ts";
 
 let scratch: string;
 
@@ -101,7 +102,7 @@ test("prints the counterexample as JSON", async () => {
   });
 });
 
-test("fails a replay that no longer reaches quiescence", async () => {
+itLong("fails a replay that no longer reaches quiescence", async () => {
   await verify("acks", "--save", "old.json");
   const answer = "if (client !== undefined) this.clients.at(client).stored({ op: m.op });";
   const endless = read("acks/protocol.ts").replace(answer, "for (const disk of this.disks) disk.save(m);");

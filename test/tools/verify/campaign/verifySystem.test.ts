@@ -10,6 +10,7 @@ import * as numbered from "../../../fixtures/verify/numberedVoting.ts";
 import { replica, throughProxies } from "../../../fixtures/verify/replica.ts";
 import { checkedOnlyWhenPaid, shipping } from "../../../fixtures/verify/shipping.ts";
 import * as votings from "../../../fixtures/verify/voting.ts";
+import { byTier, longOnly } from "../../../support/tier.ts";
 
 const { numberedVoting } = numbered;
 const { voting, rewrittenVoting } = votings;
@@ -29,7 +30,7 @@ function expectRefinement(result: Verification): void {
 
 describe("accepts a correct rewrite", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem])[] = [
-    ["voting: broadcaster, collector and participants by ballot", voting, rewrittenVoting],
+    ...longOnly(["voting: broadcaster, collector and participants by ballot", voting, rewrittenVoting]),
     ["a lock server by lock", lockServer, locksByLock],
     ["an inventory by article", inventory, stockBySku],
     ["a broker by topic", broker, topicsByTopic],
@@ -56,7 +57,7 @@ describe("accepts a correct rewrite", () => {
     batcher,
   };
   it.each(Object.entries(systems))("%s against itself", (_name, system) => {
-    expectRefinement(verifySystem({ system, seeds: 150 }));
+    expectRefinement(verifySystem({ system, seeds: byTier({ standard: 30, long: 150 }) }));
   });
 });
 

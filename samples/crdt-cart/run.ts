@@ -102,7 +102,7 @@ function messages(history: readonly ExternalEvent[], kind: ExternalEvent["kind"]
 }
 
 /** Returns the updates that an order must reflect: those confirmed before the first checkout request. */
-function promisedBeforeCheckout(history: readonly ExternalEvent[], name: "added" | "removed"): readonly Message[] {
+function confirmedBeforeCheckout(history: readonly ExternalEvent[], name: "added" | "removed"): readonly Message[] {
   const asked = new Set<string>();
   const promised: Message[] = [];
   for (const { kind, message, payload } of history) {
@@ -129,7 +129,7 @@ export default runWhenExecuted(
     simulation: { operations: OPERATIONS },
     invariants: [
       {
-        name: "everybody is told of the same order",
+        name: "all shoppers receive the same order",
         holds: (history) => {
           const orders = messages(history, "received", "ordered").map((order) =>
             JSON.stringify([order.cart, order.pieces]),
@@ -138,7 +138,7 @@ export default runWhenExecuted(
         },
       },
       {
-        name: "carts and orders hold what somebody has added",
+        name: "carts and orders contain only items that were added",
         holds: (history) => {
           const added = new Set(messages(history, "sent", "add").map(({ cart, tag }) => JSON.stringify([cart, tag])));
           return [...messages(history, "received", "ordered"), ...messages(history, "received", "contents")].every(
@@ -147,21 +147,21 @@ export default runWhenExecuted(
         },
       },
       {
-        name: "what was added for sure is ordered, unless somebody removes it",
+        name: "a confirmed addition is ordered unless it is removed",
         holds: (history) => {
           const removed = new Set(messages(history, "sent", "remove").flatMap(({ tags }) => tags));
           const ordered = orderedTags(history);
-          return promisedBeforeCheckout(history, "added").every(
+          return confirmedBeforeCheckout(history, "added").every(
             ({ cart, tag }) => removed.has(tag) || (ordered.get(cart)?.has(tag) ?? true),
           );
         },
       },
       {
-        name: "what was removed for sure is not ordered",
+        name: "a confirmed removal is not ordered",
         holds: (history) => {
           const removals = new Map(messages(history, "sent", "remove").map(({ request, tags }) => [request, tags]));
           const ordered = orderedTags(history);
-          return promisedBeforeCheckout(history, "removed").every(
+          return confirmedBeforeCheckout(history, "removed").every(
             ({ cart, request }) => !removals.get(request)?.some((tag) => ordered.get(cart)?.has(tag)),
           );
         },

@@ -108,7 +108,7 @@ export default runWhenExecuted(
           ),
       },
       {
-        name: "what is disputed was acknowledged with two different numbers",
+        name: "a disputed value has receipts with two different counts",
         holds: (history) =>
           answers(history, "disputed").every(
             (answer) => areComplete(answer) && new Set(answer.receipts.map(({ collisions }) => collisions)).size > 1,

@@ -135,7 +135,7 @@ export default runWhenExecuted(
     roles: [instances(LockServer, ["server"]), instances(Store, ["store"]), instances(Directory, 2)],
     clients: { driver: Worker },
     invariants: [
-      { name: "a token is for one holder, which has asked", holds: oneHolder },
+      { name: "each token is granted to one client, which requested it", holds: oneHolder },
       { name: "a lock that was passed on is not held under an older token", holds: passedOnForGood },
       { name: "an old holder does not write after a new one", holds: writesAreFenced },
     ],

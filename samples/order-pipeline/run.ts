@@ -110,9 +110,9 @@ export default runWhenExecuted(
     simulation: { operations: 6 },
     invariants: [
       { name: "stock is never negative", holds: stockSuffices },
-      { name: "nobody is asked to pay for what is not reserved", holds: payableIsReserved },
+      { name: "payment is requested only for reserved goods", holds: payableIsReserved },
       {
-        name: "nothing ships that was not paid for, and nothing twice",
+        name: "only paid orders ship, and none ships twice",
         holds: (history) => {
           const paid = new Set(messages(history, "sent", "consent").flatMap(({ order, ok }) => (ok ? [order] : [])));
           const shipped = messages(history, "received", "shipped").map(({ order }) => order);

@@ -42,6 +42,6 @@ function answersAgree(history: readonly ExternalEvent[]): boolean {
 export const clientInvariants: readonly Invariant[] = [
   { name: "all answers to a command are the same", holds: answersAgree },
   linearizable(keyValueMap(""), meaningOf, {
-    name: "to its clients it is one store that executes one command at a time, and each of them once",
+    name: "the history is linearizable, and each command is executed once",
   }),
 ];

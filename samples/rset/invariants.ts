@@ -27,7 +27,7 @@ export const answeredOnce: Invariant = {
 /** @param expected Computes a reply's plaintext from its unencrypted columns. */
 export function answersAreGenuine(cipher: Cipher, expected: (answer: Answer) => string): Invariant {
   return {
-    name: "an answer is what its leader has encrypted",
+    name: "every reply was encrypted by the leader",
     holds: (history) =>
       messages(history, "received", "inserted").every(
         (answer) => unseal(cipher, `answer ${answer.id}`, answer.sealed) === expected(answer),

@@ -1,4 +1,4 @@
-/** As much of a test framework as the unit tests of analysis and rules use: its tests are functions that can be called again. */
+/** A minimal test framework for the unit tests of the analyses and rules. It collects tests as repeatable functions. */
 import { format } from "node:util";
 
 export interface Test {
@@ -19,7 +19,7 @@ export interface Framework {
   readonly test: Define;
 }
 
-/** What is defined while `load` runs, in its order, each with a name of its own. */
+/** Returns the tests that `load` defines, in order and with unique names. */
 export function collectTests(load: (framework: Framework) => void): readonly Test[] {
   const tests = new Map<string, Test>();
   let around: readonly string[] = [];

@@ -1,11 +1,11 @@
 /**
- * Ends computations that never would. Counts the processor's time and not the clock's, so that a machine with other things to
- * do, or one that was halted for a while, condemns nobody.
+ * Interrupts computations that do not terminate. It measures CPU time rather than elapsed time, so a busy or suspended
+ * machine does not cause false timeouts.
  */
 import { Script } from "node:vm";
 import { Worker } from "node:worker_threads";
 
-/** The computation blocks this thread, so another one watches; a signal is what reaches a script that runs. */
+/** The computation blocks this thread, so a worker watches it and interrupts the script with a signal. */
 const WATCH = `
 const { started, limit } = require("node:worker_threads").workerData;
 setInterval(() => {
@@ -21,7 +21,7 @@ const call = new Script("rivenGuarded()");
 
 /** @param limit In milliseconds. */
 export function cpuGuard(limit: number): (compute: () => void) => void {
-  /** When the computation began, in the time that the process has used; 0 when there is none. */
+  /** The process's CPU time when the computation began, or 0 when idle. */
   const started = new Float64Array(new SharedArrayBuffer(8));
   new Worker(WATCH, { eval: true, workerData: { started, limit } }).unref();
   return (compute) => {

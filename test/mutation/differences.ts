@@ -1,6 +1,6 @@
 /**
- * What a mutant changes in what the compiler makes of a fixture, when the verdict stays the same. Says of survivors whether
- * there is anything to explain.
+ * Classifies how a mutant changes a fixture's output when the verdict is unchanged. The class determines whether a
+ * survivor needs an explanation.
  */
 import { isDeepStrictEqual } from "node:util";
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
@@ -8,25 +8,27 @@ import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 
-/** What the rules decided. */
-export interface Made {
+/** The output of the rules. */
+export interface Output {
   readonly diagnostics: readonly Diagnostic[];
   readonly rewrite: Rewrite;
 }
 
-/** From the least to the most. */
+/** In increasing order of significance. */
 export const DIFFERENCES = ["nothing", "words", "diagnostics", "proofs", "code"] as const;
 
 /**
- * - `nothing`: it is all the same
- * - `words`: diagnostics say the same of the same places in other words
- * - `diagnostics`: others, or in another order, but the errors that are expected
- * - `proofs`: what is accepted is explained in other words, or by another rule, and the code is the same
- * - `code`: other code, routes or keys
+ * How the output differs:
+ *
+ * - `nothing`: it is identical
+ * - `words`: only the wording of diagnostics differs
+ * - `diagnostics`: the diagnostics or their order differ, but the expected errors are present
+ * - `proofs`: the proofs or their rules differ, but the code is identical
+ * - `code`: the code, routes or keys differ
  */
 export type Difference = (typeof DIFFERENCES)[number];
 
-export function differenceOf(protocol: Protocol, before: Made, after: Made): Difference {
+export function differenceOf(protocol: Protocol, before: Output, after: Output): Difference {
   if (isDeepStrictEqual(before, after)) return "nothing";
   if (!isDeepStrictEqual(before.rewrite, after.rewrite)) {
     return codeOf(protocol, before.rewrite) === codeOf(protocol, after.rewrite) ? "proofs" : "code";
@@ -38,7 +40,7 @@ function placesOf(diagnostics: readonly Diagnostic[]): string {
   return JSON.stringify(diagnostics.map(({ code, span }) => [code, span]));
 }
 
-/** Everything that is written, without its proofs, which stand in comments. */
+/** Returns the emitted files without the comments that contain the proofs. */
 function codeOf(protocol: Protocol, { roles }: Rewrite): string {
   const rewrite = {
     roles: roles.map((role) => ({

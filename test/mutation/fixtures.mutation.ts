@@ -1,16 +1,16 @@
-/** The static judge over all fixtures: what kills most mutants of the analysis and of the rules. */
+/** Runs the static checker on all fixtures. This kills most mutants of the analyses and rules. */
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { findMismatches } from "../support/expectedDiagnostics.ts";
-import type { Made } from "./differences.ts";
+import type { Output } from "./differences.ts";
 import { injected } from "./injected.ts";
 
-const judges = [...injected.recordings.fixtures].filter(([, fixture]) => fixture.judges);
+const fixtures = [...injected.recordings.fixtures].filter(([, fixture]) => fixture.testsRules);
 
-it.each(judges)("%s", (name, { protocol, plans, expected }) => {
-  // What is known of a protocol is kept with it: a copy has nothing of the last mutant.
-  const apply = (): Made => applyPlans({ ...protocol }, plans);
+it.each(fixtures)("%s", (name, { protocol, plans, expected }) => {
+  // Analyses are cached per protocol object, so a copy has no results from the previous mutant.
+  const apply = (): Output => applyPlans({ ...protocol }, plans);
   const applied = apply();
   const errors = applied.diagnostics.filter(({ severity }) => severity === "error");
   expect(findMismatches({ protocol, errors }, expected)).toEqual([]);
-  injected.judged({ name, protocol, made: applied, apply });
+  injected.onChecked({ name, protocol, output: applied, apply });
 });

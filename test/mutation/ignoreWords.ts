@@ -1,10 +1,7 @@
-/**
- * Leaves out what only words messages and proofs: which of two words stands in a sentence is a matter of reading it. Nobody
- * decides anything by it.
- */
+/** Excludes the wording of diagnostics and proofs from mutation, because no verdict depends on it. */
 import type { Ignorer, NodePath } from "@stryker-mutator/api/ignore";
 
-/** As much as is asked here of a place in Babel's tree. */
+/** The members of a Babel node path that this plugin reads. */
 interface Place {
   readonly key?: string | number | null;
   readonly listKey?: string | null;
@@ -15,7 +12,7 @@ interface Place {
   };
 }
 
-/** Of diagnostics and of proofs. */
+/** The properties that hold the text of diagnostics and proofs. */
 const WORDS: ReadonlySet<string> = new Set([
   "message",
   "related",
@@ -29,11 +26,11 @@ const WORDS: ReadonlySet<string> = new Set([
 export class IgnoreWords implements Ignorer {
   shouldIgnore(path: NodePath): string | undefined {
     const { key, listKey, parent, node }: Place = path;
-    const isTold =
+    const isDiagnosticArgument =
       parent?.type === "CallExpression" && parent.callee?.name === "createDiagnostic" && listKey === "arguments";
-    if (isTold && (key === 1 || key === 3)) return "the words of a diagnostic";
+    if (isDiagnosticArgument && (key === 1 || key === 3)) return "the text of a diagnostic";
     if (node?.type === "ObjectProperty" && WORDS.has(node.key?.name ?? ""))
-      return "the words of a diagnostic or a proof";
+      return "the text of a diagnostic or a proof";
     return undefined;
   }
 }

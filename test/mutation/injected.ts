@@ -1,31 +1,31 @@
-/** What the tests of mutants are given by whoever loads them, see `loadTests`. */
+/** The values that `loadTests` injects into the mutation tests. */
 import type { SourceModel } from "../support/readSource.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
-import type { Made } from "./differences.ts";
+import type { Output } from "./differences.ts";
 import type { Recordings } from "./recordings.ts";
 import type { Watch } from "./watchValues.ts";
 
-export interface Judged {
+export interface CheckedFixture {
   readonly name: string;
   readonly protocol: Protocol;
-  readonly made: Made;
-  /** Makes it again. */
-  readonly apply: () => Made;
+  readonly output: Output;
+  /** Recomputes the output. */
+  readonly apply: () => Output;
 }
 
 export interface Injected {
   readonly recordings: Recordings;
   /** Reads the protocol in a unit test. */
   readonly readSource: (source: string, plan: string | undefined) => SourceModel;
-  /** Is told of each fixture that is judged as it should be, to see what else a mutant has changed. */
-  readonly judged: (fixture: Judged) => void;
-  /** Is told of the values of expressions that are mutated, and gives them back; see `watchValues`. */
+  /** Called for each fixture with the expected verdict, to detect other changes that the mutant causes. */
+  readonly onChecked: (fixture: CheckedFixture) => void;
+  /** Observes and returns the value of each mutated expression; see `watchValues`. */
   readonly watch: Watch;
-  /** In the place of `WeakMap`; see `memoryOf`. */
+  /** Replaces `WeakMap`; see `memoryOf`. */
   readonly Memory: WeakMapConstructor;
 }
 
-/** No analysis may have a variable of this name: what is watched in them refers to it. */
+/** Instrumented code refers to this name, so no analysis may shadow it. */
 declare const injectedFromOutside: Injected;
 
 export const injected = injectedFromOutside;

@@ -1,4 +1,4 @@
-/** Keeps what is known of each file while Stryker goes on, so that an interruption costs a file and not the night. */
+/** Saves each file's results as soon as they are complete, so an interruption loses at most one file. */
 import { relative } from "node:path";
 import type { MutantResult } from "@stryker-mutator/api/core";
 import type { MutationTestingPlanReadyEvent, Reporter } from "@stryker-mutator/api/report";

@@ -1,6 +1,6 @@
 /**
- * The tests that judge mutants, in this process. Everything that they import is bundled into one script; evaluating it takes
- * tens of milliseconds, and is done again for mutants that are there only while modules are loaded.
+ * Loads the mutation tests into this process as one bundled script. Evaluating the script takes tens of milliseconds,
+ * and is repeated for mutants that take effect while modules load.
  */
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -11,13 +11,13 @@ import { expect } from "expect";
 import { collectTests, type Framework, type Test } from "./collectTests.ts";
 import type { Injected } from "./injected.ts";
 
-/** Fixtures and samples, and the unit tests of the analysis, the rules, and the planner that has them decide. */
+/** The fixtures, the samples, and the unit tests of the analyses, rules and planner. */
 const TESTS = ["test/mutation", "test/plugin/analysis", "test/plugin/rules", "test/plugin/planner"];
 
-/** Property tests that run what they make up take as long as everything else together. */
+/** Property tests that execute generated programs take as long as all other tests together. */
 const SLOW = /\.property\./;
 
-/** Unit tests write protocols in TypeScript; what the frontend makes of them is recorded. */
+/** Replaces the frontend with its recorded output for the protocols in unit tests. */
 const recordedSources: Plugin = {
   name: "recorded sources",
   setup(build) {
@@ -37,8 +37,8 @@ export function testFiles(): readonly string[] {
 }
 
 /**
- * @param more Are given the sources, too.
- * @returns Evaluates the tests of the working directory anew, each time it is called.
+ * @param more Additional plugins to apply to the sources.
+ * @returns A function that evaluates the working directory's tests afresh on each call.
  */
 export async function bundleTests(...more: readonly Plugin[]): Promise<(given: Injected) => readonly Test[]> {
   const { outputFiles } = await bundle({

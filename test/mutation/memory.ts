@@ -1,12 +1,12 @@
 /**
- * Takes the place of `WeakMap` in the code that judges mutants: what the analysis has found out about a role or an effect is kept with
- * it, and a mutant has to find it out for itself.
+ * Replaces `WeakMap` during mutation testing. The analyses cache their results by role or effect, and each mutant must
+ * compute its own.
  */
 export interface Switch {
   readonly activeMutant?: string | undefined;
 }
 
-/** @param mutants Says which mutant is switched on. */
+/** @param mutants Identifies the active mutant. */
 export function memoryOf(mutants: Switch): WeakMapConstructor {
   class Memory<K extends WeakKey, V> extends WeakMap<K, V> {
     private known = new WeakMap<K, V>();

@@ -11,24 +11,24 @@ import { readRecordings, writeRecordings } from "./recordings.ts";
 import { PAGE, renderPage } from "./renderPage.ts";
 import { hashOf, LIST, readOutcomes } from "./survivors.ts";
 
-const HELP = `Changes the rules and the analysis in one place after another, and asks each time whether a test notices.
+const HELP = `Mutates the rules and analyses, and checks that a test fails for each mutant.
 
     npm run test:long -- mutation plugin/rules/decoupling/functional.ts plugin/analysis/keys
 
-Without files or folders: all of plugin/rules, then all of plugin/analysis.
+The default is all of plugin/rules, then all of plugin/analysis.
 
-  --reuse          read only the fixtures and tests that are new: when the frontend has not changed since the last time
-  --patience <ms>  call a mutant a survivor when tests have been tried on it for so long, in processor time; with 150, one
-                   mutant in twenty would have been noticed later
-  --continue       leave out the files that have been done and not changed since
-  --help           print this
+  --reuse          record only new fixtures and tests; use this if the frontend is unchanged since the last run
+  --patience <ms>  count a mutant as a survivor after this much CPU time; with 150, a later test would have
+                   killed one mutant in twenty
+  --continue       skip files that are unchanged since they were last tested
+  --help           print this help
 
-What survives is listed in test/mutation/survivors.json, with the reason why no test has to notice it, which people write there.
-Exit code: 0 when all survivors have one, 1 when some do not, 2 when it could not be done.
+Survivors are listed in test/mutation/survivors.json. Each needs a hand-written explanation.
+Exit code: 0 if all survivors are explained, 1 if some are not, 2 if the run failed.
 `;
 
 const STRYKER = "node_modules/@stryker-mutator/core/bin/stryker.js";
-/** As stryker.config.json has it. */
+/** Must match stryker.config.json. */
 const PLUGINS = "node_modules/.cache/riven/plugins.mjs";
 
 const ALL = ["plugin/rules", "plugin/analysis"];
@@ -58,13 +58,13 @@ async function main(): Promise<void> {
   if (values.patience !== undefined && !/^\d+$/.test(values.patience))
     throw new Error("--patience takes milliseconds.");
   if (values.patience !== undefined) process.env["RIVEN_MUTATION_PATIENCE"] = values.patience;
-  const tell = (line: string): void => void process.stdout.write(`${line}\n`);
-  writeRecordings(await record(values.reuse === true ? readRecordings() : undefined, tell));
+  const log = (line: string): void => void process.stdout.write(`${line}\n`);
+  writeRecordings(await record(values.reuse === true ? readRecordings() : undefined, log));
   const wanted = (positionals.length === 0 ? ALL : positionals)
     .flatMap(filesOf)
     .filter((file) => values.continue !== true || readOutcomes()[file]?.hash !== hashOf(file));
   if (wanted.length === 0) {
-    tell("All of these files have been done, and have not changed since.");
+    log("All of these files are unchanged since they were last tested.");
     return;
   }
   const folder = mkdtempSync(join(tmpdir(), "riven-mutants-"));
@@ -78,7 +78,7 @@ async function main(): Promise<void> {
       platform: "node",
       format: "esm",
     });
-    // A process without the loader for TypeScript, which would slow down all that Stryker loads.
+    // Stryker runs without the TypeScript loader, which would slow down every import.
     const { status } = spawnSync(process.execPath, [STRYKER, "run", "--mutate", wanted.join(",")], {
       stdio: "inherit",
     });
@@ -89,7 +89,7 @@ async function main(): Promise<void> {
   writeFileSync(PAGE, renderPage(readFileSync(PAGE, "utf8"), readOutcomes()));
   const open = wanted.flatMap((file) => readOutcomes()[file]?.survivors ?? []).filter(({ why }) => why === "");
   if (open.length === 0) return;
-  tell(`${open.length} survivors have no reason in ${LIST}: write one there, or a test that notices.`);
+  log(`${open.length} survivors have no explanation in ${LIST}. Add an explanation or a test.`);
   process.exitCode ??= 1;
 }
 

@@ -1,15 +1,15 @@
-/** What is known of mutants that no test notices, and that Stryker has no place for in its results: a file of lines. */
+/** Stores the details of surviving mutants that Stryker's results cannot hold, as JSON lines. */
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import type { Difference } from "./differences.ts";
 
 export interface Note {
   readonly mutant: string;
-  /** The most that it changes in what is made of a fixture. `constant`: what it puts in is what has been there in all tests. */
+  /** The largest change to any fixture's output. `constant`: the expression had the mutant's value in all tests. */
   readonly changes: Difference | "constant";
   readonly fixture: string | undefined;
 }
 
-/** In the environment, which the processes of Stryker share. */
+/** The environment variable that gives the file's path to Stryker's processes. */
 const VARIABLE = "RIVEN_MUTATION_NOTES";
 
 export function noteIn(file: string): void {
@@ -20,7 +20,7 @@ export function writeNote(note: Note): void {
   appendFileSync(process.env[VARIABLE] ?? "", `${JSON.stringify(note)}\n`);
 }
 
-/** The last one of a mutant counts. */
+/** Returns the last note for each mutant. */
 export function readNotes(): ReadonlyMap<string, Note> {
   const file = process.env[VARIABLE] ?? "";
   const lines = existsSync(file) ? readFileSync(file, "utf8").trimEnd().split("\n") : [];

@@ -1,4 +1,4 @@
-/** What Stryker is given. Bundled, since its processes know no TypeScript: see `mutate.ts`. */
+/** The Stryker plugins. `mutate.ts` bundles them, because Stryker's processes cannot load TypeScript. */
 import { declareClassPlugin, PluginKind } from "@stryker-mutator/api/plugin";
 import { IgnoreWords } from "./ignoreWords.ts";
 import { KeepResults } from "./keepResults.ts";

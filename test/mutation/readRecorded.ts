@@ -1,9 +1,9 @@
-/** Takes the place of `readSource` in unit tests while mutants are judged. */
+/** Replaces `readSource` in unit tests during mutation testing. */
 import type { SourceModel } from "../support/readSource.ts";
 import { injected } from "./injected.ts";
 
 export function readSource(source: string, plan?: string): SourceModel {
   const { protocol, plans } = injected.readSource(source, plan);
-  // What is known of a protocol is kept with it: a copy has nothing of the last mutant.
+  // Analyses are cached per protocol object, so a copy has no results from the previous mutant.
   return { protocol: { ...protocol }, plans };
 }

@@ -1,4 +1,4 @@
-/** Reads everything that judges mutants: once, for it takes a minute. */
+/** Records the frontend's output for all inputs of the mutation tests. This takes a minute, so it runs once. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deriveSchema } from "../../plugin/frontend/schema/deriveSchema.ts";
@@ -23,24 +23,24 @@ import { bundleTests, testFiles } from "./loadTests.ts";
 import { sourceKey, type Example, type Fixture, type Recordings, type Sample } from "./recordings.ts";
 
 /**
- * @param known What has not changed since is taken from here.
- * @param tell Is told what there is.
+ * @param known Earlier recordings, which are reused for unchanged inputs.
+ * @param log Receives progress messages.
  */
-export async function record(known: Recordings | undefined, tell: (line: string) => void): Promise<Recordings> {
+export async function record(known: Recordings | undefined, log: (line: string) => void): Promise<Recordings> {
   const folders = [...readFixtures(), ...readRefusedSamples()];
   const fixtures = new Map(folders.map((folder) => [folder.name, recordFixture(folder, known)]));
-  const judging = [...fixtures.values()].filter(({ judges }) => judges).length;
-  tell(`${String(judging)} of ${String(fixtures.size)} fixtures judge the rules.`);
+  const usable = [...fixtures.values()].filter(({ testsRules }) => testsRules).length;
+  log(`${String(usable)} of ${String(fixtures.size)} fixtures test the rules.`);
   const examples = recordExamples(known);
-  const telling = [...examples.values()].filter(({ diagnostics }) => diagnostics !== undefined).length;
-  tell(`${String(telling)} of ${String(examples.size)} examples of diagnostics do, too.`);
+  const usableExamples = [...examples.values()].filter(({ diagnostics }) => diagnostics !== undefined).length;
+  log(`${String(usableExamples)} of ${String(examples.size)} diagnostic examples test the rules.`);
   const samples = known?.samples ?? new Map(SAMPLES.map((name) => [name, recordSample(name)]));
   const tests = testFiles()
     .map((file) => readFileSync(file, "utf8"))
     .join("\n");
   const before = { fixtures, examples, samples, sources: known?.sources ?? new Map<string, SourceModel>(), tests };
   const sources = known?.tests === tests ? known.sources : await recordSources(before);
-  tell(`${String(samples.size)} samples and ${String(sources.size)} protocols of unit tests as well.`);
+  log(`${String(samples.size)} samples and ${String(sources.size)} unit test protocols are recorded.`);
   return { fixtures, examples, samples, sources, tests };
 }
 
@@ -55,18 +55,27 @@ function recordFixture({ name, files, expectation }: Folder, known: Recordings |
   const before = [...validateLanguage(open), ...diagnostics].filter(isError);
   const expected = expectation.kind === "accepted" ? [] : expectation.diagnostics;
   const errors = applyPlans(protocol, plans).diagnostics.filter(isError);
-  const judges = before.length === 0 && findMismatches({ protocol, errors }, expected).length === 0;
-  return { text, protocol, plans, expected, judges };
+  const testsRules = before.length === 0 && findMismatches({ protocol, errors }, expected).length === 0;
+  return { text, protocol, plans, expected, testsRules };
 }
 
-/** Several have one right side: it is taken once. */
+/** Several examples share their corrected version, which is recorded only once. */
 function recordExamples(known: Recordings | undefined): ReadonlyMap<string, Example> {
-  const sides = Object.keys(catalog).filter(isCode).flatMap((code) => {
-    const { right, wrong } = readPage(code);
-    return [{ name: `${code}, right`, ...right }, { name: `${code}, wrong`, ...wrong }];
-  });
-  const byText = new Map(sides.filter(({ command }) => command === undefined).map((side) => [JSON.stringify(side.files), side]));
-  return new Map([...byText].map(([text, { name, files }]) => [name, recordExample(text, files, known?.examples.get(name))]));
+  const sides = Object.keys(catalog)
+    .filter(isCode)
+    .flatMap((code) => {
+      const { right, wrong } = readPage(code);
+      return [
+        { name: `${code}, right`, ...right },
+        { name: `${code}, wrong`, ...wrong },
+      ];
+    });
+  const byText = new Map(
+    sides.filter(({ command }) => command === undefined).map((side) => [JSON.stringify(side.files), side]),
+  );
+  return new Map(
+    [...byText].map(([text, { name, files }]) => [name, recordExample(text, files, known?.examples.get(name))]),
+  );
 }
 
 function recordExample(text: string, files: Readonly<Record<string, string>>, same: Example | undefined): Example {
@@ -93,7 +102,7 @@ function recordSample(name: string): Sample {
   return { protocol, plans, folder: join("samples", name, "rewritten"), messages, schema, committed };
 }
 
-/** What unit tests read is known when they have run. */
+/** Runs the unit tests to discover the protocols that they read. */
 async function recordSources(recordings: Recordings): Promise<ReadonlyMap<string, SourceModel>> {
   const sources = new Map<string, SourceModel>();
   const evaluate = await bundleTests();
@@ -105,7 +114,7 @@ async function recordSources(recordings: Recordings): Promise<ReadonlyMap<string
       sources.set(key, read);
       return read;
     },
-    judged: () => undefined,
+    onChecked: () => undefined,
     watch: (_mutants, value) => value,
     Memory: WeakMap,
   });
@@ -115,7 +124,7 @@ async function recordSources(recordings: Recordings): Promise<ReadonlyMap<string
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
       const hint = "If the frontend has changed since the last time, leave out --reuse.";
-      throw new Error(`Nothing can be said of mutants: "${name}" fails without any. ${hint}\n${why}`, { cause: error });
+      throw new Error(`Cannot test mutants: "${name}" fails on the unmutated code. ${hint}\n${why}`, { cause: error });
     }
   }
   return sources;

@@ -1,6 +1,6 @@
 /**
- * What the frontend makes of fixtures, samples and the protocols in unit tests, kept in a file: analysis, planner and rules
- * work on plain data alone, so a mutant of theirs is judged in milliseconds, with no TypeScript in sight.
+ * Caches the frontend's output for fixtures, samples and unit tests in a file. The analyses, planner and rules work on
+ * plain data, so a mutant can be tested in milliseconds without the TypeScript compiler.
  */
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -12,25 +12,25 @@ import type { SourceModel } from "../support/readSource.ts";
 import type { ExpectedDiagnostic } from "../support/expectedDiagnostics.ts";
 
 export interface Fixture extends SourceModel {
-  /** What was read. */
+  /** The source text. */
   readonly text: string;
-  /** Of the rules; none when it is to be accepted. */
+  /** The diagnostics expected from the rules; empty for an accepted fixture. */
   readonly expected: readonly ExpectedDiagnostic[];
-  /** Whether the rules decide what becomes of it: the language forbids others, or they would not type-check. */
-  readonly judges: boolean;
+  /** True if the rules decide the verdict, rather than a language or type error. */
+  readonly testsRules: boolean;
 }
 
-/** One side of the example of a diagnostic. */
+/** The incorrect or corrected version of a diagnostic's example. */
 export interface Example extends SourceModel {
-  /** What was read. */
+  /** The source text. */
   readonly text: string;
-  /** The rules' diagnostics, as the pages have them; undefined: somebody else had something to say before. */
+  /** The rules' diagnostics as the page shows them, or undefined if an earlier pass reported one. */
   readonly diagnostics: readonly Diagnostic[] | undefined;
 }
 
 export interface Sample extends SourceModel {
   readonly folder: string;
-  /** Digest of the types of all messages, which only TypeScript can tell. */
+  /** The digest of all message types, which only the TypeScript compiler can compute. */
   readonly messages: string;
   readonly schema: ProtocolSchema;
   readonly committed: readonly EmittedFile[];
@@ -38,16 +38,16 @@ export interface Sample extends SourceModel {
 
 export interface Recordings {
   readonly fixtures: ReadonlyMap<string, Fixture>;
-  /** By the code of the diagnostic, and its side. */
+  /** By diagnostic code and version. */
   readonly examples: ReadonlyMap<string, Example>;
   readonly samples: ReadonlyMap<string, Sample>;
-  /** In unit tests, by `sourceKey`. */
+  /** The protocols of unit tests, by `sourceKey`. */
   readonly sources: ReadonlyMap<string, SourceModel>;
-  /** The unit tests that these are from. */
+  /** The unit tests that were recorded. */
   readonly tests: string;
 }
 
-/** Below node_modules, which the sandboxes of Stryker share. */
+/** The path is under node_modules, which Stryker's sandboxes share. */
 const FILE = join("node_modules", ".cache", "riven", "recordings.bin");
 
 export function sourceKey(source: string, plan: string | undefined): string {
@@ -59,7 +59,7 @@ export function writeRecordings({ fixtures, samples, sources, tests, examples }:
   writeFileSync(FILE, serialize([pack(fixtures), pack(samples), pack(sources), tests, pack(examples)]));
 }
 
-/** @throws Error when nobody has written them: `npm run test:long -- mutation` does. */
+/** @throws Error if there are no recordings. `npm run test:long -- mutation` writes them. */
 export function readRecordings(): Recordings {
   const [fixtures, samples, sources, tests, examples = new Map()] = deserialize(readFileSync(FILE)) as readonly [
     Packed,
@@ -79,7 +79,7 @@ export function readRecordings(): Recordings {
 
 type Packed = ReadonlyMap<string, Buffer>;
 
-/** One by one: what a protocol shares with itself stays shared, what it shares with others does not. */
+/** Serializes entries separately, which preserves sharing within a protocol but not between protocols. */
 function pack(all: ReadonlyMap<string, unknown>): Packed {
   return new Map([...all].map(([name, one]) => [name, serialize(one)]));
 }

@@ -1,4 +1,4 @@
-/** What is committed of the samples is what comes of them. */
+/** Compares the compiler's output for each sample with the committed files. */
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { injected } from "./injected.ts";
@@ -8,7 +8,7 @@ it.each([...injected.recordings.samples])(
   (_name, { protocol, plans, folder, messages, schema, committed }) => {
     const { diagnostics, rewrite } = applyPlans({ ...protocol }, plans);
     expect(diagnostics).toEqual([]);
-    // Not by `toEqual`, which takes a second to say how two files differ.
+    // `toEqual` would take a second to compute the diff of two files.
     const changed = emitComponents(protocol, rewrite, { folder, messages, schema }).filter(
       ({ path, text }) => !committed.some((file) => file.path === path && file.text === text),
     );

@@ -1,6 +1,6 @@
 /**
- * Has Stryker's mutants judged in one process that stays: a mutant is a switch in code that is loaded already, and the first
- * test that notices is enough. Those that noticed the last ones are asked first, then the quick ones.
+ * Tests Stryker's mutants in one long-lived process. Each mutant is a switch in code that is already loaded, and
+ * testing stops at the first failure. Tests that killed recent mutants run first, then the fastest ones.
  */
 import type { InstrumenterContext } from "@stryker-mutator/api/core";
 import {
@@ -15,7 +15,7 @@ import {
 } from "@stryker-mutator/api/test-runner";
 import type { Test } from "./collectTests.ts";
 import { cpuGuard } from "./cpuGuard.ts";
-import { differenceOf, DIFFERENCES, type Difference, type Made } from "./differences.ts";
+import { differenceOf, DIFFERENCES, type Difference, type Output } from "./differences.ts";
 import { bundleTests } from "./loadTests.ts";
 import type { Injected } from "./injected.ts";
 import { memoryOf } from "./memory.ts";
@@ -23,10 +23,10 @@ import { writeNote } from "./notes.ts";
 import { readRecordings, sourceKey } from "./recordings.ts";
 import { isOther, watchValues, type Watch } from "./watchValues.ts";
 
-/** Of processor time, for one test; the slowest takes a fiftieth of it. */
+/** The CPU time limit for one test, fifty times the duration of the slowest. */
 const LIMIT = 10_000;
 
-/** How long tests are tried on one mutant, in processor time: see `--patience`. */
+/** The CPU time limit for all tests of one mutant; see `--patience`. */
 const PATIENCE = Number(process.env["RIVEN_MUTATION_PATIENCE"] ?? Infinity);
 
 const scope = globalThis as { __stryker__?: InstrumenterContext };
@@ -36,17 +36,17 @@ export class InProcessRunner implements TestRunner {
   private load: () => readonly Test[] = () => [];
   private tests: readonly Test[] = [];
   private within: (compute: () => void) => void = (compute) => compute();
-  /** Of tests. Stryker starts a second process like this one when all types are checked, which knows none. */
+  /** Test durations. They are unknown in the second runner, which Stryker starts after type checking. */
   private readonly milliseconds = new Map<string, number>();
   private readonly constant = new Set<string>();
-  /** Names of tests, the last to notice something first. */
+  /** Test names, ordered by most recent kill. */
   private noticed: readonly string[] = [];
   private noted: { readonly changes: Difference; readonly fixture: string | undefined } = {
     changes: "nothing",
     fixture: undefined,
   };
-  /** What is made of fixtures without a mutant. */
-  private readonly made = new Map<string, Made>();
+  /** The output for each fixture without a mutant. */
+  private readonly output = new Map<string, Output>();
   private readonly recordings = readRecordings();
   private readonly given: Injected = {
     recordings: this.recordings,
@@ -55,14 +55,14 @@ export class InProcessRunner implements TestRunner {
       if (read === undefined) throw new Error(`not recorded: ${source}`);
       return read;
     },
-    judged: ({ name, protocol, made, apply }) => {
+    onChecked: ({ name, protocol, output, apply }) => {
       const mutant = stryker.activeMutant;
       if (mutant === undefined) return;
       delete stryker.activeMutant;
       try {
-        const before = this.made.get(name) ?? apply();
-        this.made.set(name, before);
-        const changes = differenceOf(protocol, before, made);
+        const before = this.output.get(name) ?? apply();
+        this.output.set(name, before);
+        const changes = differenceOf(protocol, before, output);
         const isMore = DIFFERENCES.indexOf(changes) > DIFFERENCES.indexOf(this.noted.changes);
         if (isMore) this.noted = { changes, fixture: name };
       } finally {
@@ -79,7 +79,7 @@ export class InProcessRunner implements TestRunner {
 
   async init(): Promise<void> {
     this.within = cpuGuard(LIMIT);
-    // Most mutants end in an error, and nobody reads where it came from.
+    // Most mutants throw, and their stack traces are never used.
     Error.stackTraceLimit = 0;
     const evaluate = await bundleTests();
     this.load = () => evaluate(this.given);
@@ -89,7 +89,7 @@ export class InProcessRunner implements TestRunner {
   async dryRun(): Promise<DryRunResult> {
     const { constants, plugin } = watchValues("injectedFromOutside.watch");
     const evaluate = await bundleTests(plugin);
-    /** Mutants that put another value somewhere than is there, in the test that runs. */
+    /** The mutants whose constant differs from the expression's value in the current test. */
     const others = new Set<string>();
     const watch: Watch = (mutants, value) => {
       for (const mutant of mutants) {
@@ -131,16 +131,20 @@ export class InProcessRunner implements TestRunner {
     try {
       if (isStatic || reloadEnvironment) this.tests = this.load();
       stryker.activeMutant = activeMutant.id;
-      return await this.judge(activeMutant.id, this.inOrder(testFilter), hitLimit);
+      return await this.testMutant(activeMutant.id, this.inOrder(testFilter), hitLimit);
     } catch (error) {
-      // While the modules were loaded.
+      // The mutant was reached while modules were loading.
       return { status: MutantRunStatus.Killed, killedBy: [], failureMessage: String(error), nrOfTests: 0 };
     } finally {
       delete stryker.activeMutant;
     }
   }
 
-  private async judge(mutant: string, tests: readonly Test[], hitLimit: number | undefined): Promise<MutantRunResult> {
+  private async testMutant(
+    mutant: string,
+    tests: readonly Test[],
+    hitLimit: number | undefined,
+  ): Promise<MutantRunResult> {
     this.noted = { changes: "nothing", fixture: undefined };
     const start = processorTime();
     for (const [i, test] of tests.entries()) {

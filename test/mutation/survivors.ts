@@ -1,6 +1,6 @@
 /**
- * What came of the mutants of each file, in a list that is committed: the numbers, and every survivor that changes more than words,
- * with the reason why no test has to notice it. Reasons are written by people, into the list, and stay when a file is done again.
+ * The committed results of mutation testing: counts per file, and every survivor that changes more than wording. Each
+ * survivor has a hand-written explanation, which is preserved when its file is tested again.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -13,22 +13,22 @@ export interface Survivor {
   readonly code: string;
   readonly instead: string;
   /**
-   * The most that it changes in what is made of a fixture; `constant`: in all tests it puts in the value that is there anyway;
-   * `unreached`: no test gets there. Left out: not known, because patience ended before all tests were asked.
+   * The largest change to any fixture's output. `constant`: the expression had the mutant's value in all tests.
+   * `unreached`: no test executes it. Absent if the time limit expired before all tests had run.
    */
   readonly changes?: Note["changes"] | "unreached";
-  /** Why it is right that it survives; empty: nobody has looked, or it is a hole in the tests. */
+  /** Explains why no test needs to kill the mutant. Empty if it is unreviewed or reveals a missing test. */
   readonly why: string;
 }
 
 export interface Outcome {
   readonly when: string;
-  /** Of the text that was mutated. */
+  /** The hash of the mutated file's text. */
   readonly hash: string;
-  /** Tests were tried on a mutant for so many milliseconds only, so some survivors would be noticed later. Left out: all tests. */
+  /** The time limit per mutant in milliseconds, if any. With a limit, a later test might kill some survivors. */
   readonly patience?: number;
   readonly killed: number;
-  /** Survivors that change nothing but words: of diagnostics, or of proofs. */
+  /** The number of survivors that change only the wording of diagnostics or proofs. */
   readonly words: number;
   readonly survivors: readonly Survivor[];
 }
@@ -52,7 +52,7 @@ export function hashOf(file: string): string {
   return createHash("sha256").update(readFileSync(file)).digest("hex").slice(0, 12);
 }
 
-/** @param before Has the reasons. */
+/** @param before The previous outcome, whose explanations are preserved. */
 export function outcomeOf(
   file: string,
   mutants: readonly MutantResult[],
@@ -72,14 +72,14 @@ export function outcomeOf(
       const isKnown = patience === undefined || changes === "constant" || changes === "unreached";
       return { at: `${line}:${column}`, code, instead, ...(isKnown ? { changes } : {}), why: same?.why ?? "" };
     });
-  const telling = survivors.filter(({ changes }) => changes !== "words" && changes !== "proofs");
+  const usableExamples = survivors.filter(({ changes }) => changes !== "words" && changes !== "proofs");
   return {
     ...(patience === undefined ? {} : { patience: Number(patience) }),
     when: new Date().toISOString().slice(0, "2026-11-23".length),
     hash: hashOf(file),
     killed: mutants.filter(({ status }) => status === "Killed" || status === "Timeout").length,
-    words: survivors.length - telling.length,
-    survivors: telling.toSorted((a, b) => a.at.localeCompare(b.at, "en", { numeric: true })),
+    words: survivors.length - usableExamples.length,
+    survivors: usableExamples.toSorted((a, b) => a.at.localeCompare(b.at, "en", { numeric: true })),
   };
 }
 
@@ -90,7 +90,7 @@ function textAt(lines: readonly string[], { start, end }: MutantResult["location
   return text.slice(start.column - 1, text.length - after);
 }
 
-/** Enough to be recognised. */
+/** Abbreviates code to a recognisable length. */
 function oneLine(code: string): string {
   const line = code.replace(/\s+/g, " ");
   return line.length <= LONGEST ? line : `${line.slice(0, LONGEST)}…`;

@@ -1,8 +1,8 @@
 /**
- * Leaves out mutants that do not type-check: nobody can make such a mistake, and of those that no test notices they are half.
+ * Discards mutants that do not type-check. Such bugs cannot be committed, and they would make up half of the survivors.
  *
- * Each copy of a file has a mutant in every one of its top-level statements, and all copies are in one program. An error
- * belongs to the mutant of the statement that it is in: statements say the types of what others use.
+ * Each copy of a file has one mutant in every top-level statement, and all copies are checked in one program. An error
+ * is attributed to the mutant in its statement, which is valid because statements declare the types that others use.
  */
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -10,7 +10,7 @@ import { CheckStatus, type Checker, type CheckResult } from "@stryker-mutator/ap
 import type { Mutant } from "@stryker-mutator/api/core";
 import ts from "typescript";
 
-/** A mutant, in the statement that it changes. */
+/** A mutant and the statement that it changes. */
 interface Change {
   readonly mutant: Mutant;
   readonly statement: number;
@@ -21,7 +21,7 @@ interface Change {
 export class TypeChecker implements Checker {
   private readonly options: ts.CompilerOptions;
   private readonly host: ts.CompilerHost;
-  /** What is not mutated is parsed once. */
+  /** Unmutated files are parsed only once. */
   private readonly parsed = new Map<string, ts.SourceFile | undefined>();
 
   constructor() {
@@ -37,7 +37,7 @@ export class TypeChecker implements Checker {
     return Promise.resolve();
   }
 
-  /** All at once: whatever is not asked for together has a program of its own. */
+  /** Puts all mutants in one group, because each group needs its own program. */
   group(mutants: Mutant[]): Promise<string[][]> {
     const files = new Map<string, string[]>();
     for (const { fileName, id } of mutants) files.set(fileName, [...(files.get(fileName) ?? []), id]);
@@ -66,7 +66,7 @@ export class TypeChecker implements Checker {
     );
   }
 
-  /** For each copy: the statements with errors, and the first of these. */
+  /** Returns, for each copy, the statements with errors and the first error of each. */
   private errorsIn(file: string, copies: readonly string[]): readonly ReadonlyMap<number, string>[] {
     const texts = new Map(copies.map((text, i) => [`${file.slice(0, -".ts".length)}.mutants${i}.ts`, text]));
     const program = ts.createProgram({
@@ -105,7 +105,7 @@ function locate(source: ts.SourceFile, mutant: Mutant): Change {
   return { mutant, statement: source.statements.findIndex((one) => start < one.end), start, end };
 }
 
-/** As few as can be, none with two changes in one statement; the changes in the order of the text. */
+/** Packs the changes, in source order, into the fewest copies that have at most one change per statement. */
 function inCopies(changes: readonly Change[]): readonly (readonly Change[])[] {
   const copies: Change[][] = [];
   for (const change of changes) {

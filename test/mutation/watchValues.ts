@@ -1,6 +1,6 @@
 /**
- * Which tests could notice a mutant that puts a constant in the place of an expression: those in which the expression ever has
- * another value. Stryker knows which ones get there, many more; the others would be run in vain.
+ * Selects the tests that can kill a mutant that replaces an expression with a constant: those in which the expression
+ * ever has another value. Stryker's coverage includes many more tests, which would run in vain.
  *
  * Stryker writes `stryMutAct_9fa48("7") ? true : (stryCov_9fa48("7"), this.isReady())`.
  */
@@ -12,12 +12,12 @@ export type Watch = (mutants: readonly string[], value: unknown) => unknown;
 const CONSTANT = /stryMutAct_9fa48\("(\d+)"\)\s*\?\s*(true|false|\[\])\s*:/g;
 
 export interface Watched {
-  /** Mutants by the constants that they put in. */
+  /** Mutants, by the constant that they substitute. */
   readonly constants: ReadonlyMap<string, string>;
   readonly plugin: Plugin;
 }
 
-/** Has `watch` told of the values in the code that is mutated. */
+/** Instruments the mutated code to pass its values to `watch`. */
 export function watchValues(watch: string): Watched {
   const constants = new Map<string, string>();
   const plugin: Plugin = {
@@ -36,7 +36,7 @@ export function watchValues(watch: string): Watched {
   return { constants, plugin };
 }
 
-/** Whether the value is another one than the constant. */
+/** Tests whether the value differs from the constant. */
 export function isOther(constant: string, value: unknown): boolean {
   return constant === "[]" ? !Array.isArray(value) || value.length > 0 : value !== (constant === "true");
 }

@@ -47,7 +47,7 @@ describe.each(["as written", "rewritten"])("%s", (form) => {
       expect(receivedBy(result, "good")).toEqual([["replied", { sequence: 0, value: "" }]]);
     });
 
-    it("lets no value grow beyond what a message carries", async () => {
+    it("keeps values within the message size limit", async () => {
       const value = "v".repeat(65_536);
       const result = await run("paxos", [
         request("evil", 0, 0, { kind: "put", key: "k", value: `${value}v` }),
@@ -79,7 +79,7 @@ describe.each(["as written", "rewritten"])("%s", (form) => {
       expect(receivedBy(result, "good")).toEqual([["written", { lock: "a", token: 1 }]]);
     });
 
-    it("takes every token that the server has issued", async () => {
+    it("accepts every token that the server has issued", async () => {
       const grants = Array.from({ length: 101 }, (_, n): ScriptedMessage[] => [
         ["good", "LockServer.acquire", { lock: "a", request: n, lease: 10 }],
         ["good", "LockServer.release", { lock: "a", token: n + 1 }],

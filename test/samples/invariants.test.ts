@@ -1,4 +1,4 @@
-/** What the samples say of all their nodes at every moment: it holds (samples.test.ts), and a mistake in the protocol breaks it. */
+/** Checks that a seeded bug violates each `@Invariant` of the samples. samples.test.ts checks that they hold. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { verifySystem } from "../../tools/verify/index.ts";
@@ -6,7 +6,7 @@ import { snapshotInvariants } from "../../runtime/system/invariants.ts";
 import type { SystemDefinition } from "../../runtime/system/system.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 
-interface Mistake {
+interface Bug {
   readonly sample: string;
   /** The invariant that it breaks. */
   readonly breaks: string;
@@ -15,7 +15,7 @@ interface Mistake {
   readonly faults?: boolean;
 }
 
-const MISTAKES: readonly Mistake[] = [
+const BUGS: readonly Bug[] = [
   {
     sample: "voting",
     breaks: "Leader.decidedOnlyWithEveryVote",
@@ -90,7 +90,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function makeMistake({ sample, breaks, was, is }: Mistake): Promise<SystemDefinition> {
+async function seedBug({ sample, breaks, was, is }: Bug): Promise<SystemDefinition> {
   const copy = join(folder, breaks);
   mkdirSync(copy, { recursive: true });
   cpSync(join(process.cwd(), "samples", sample), copy, { recursive: true });
@@ -101,19 +101,19 @@ async function makeMistake({ sample, breaks, was, is }: Mistake): Promise<System
   return ((await import(join(copy, "run.ts"))) as { readonly default: SystemDefinition }).default;
 }
 
-it.each(MISTAKES.map((mistake) => [mistake.sample, mistake.breaks, mistake] as const))(
-  "samples/%s: a mistake breaks %s",
-  async (_sample, breaks, mistake) => {
-    const system = await makeMistake(mistake);
-    // Whatever clients see of it is not asked here.
-    const options = { seeds: 300, faults: mistake.faults ?? false };
+it.each(BUGS.map((bug) => [bug.sample, bug.breaks, bug] as const))(
+  "samples/%s: a seeded bug violates %s",
+  async (_sample, breaks, bug) => {
+    const system = await seedBug(bug);
+    // Only the node invariants are under test, not those over the clients' history.
+    const options = { seeds: 300, faults: bug.faults ?? false };
     const { violations } = verifySystem({ system: { ...system, invariants: [] }, ...options });
     expect(violations[0]?.summary).toContain(`The invariant "${breaks}" does not hold`);
   },
 );
 
-it("there is a mistake for each of them", async () => {
+it("has a seeded bug for every invariant", async () => {
   const systems = await Promise.all(SAMPLES.map(async (name) => (await loadSample(name)).system));
   const declared = systems.flatMap((system) => snapshotInvariants(system).map(({ name }) => name));
-  expect([...new Set(declared)].sort()).toEqual([...new Set(MISTAKES.map(({ breaks }) => breaks))].sort());
+  expect([...new Set(declared)].sort()).toEqual([...new Set(BUGS.map(({ breaks }) => breaks))].sort());
 });

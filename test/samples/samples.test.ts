@@ -1,4 +1,4 @@
-/** The samples: what is committed is what Riven makes of them, and it is what they say, also when things break. */
+/** Checks that each sample's committed output is current and refines the original, with and without faults. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { builtPage } from "../../tools/viz/builtPage.ts";
@@ -10,11 +10,11 @@ import { verifySystem } from "../../tools/verify/index.ts";
 import { applySource } from "../support/protocolInMemory.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 
-/** `riven verify` runs as many as one likes; so few touch all that was rewritten. Where things break, there is more in each run. */
+/** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
 const SEEDS = 30;
 const SEEDS_WITH_FAULTS = 15;
 
-/** What else could be done with them takes longer to find out than what is asked for. */
+/** Searching for further possible rewrites takes longer than checking the plan. */
 const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
 
 const samples: readonly (readonly [name: string, compiled: CompileResult])[] = SAMPLES.map((name) => [
@@ -28,18 +28,18 @@ function compiled(name: string): CompileResult {
   return found;
 }
 
-/** The rules by which a component came about, in order. */
+/** Returns the rules that produced a component, in order. */
 function rulesOf(result: CompileResult, role: string, component: string): readonly string[] {
   const components: readonly Component[] = result.rewrite.roles.find((one) => one.role === role)?.components ?? [];
   return components.find(({ name }) => name === component)?.proofs.map(({ rule }) => rule) ?? [];
 }
 
 describe.each(samples)("samples/%s", (name, { diagnostics, files, root }) => {
-  it("has nothing to report", () => {
+  it("has no diagnostics", () => {
     expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
   });
 
-  it("is committed as it is built", () => {
+  it("matches its committed output", () => {
     expect(files.length).toBeGreaterThan(0);
     for (const { path, text } of files) {
       const file = join(root, path);
@@ -66,16 +66,20 @@ describe("pictures", () => {
   const { renderStill } = builtPage();
   const drawn = samples.filter(([name]) => existsSync(join("samples", name, "picture.svg")));
 
-  it.each(drawn)("samples/%s/picture.svg is as riven viz --format svg draws it", async (name, result) => {
+  it.each(drawn)("samples/%s/picture.svg matches the output of riven viz --format svg", async (name, result) => {
     const picture = describePicture(result, { name, folder: `samples/${name}`, file: (path) => path });
     const file = join("samples", name, "picture.svg");
     const isAsDrawn = readFileSync(file, "utf8") === renderStill(picture, await computeLayout(picture), "after");
-    // The pictures themselves would fill the screen.
+    // A diff of the pictures would fill the screen.
     expect(isAsDrawn || `riven viz samples/${name} --format svg --out ${file}`).toBe(true);
+  });
+
+  it("shows the current picture of voting in the README", () => {
+    expect(readFileSync("docs/voting.svg").equals(readFileSync("samples/voting/picture.svg"))).toBe(true);
   });
 });
 
-describe("what is derived", () => {
+describe("the derived rewrite", () => {
   const INDEPENDENT = "mutually independent decoupling";
   const FUNCTIONAL = "functional decoupling";
   const MONOTONIC = "monotonic decoupling";
@@ -83,7 +87,7 @@ describe("what is derived", () => {
   const BY_FUNCTION = "dependencies";
   const PARTLY = "partial partitioning";
 
-  it("of two-phase commit is the decoupling of the paper", () => {
+  it("of two-phase commit matches the paper", () => {
     const result = compiled("twopc");
     expect(rulesOf(result, "Coordinator", "requester")).toEqual([FUNCTIONAL, BY_KEY]);
     expect(rulesOf(result, "Coordinator", "committer")).toEqual([INDEPENDENT, BY_KEY]);
@@ -92,7 +96,7 @@ describe("what is derived", () => {
     expect(rulesOf(result, "Participant", "acker")).toEqual([INDEPENDENT, BY_KEY]);
   });
 
-  it("of the replicated store is what the paper does", () => {
+  it("of the key-value store matches the paper", () => {
     const result = compiled("kvs");
     expect(rulesOf(result, "Leader", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "Leader", "broadcaster")).toEqual([FUNCTIONAL, BY_KEY]);
@@ -101,7 +105,7 @@ describe("what is derived", () => {
     expect(rulesOf(result, "Storage", "main")).toEqual([BY_FUNCTION]);
   });
 
-  it("of the replicated sets is one rule each", () => {
+  it("of each replicated set uses one rule", () => {
     expect(rulesOf(compiled("rset/mutually-independent"), "Leader", "collector")).toEqual([INDEPENDENT]);
     expect(rulesOf(compiled("rset/monotonic"), "Leader", "collector")).toEqual([MONOTONIC]);
     expect(rulesOf(compiled("rset/functional"), "Leader", "answerer")).toEqual([FUNCTIONAL]);
@@ -110,7 +114,7 @@ describe("what is derived", () => {
     expect(rulesOf(compiled("rset/partial"), "Replica", "main")).toEqual([PARTLY]);
   });
 
-  it("of the lock server is everything by lock, and the announcements apart", () => {
+  it("of the lock server partitions by lock and decouples the announcements", () => {
     const result = compiled("lock-server");
     expect(rulesOf(result, "LockServer", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "LockServer", "announcer")).toEqual([FUNCTIONAL, BY_KEY]);
@@ -118,7 +122,7 @@ describe("what is derived", () => {
     expect(rulesOf(result, "Directory", "main")).toEqual([BY_KEY]);
   });
 
-  it("of the order pipeline is a re-shuffle between order and article", () => {
+  it("of the order pipeline shuffles between order and article", () => {
     const result = compiled("order-pipeline");
     expect(rulesOf(result, "Orders", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "Orders", "bestsellers")).toEqual([MONOTONIC, BY_KEY]);
@@ -127,7 +131,7 @@ describe("what is derived", () => {
     }
   });
 
-  it("of the shopping cart is everything by cart, and what is told to others apart", () => {
+  it("of the shopping cart partitions by cart and decouples the fan-outs", () => {
     const result = compiled("crdt-cart");
     expect(rulesOf(result, "Replica", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "Replica", "herald")).toEqual([FUNCTIONAL, BY_KEY]);
@@ -135,7 +139,7 @@ describe("what is derived", () => {
     expect(rulesOf(result, "Till", "closer")).toEqual([FUNCTIONAL, BY_KEY]);
   });
 
-  it("of two-phase commit with locks is the coordinator by transaction, and nothing of the participant", () => {
+  it("of two-phase commit with locks partitions the coordinator by transaction, but not the participant", () => {
     const result = compiled("twopc-locks");
     expect(rulesOf(result, "Coordinator", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "Coordinator", "committer")).toEqual([FUNCTIONAL, BY_KEY]);
@@ -148,7 +152,7 @@ describe("what is derived", () => {
     expect([...new Set(byTransaction?.map(({ code }) => code))]).toEqual(["RVN308"]);
   });
 
-  it("does not tear apart a participant that keeps what it has voted for", () => {
+  it("refuses to decouple a participant that stores its prepared transactions", () => {
     const source = readFileSync(join(process.cwd(), "samples/twopc-locks/protocol.ts"), "utf8");
     const { diagnostics } = applySource(
       source.replace(/^import .*from "riven";$/m, ""),

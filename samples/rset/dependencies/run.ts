@@ -59,7 +59,7 @@ export default runWhenExecuted(
     invariants: [
       answeredOnce,
       insertedIsFound(elementOf),
-      { name: "elements of one hash are numbered, by each replica", holds: numbersDiffer },
+      { name: "each replica numbers the elements of a hash distinctly", holds: numbersDiffer },
     ],
   }),
 );

@@ -56,7 +56,7 @@ export default runWhenExecuted(
     invariants: [
       answeredOnce,
       answersAreGenuine(CLIENT_CIPHER, ({ id, ballot = -1 }) => `${elementOf(id)} ${String(ballot)}`),
-      { name: "ballots never fall", holds: neverFalls },
+      { name: "ballots never decrease", holds: neverFalls },
     ],
   }),
 );

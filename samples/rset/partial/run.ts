@@ -65,7 +65,7 @@ export default runWhenExecuted(
     invariants: [
       answeredOnce,
       insertedIsFound(elementOf),
-      { name: "a replica's rounds never fall, whoever is told of them", holds: roundsNeverFall },
+      { name: "a replica's round never decreases", holds: roundsNeverFall },
     ],
   }),
 );

@@ -1,16 +1,16 @@
 import { heardEvent } from "./recordedEvent.ts";
 import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
-/** How long clients may hear nothing before the system counts as dead. */
+/** How long clients may receive nothing before the system is considered stuck. */
 const PATIENCE_MILLISECONDS = 60_000;
 
-/** What all clients of a run have seen until now, in order. */
+/** The history of all clients in a run so far. */
 export class ClientsView {
   readonly history: ExternalEvent[] = [];
   #received = 0;
   #waiting: { readonly until: number; readonly resolve: () => void } | undefined;
 
-  /** Takes a line of the run's log. @returns whether it was about what a client saw. */
+  /** Consumes a log line. Returns true if it described a client event. */
   hear(line: string): boolean {
     const event = heardEvent(line);
     if (event === undefined) return false;
@@ -23,7 +23,7 @@ export class ClientsView {
     return true;
   }
 
-  /** Waits until clients have received so many more messages. @throws Error when that takes for ever. */
+  /** Waits until clients have received the given number of further messages. @throws Error on timeout. */
   async received(messages: number): Promise<void> {
     let giveUp: NodeJS.Timeout | undefined;
     try {

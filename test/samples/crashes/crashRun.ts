@@ -1,4 +1,4 @@
-/** A sample as processes that are killed, with -9, at moments that depend on a seed and on how far the clients are. */
+/** Runs a sample as processes and kills them with SIGKILL at points set by a seed and the clients' progress. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
@@ -11,29 +11,29 @@ import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../
 import { ClientsView } from "./clientsView.ts";
 
 export interface CrashRun {
-  /** The name of the sample: its folder below samples/. */
+  /** The sample's folder under samples/. */
   readonly sample: string;
   readonly system: SystemDefinition;
-  /** Undefined to run the sample as written. */
+  /** Undefined to run the original. */
   readonly rewritten: RewrittenSystem | undefined;
-  /** Where durable state is. */
+  /** The folder for durable state. */
   readonly data: string;
   readonly seed: number;
   readonly kills: number;
-  /** Who dies next, of the processes; undefined for any one of them, or two. */
+  /** Selects the next processes to kill. By default, one or two are chosen at random. */
   readonly victims?: (processes: readonly string[], history: readonly ExternalEvent[]) => readonly string[];
-  /** Told before each kill. */
+  /** Called before each kill. */
   readonly progress?: (kill: number, victims: readonly string[]) => void;
 }
 
-/** Kills happen after up to so many messages to clients. */
+/** The maximum number of messages that clients receive between kills. */
 const MESSAGES_BETWEEN_KILLS = 60;
-/** What clients must hear after the last one. */
+/** The number of messages that clients must receive after the last kill. */
 const MESSAGES_AFTERWARDS = 40;
 
 const samples = join(process.cwd(), "samples");
 
-/** The module that the processes import: a sample, with clients that tell what they see. */
+/** Builds the module that the processes import: the sample, with clients that log their messages. */
 function printRecorded(sample: string): string {
   const here = (file: string): string => JSON.stringify(join(process.cwd(), "test/samples/crashes", file));
   return `import sample from ${JSON.stringify(join(samples, sample, "run.ts"))};
@@ -43,10 +43,10 @@ function printRecorded(sample: string): string {
 }
 
 /**
- * Runs a sample, kills its processes and starts them again, and checks the sample's invariants on all that its clients saw.
+ * Runs a sample, kills and restarts its processes, and checks its invariants on the clients' history.
  *
- * @throws Error, with the seed and what was killed, when an invariant does not hold, when a handler failed, or when the
- *   clients hear nothing any more.
+ * @throws Error if an invariant is violated, a handler fails, or the clients stop receiving messages. The error
+ *   includes the seed and the killed processes.
  */
 export async function surviveCrashes(run: CrashRun): Promise<void> {
   const killed: string[] = [];
@@ -90,7 +90,7 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
   }
 }
 
-/** One process at a time, or two, in which case they come back in the other order. */
+/** Kills one process or two. Two processes restart in reverse order. */
 async function havoc(running: RunningSystem, run: CrashRun, view: ClientsView, killed: string[]): Promise<void> {
   const generator = xoroshiro128plus(run.seed);
   const draw = (n: number): number => uniformInt(generator, 0, n - 1);

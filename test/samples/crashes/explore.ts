@@ -1,10 +1,10 @@
 /**
- * Kills processes of the samples for longer than the tests do:
+ * Runs a longer version of the crash tests:
  *
  *     npm run test:long -- crashes --kills 200 --seed 7 --sample kvs
  *
- * Without --sample all of them, as written and rewritten; without --seed a random one, which is printed. Ends with exit code
- * 1 at the first thing that goes wrong, and says with what seed it can be seen again.
+ * By default it runs the original and the rewrite of every sample, with a random seed that it prints. It exits with
+ * code 1 at the first failure and prints the seed that reproduces it.
  */
 import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** How a client process tells whoever launched it what its clients see: as lines of its log. */
+/** Reports a client process's events to its parent as log lines. */
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { FromChild } from "../../../tools/cluster/supervisor/ipc.ts";
@@ -6,13 +6,13 @@ import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
 const MARK = "what a client saw: ";
 
-/** Tells the parent process; in a process that has none, nobody. */
+/** Sends the event to the parent process, if there is one. */
 export function tellEvent(event: ExternalEvent): void {
   const line = MARK + Buffer.from(encodePayload(event)).toString("base64");
   process.send?.({ kind: "log", line } satisfies FromChild);
 }
 
-/** The event that a line of a log tells of, if it does. */
+/** Parses a log line. Returns undefined if it is not an event. */
 export function heardEvent(line: string): ExternalEvent | undefined {
   const at = line.indexOf(MARK);
   if (at < 0) return undefined;

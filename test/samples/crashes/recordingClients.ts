@@ -1,4 +1,4 @@
-/** Clients that tell what they see, whatever system they are clients of. */
+/** Wraps the clients of any system so that they report their messages. */
 import { NodeReference } from "../../../runtime/system/references.ts";
 import { roleOf, triggersOf } from "../../../runtime/routing/roleHandlers.ts";
 import {
@@ -13,7 +13,7 @@ type Tell = (event: ExternalEvent) => void;
 type Address = ExternalEvent["node"];
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
-/** The same system, with clients that tell of every message that they send, and that they receive. */
+/** Returns the system with clients that report every message they send or receive. */
 export function withRecordingClients(system: SystemDefinition, tell: Tell): SystemDefinition {
   const clients = externalClientsOf(system).map((entry) => ({
     ...entry,
@@ -43,7 +43,7 @@ function recording(Driver: Driver, tell: Tell): Driver {
   return Recording;
 }
 
-/** The client, as its own code sees it: what it sends through its fields is told of. */
+/** Wraps a client so that messages sent through its fields are reported. */
 function recorder<T extends object>(client: T, role: string, tell: Tell): T {
   const send = (other: NodeReference, message: string, payload: unknown): void => {
     tell({ kind: "sent", node: addressOf(client, role), other: target(other), message, payload });
@@ -92,7 +92,7 @@ function isMembership(value: unknown): value is Membership {
   return typeof value === "object" && value !== null && "ids" in value && "at" in value;
 }
 
-/** A client knows itself when its driver has a field for it; those of one process are told apart by that. */
+/** A client's id is known only if its driver has a field for it. The id distinguishes clients in one process. */
 function addressOf(client: object, role: string): Address {
   const self: unknown = Reflect.get(client, "self");
   const id = typeof self === "object" && self !== null && "id" in self ? String(self.id) : "";

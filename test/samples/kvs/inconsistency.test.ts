@@ -1,4 +1,4 @@
-/** What the leader makes of receipts, also of such as no honest storage node would send. */
+/** Tests the leader's handling of receipts, including those from dishonest storage nodes. */
 import rewritten from "../../../samples/kvs/rewritten/index.ts";
 import { Leader, receiptText } from "../../../samples/kvs/protocol.ts";
 import { publicKeys, sign } from "../../../samples/kvs/signatures.ts";
@@ -26,7 +26,7 @@ function receipt(
   };
 }
 
-/** Who is told what, without the payloads. */
+/** Lists the receivers and names of the messages, without payloads. */
 const told = (seen: readonly string[]): readonly string[] => seen.map((line) => line.split(" ").slice(1, 3).join(" "));
 
 describe.each([
@@ -35,17 +35,17 @@ describe.each([
 ])("the leader, %s", (_, system) => {
   const leader = { ...system, ...around };
 
-  it("certifies a value of which all storage nodes say the same", () => {
+  it("certifies a value when all receipts agree", () => {
     const seen = run(leader, [receipt("one", 4), receipt("two", 4), receipt("three", 4)]);
     expect(told(seen)).toEqual(["alice certified"]);
     for (const storage of STORAGES) expect(seen[0]).toContain(`"storage":"${storage}"`);
   });
 
-  it("waits for every storage node, however often one of them answers", () => {
+  it("waits for every storage node, even if one replies repeatedly", () => {
     expect(run(leader, [receipt("one", 4), receipt("two", 4), receipt("two", 4)])).toEqual([]);
   });
 
-  it("tells all clients as soon as two storage nodes differ, once, and who has put the value when all have answered", () => {
+  it("notifies all clients once when two receipts differ, and the writer when all have arrived", () => {
     expect(told(run(leader, [receipt("one", 0), receipt("two", 1)])).toSorted()).toEqual([
       "alice inconsistent",
       "bob inconsistent",
@@ -54,16 +54,16 @@ describe.each([
     expect(seen.toSorted()).toEqual(["alice disputed", "alice inconsistent", "bob inconsistent"]);
   });
 
-  it("also notices that one storage node says two things", () => {
+  it("detects conflicting receipts from one storage node", () => {
     const seen = told(run(leader, [receipt("one", 0), receipt("one", 1)]));
     expect(seen.toSorted()).toEqual(["alice inconsistent", "bob inconsistent"]);
   });
 
-  it("keeps values apart", () => {
+  it("tracks each value separately", () => {
     expect(run(leader, [receipt("one", 0), receipt("two", 1, { value: "w" })])).toEqual([]);
   });
 
-  it("ignores what its sender has not signed", () => {
+  it("ignores a receipt that its sender has not signed", () => {
     expect(run(leader, [receipt("one", 0), receipt("two", 1, { signed: 0 })])).toEqual([]);
   });
 

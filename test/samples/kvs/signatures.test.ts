@@ -6,7 +6,7 @@ const KEYS = publicKeys(SECRET, ["one", "two"]);
 describe("a signature", () => {
   const signature = sign(SECRET, "one", "a text");
 
-  it("is the same every time, so that a handler that signs can be replayed", () => {
+  it("is deterministic, so that a handler that signs can be replayed", () => {
     expect(sign(SECRET, "one", "a text")).toEqual(signature);
     expect(signature).toHaveLength(64);
   });
@@ -17,8 +17,8 @@ describe("a signature", () => {
 
   it.each([
     ["another text", KEYS["one"], "another text", signature],
-    ["the key of somebody else", KEYS["two"], "a text", signature],
-    ["nobody's key", undefined, "a text", signature],
+    ["another node's key", KEYS["two"], "a text", signature],
+    ["a missing key", undefined, "a text", signature],
     ["a key that is too short", "00", "a text", signature],
     ["a signature that is too short", KEYS["one"], "a text", signature.subarray(1)],
     ["no signature", KEYS["one"], "a text", new Uint8Array()],
@@ -26,13 +26,13 @@ describe("a signature", () => {
     expect(verify(key, text, bytes)).toBe(false);
   });
 
-  it("of another secret does not verify", () => {
+  it("does not verify if it was made with another secret", () => {
     expect(verify(KEYS["one"], "a text", sign("another secret", "one", "a text"))).toBe(false);
   });
 });
 
 describe("a digest", () => {
-  it("is so many digits of SHA-256", () => {
+  it("is a prefix of the SHA-256 hash", () => {
     expect(digest("abc", 64)).toBe("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
     expect(digest("abc", 2)).toBe("ba");
   });

@@ -1,8 +1,8 @@
 /**
- * Runs Multi-Paxos, as it is written, against its weakest points. The simulator breaks everything everywhere, which is fair to all systems,
- * and seldom comes upon what takes an election, a crash and a message that is very late, in that order. Here some
- * links stand still from the first message to a later moment, those that have just promised or proposed something are the ones that crash,
- * and leaders change all the time; a run takes few steps, so there can be many.
+ * An adversarial scheduler for the original Multi-Paxos. The simulator's generic fault injection rarely produces an
+ * election, a crash and a very late message in that order. This scheduler stalls some links from their first message,
+ * crashes nodes that have just promised or proposed, and changes leaders constantly. Runs are short, so many can be
+ * tried.
  */
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Deployment } from "../../../runtime/system/deployment.ts";
@@ -13,33 +13,33 @@ import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
 
 const STEPS = 150;
 const COMMANDS = 6;
-/** The longest that a link stands still; that of a proposer to the acceptor which is far from it, longer. */
+/** The longest stall of a link. The link from a proposer to its distant acceptor stalls longer. */
 const STALL = 40;
 const FAR = [30, 110] as const;
-/** One in so many; 0 for never. Drawn for each run. */
+/** Each value n means a probability of 1/n, or never if it is 0. The values are drawn for each run. */
 const STALLS = [0, 0, 8] as const;
 const LOSSES = [0, 0, 12] as const;
 const CRASHES = [0, 30, 10] as const;
-/** Of whoever has just sent what must not be taken back. */
+/** Crashes of a node that has just sent a binding message. */
 const CRASHES_AFTER_PROMISES = [0, 6, 2] as const;
-/** What a crash must not take back. */
+/** The messages that must remain binding after a crash. */
 const PROMISES: ReadonlySet<string> = new Set(["p1b", "p2a", "p2b"]);
-/** Messages of one link keep their order, but for one in so many. */
+/** A message is reordered within its link with probability 1/n. */
 const OVERTAKING = 4;
-/** Something other than an arrival happens in one step of so many. */
+/** A step is something other than a delivery with probability 1/n. */
 const TIMER_RARITY = 5;
-/** A replica's timer fires in one step of so many of those, the others are proposers'. */
+/** Among those steps, a replica's timer rather than a proposer's fires with probability 1/n. */
 const REPLICA_RARITY = 8;
 
 interface Link {
   readonly origin: DeployedNode;
   readonly destination: DeployedInstance;
   readonly messages: Outgoing[];
-  /** The step from which on messages arrive. */
+  /** The first step at which the link delivers messages. */
   readonly from: number;
 }
 
-/** What is wrong with the run of a seed: nothing, when its nodes agree. */
+/** Runs one seed and returns its agreement violations. */
 export function attack(deployment: Deployment, seed: number): readonly string[] {
   return withoutHostCalls(() => new Attack(deployment, seed).run());
 }
@@ -58,10 +58,10 @@ class Attack {
     readonly crashes: number;
     readonly after: number;
   };
-  /** Each proposer is far from one acceptor: proposers are elected, and speak, by and with different ones. */
+  /** Each proposer is distant from one acceptor, so different proposers use different quorums. */
   readonly #far: ReadonlyMap<DeployedNode, DeployedInstance>;
   #commands = 0;
-  /** Who last said that it leads. Clients believe that. */
+  /** The last proposer that claimed to lead. Clients send to it. */
   #lastToSpeak: DeployedNode | undefined;
   #step = 0;
 
@@ -148,7 +148,7 @@ class Attack {
     return this.#happens(this.#rates.stalls) ? this.#step + this.#choose(STALL) : this.#step;
   }
 
-  /** What a node has sent is stable, so its crash takes nothing but what it does not keep. */
+  /** A node's durable state is stable once it has sent a message, so a crash loses only volatile state. */
   #crash(node: DeployedInstance): void {
     const storage = this.#stage.storageOf(node);
     this.#stage.crash(node, storage.length);

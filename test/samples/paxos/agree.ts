@@ -1,4 +1,4 @@
-/** Simulates Multi-Paxos, and holds what its clients see and what its nodes do against what must be. */
+/** Simulates Multi-Paxos and checks the invariants over its clients and nodes. */
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { historyInvariants } from "../../../runtime/system/invariants.ts";
@@ -7,24 +7,24 @@ import { countRarities, findDisagreements } from "./logInvariants.ts";
 
 export interface Exploration {
   readonly system: SystemDefinition;
-  /** Undefined to run it as it is written. */
+  /** Undefined to run the original. */
   readonly rewritten: RewrittenSystem | undefined;
   readonly faults: boolean;
   readonly seeds: number;
   readonly firstSeed: number;
-  /** Of each of two clients. */
+  /** The number of operations for each of the two clients. */
   readonly operations: number;
-  /** Of each partitioned component. */
+  /** The number of partitions of each partitioned component. */
   readonly partitions: number;
 }
 
 export interface Explored {
-  /** What is wrong with the first run that is not right; nothing when all are. */
+  /** The violations of the first failing run; empty if all runs pass. */
   readonly wrong: readonly string[];
   readonly seen: {
     readonly completed: number;
     readonly crashes: number;
-    /** Slots that were filled with nothing, and states that replicas took from others. */
+    /** The numbers of no-op slots and installed snapshots. */
     readonly holes: number;
     readonly installs: number;
   };

@@ -1,4 +1,4 @@
-/** What Riven makes of Multi-Paxos: what is committed, by the rules that the paper applies by hand; and of the acceptor of textbooks nothing. */
+/** Checks that Riven derives the paper's hand-made rewrite of Multi-Paxos, and refuses the textbook acceptor. */
 import { join } from "node:path";
 import { compile } from "../../../plugin/pipeline.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
@@ -9,7 +9,7 @@ const folder = (name: string): string => join(process.cwd(), "samples", name);
 describe("samples/paxos", () => {
   const { rewrite } = compile(folder("paxos"));
 
-  it("is what the paper does to it", () => {
+  it("is rewritten by the same rules as in the paper", () => {
     const rules = rewrite.roles.flatMap(({ role, components }) =>
       components.map(({ name, proofs }) => [`${role}.${name}`, proofs.map(({ rule }) => rule)]),
     );
@@ -31,7 +31,7 @@ describe("samples/paxos", () => {
   });
 });
 
-it("does not spread the acceptor of textbooks, which promises by accepting", () => {
+it("refuses to partition the textbook acceptor, which raises its promise when it accepts", () => {
   const { diagnostics } = compile(folder("paxos-textbook"));
   expect(diagnostics.map(({ code }) => code)).toEqual(["RVN330"]);
   expect(diagnostics[0]?.message).toContain("`promised`");

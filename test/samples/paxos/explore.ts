@@ -1,10 +1,10 @@
 /**
- * Simulates Multi-Paxos for longer than the tests do, with three proposers and three and five acceptors, as written and rewritten, and
- * verifies what is rewritten against what is written; and has the adversary at what is written, ten times as often:
+ * Runs a longer version of the Multi-Paxos tests, with three proposers and three or five acceptors. It simulates the
+ * original and the rewrite, checks refinement, and runs the adversary on the original with ten times as many seeds:
  *
  *     npx tsx test/samples/paxos/explore.ts --seeds 1000 --first 1 --operations 6
  *
- * Ends with exit code 1 at the first thing that goes wrong, and says with what seed it can be seen again.
+ * It exits with code 1 at the first failure and prints the seed that reproduces it.
  */
 import { parseArgs } from "node:util";
 import { verifySystem } from "../../../tools/verify/index.ts";
@@ -29,7 +29,7 @@ const [seeds, firstSeed, operations, partitions] = [
   values.partitions,
 ].map(Number) as [number, number, number, number];
 
-/** Runs of the adversary are short, and what it looks for is rare. */
+/** The adversary's runs are short, and the bugs that it targets are rare. */
 const ATTACKS = 10;
 
 const attacked = deploy(paxos({ proposers: 2, acceptors: 3, replicas: 1, retained: 1 }), { clients: 1 });

@@ -1,4 +1,4 @@
-/** Leaders of Multi-Paxos that are killed under load, again and again: clients find the next one, and nothing that they were told is lost. */
+/** Repeatedly kills the Multi-Paxos leader under load. Clients must fail over and lose no acknowledged command. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ afterAll(() => {
   rmSync(data, { recursive: true });
 });
 
-/** The leader is whom clients send to; its node loses its ballot's state with any of its processes that has some. */
+/** The leader is the proposer that clients send to. Killing any of its stateful processes loses its ballot's state. */
 function leader(processes: readonly string[], history: readonly ExternalEvent[]): readonly string[] {
   const asked = history.findLast(({ kind }) => kind === "sent")?.other.id ?? "";
   return processes.filter((name) => name.startsWith(`Proposer/${asked}#main.`));

@@ -1,19 +1,19 @@
-/** What must hold of all nodes of Multi-Paxos in every run, whatever clients happen to see of it. */
+/** Invariants over all nodes of Multi-Paxos, including violations that clients cannot observe. */
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import type { LogicalMessage, SimulatedRun } from "../../../tools/simulator/index.ts";
 import type { Command, Proposal, Value } from "../../../samples/paxos/protocol.ts";
 
-/** A message that somebody sent. */
+/** A sent message. */
 export type Sent = Pick<LogicalMessage, "from" | "handler" | "payload">;
 
-/** What is wrong with a run: nothing, if it agrees. */
+/** Returns the agreement violations in a run. */
 export function findDisagreements(run: SimulatedRun): readonly string[] {
   const messages = run.activations.flatMap(({ fragments }) => fragments.flatMap(({ sent }) => sent));
   const committed = gatherValues(proposals(messages, "commit"), bySlot);
   return [...findDisagreementsAmong(messages, acceptorsOf(run)), ...wrongReplicas(run, committed)];
 }
 
-/** What is wrong with everything that was sent in a run of so many acceptors. */
+/** Returns the agreement violations in a run's messages, given the number of acceptors. */
 export function findDisagreementsAmong(messages: readonly Sent[], acceptors: number): readonly string[] {
   const proposed = gatherValues(proposals(messages, "p2a"), ({ slot, ballot }) => `${slot} in ballot ${ballot}`);
   const chosen = gatherValues(chosenProposals(messages, acceptors), bySlot);
@@ -30,7 +30,7 @@ export function findDisagreementsAmong(messages: readonly Sent[], acceptors: num
   ];
 }
 
-/** How often replicas have taken another one's state, and how many slots were filled with nothing. */
+/** Counts the installed snapshots and no-op slots. */
 export function countRarities(run: SimulatedRun): { readonly installs: number; readonly holes: number } {
   const messages = run.activations.flatMap(({ fragments }) => fragments.flatMap(({ sent }) => sent));
   return {
@@ -83,7 +83,7 @@ function severalValues(what: string, values: Values): readonly string[] {
   );
 }
 
-/** Replicas that have saved something else than the log makes of an empty state, executing each command once. */
+/** Finds replicas whose snapshot differs from the result of executing each command in the log once. */
 function wrongReplicas(run: SimulatedRun, committed: Values): readonly string[] {
   const replicas = [...run.durable].filter(([{ role }]) => role === "Replica");
   return replicas.flatMap(([{ id }, parts]) => {

@@ -1,6 +1,6 @@
 /**
- * Multi-Paxos with one thing left out, which `riven verify --faults` has to notice, although it knows nothing of elections, and so has the
- * adversary, which does, and asks no invariants; and as it is, which both have to leave in peace.
+ * Seeds bugs in Multi-Paxos. Both `riven verify --faults`, which knows nothing of elections, and the adversary, which
+ * does but ignores the `@Invariant`s, must detect each bug and accept the correct protocol.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,15 +12,15 @@ import { paxos } from "../../../samples/paxos/run.ts";
 import { attack } from "./adversary.ts";
 import { findDisagreements } from "./logInvariants.ts";
 
-/** The rarest of the mistakes shows in one run of a few hundred. */
+/** The rarest bug appears once in a few hundred runs. */
 const SEEDS = 2000;
-const SEEDS_AS_IT_IS = 40;
+const SEEDS_WITHOUT_BUG = 40;
 const SIZE = { proposers: 2, acceptors: 3, replicas: 1, retained: 1 } as const;
 
-/** Within so many runs, from the first seed on; the last one is found after 288. */
+/** The budget, starting from the first seed. The hardest bug takes 288 runs. */
 const RUNS = 1000;
-const RUNS_AS_IT_IS = 40;
-/** One in three hundred does. */
+const RUNS_WITHOUT_BUG = 40;
+/** About one run in three hundred chooses twice. */
 const RUNS_UNTIL_CHOSEN_TWICE = 1000;
 
 type Patch = readonly [was: string, is: string];
@@ -30,12 +30,12 @@ const ASKS_TWICE: Patch = [
   "for (const acceptor of [...this.acceptors, ...this.acceptors]) acceptor.p1a({ ballot: this.ballot });",
 ];
 
-const MISTAKES: readonly (readonly [mistake: string, patches: readonly Patch[]])[] = [
+const BUGS: readonly (readonly [bug: string, patches: readonly Patch[]])[] = [
   ["a promise is forgotten in a crash", [["@Durable() private promised", "private promised"]]],
-  ["a promise is taken back", [["if (m.ballot < this.promised) {", "if (m.ballot < 0) {"]]],
+  ["a promise is revoked", [["if (m.ballot < this.promised) {", "if (m.ballot < 0) {"]]],
   ["a ballot is used again after a crash", [["@Durable() private used", "private used"]]],
   [
-    "answers to an earlier life elect, where there are some left",
+    "late replies to an earlier incarnation elect a proposer",
     [["  private ballot = 0", "  @Durable() private ballot = 0"], ASKS_TWICE],
   ],
 ];
@@ -45,9 +45,9 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** What is wrong with the first run that is not right. */
-function attackWith(mistaken: typeof paxos, seeds: number): readonly string[] {
-  const deployment = deploy(mistaken(SIZE), { clients: 1 });
+/** Returns the violations of the first failing run. */
+function attackWith(buggy: typeof paxos, seeds: number): readonly string[] {
+  const deployment = deploy(buggy(SIZE), { clients: 1 });
   for (let seed = 1; seed <= seeds; seed++) {
     const wrong = attack(deployment, seed);
     if (wrong.length > 0) return wrong.map((what) => `seed ${seed}: ${what}`);
@@ -55,7 +55,7 @@ function attackWith(mistaken: typeof paxos, seeds: number): readonly string[] {
   return [];
 }
 
-async function makeMistake(name: string, patches: readonly Patch[]): Promise<typeof paxos> {
+async function seedBug(name: string, patches: readonly Patch[]): Promise<typeof paxos> {
   const copy = join(folder, name.replaceAll(" ", "-"));
   mkdirSync(copy, { recursive: true });
   for (const file of ["invariants.ts", "jitter.ts", "outstanding.ts", "run.ts"]) {
@@ -70,20 +70,20 @@ async function makeMistake(name: string, patches: readonly Patch[]): Promise<typ
   return ((await import(join(copy, "run.ts"))) as { readonly paxos: typeof paxos }).paxos;
 }
 
-it.each(MISTAKES)("is found out by general strategies when %s", async (mistake, patches) => {
-  const system = (await makeMistake(mistake, patches))({ ...SIZE, replicas: 2 });
+it.each(BUGS)("the generic schedulers find a violation when %s", async (bug, patches) => {
+  const system = (await seedBug(bug, patches))({ ...SIZE, replicas: 2 });
   const { violations } = verifySystem({ system, faults: true, clients: 1, operations: 4, seeds: RUNS });
   expect(violations.map(({ kind }) => kind)).toEqual(["invariant"]);
 });
 
-/** Acceptors that take proposals for slots which are settled, and proposers that are not told of these. */
-const IGNORES_WHAT_IS_SETTLED: readonly Patch[] = [
+/** Acceptors accept proposals for settled slots, and proposers ignore the reported `settled`. */
+const IGNORES_SETTLED: readonly Patch[] = [
   ["    this.settle(m.settled);\n", ""],
   ["    if (m.slot < this.settled) return;\n", ""],
 ];
 
-it("chooses twice for a slot in some run when what is settled is ignored, although neither clients nor invariants see it", async () => {
-  const system = (await makeMistake("what is settled is ignored", IGNORES_WHAT_IS_SETTLED))(SIZE);
+it("chooses two values for a slot if `settled` is ignored, which neither clients nor invariants detect", async () => {
+  const system = (await seedBug("ignores settled", IGNORES_SETTLED))(SIZE);
   const plan = planRuns({ system, faults: true, clients: 1, operations: 4 });
   const seeds = Array.from({ length: RUNS_UNTIL_CHOSEN_TWICE }, (_, i) => i + 1);
   const wrong = seeds.find((seed) =>
@@ -92,16 +92,16 @@ it("chooses twice for a slot in some run when what is settled is ignored, althou
   expect(wrong).toBeDefined();
 });
 
-it.each(MISTAKES)("is found out by the adversary when %s", async (mistake, patches) => {
-  expect(attackWith(await makeMistake(mistake, patches), SEEDS)).not.toEqual([]);
+it.each(BUGS)("the adversary finds a violation when %s", async (bug, patches) => {
+  expect(attackWith(await seedBug(bug, patches), SEEDS)).not.toEqual([]);
 });
 
-it("holds as it is, even when acceptors answer twice", async () => {
-  const asksTwice = await makeMistake("asks twice", [ASKS_TWICE]);
+it("finds no violation in the correct protocol, even when acceptors reply twice", async () => {
+  const asksTwice = await seedBug("asks twice", [ASKS_TWICE]);
   const system = asksTwice({ ...SIZE, replicas: 2 });
-  expect(verifySystem({ system, faults: true, clients: 1, operations: 4, seeds: RUNS_AS_IT_IS }).violations).toEqual(
+  expect(verifySystem({ system, faults: true, clients: 1, operations: 4, seeds: RUNS_WITHOUT_BUG }).violations).toEqual(
     [],
   );
-  expect(attackWith(paxos, SEEDS_AS_IT_IS)).toEqual([]);
-  expect(attackWith(asksTwice, SEEDS_AS_IT_IS)).toEqual([]);
+  expect(attackWith(paxos, SEEDS_WITHOUT_BUG)).toEqual([]);
+  expect(attackWith(asksTwice, SEEDS_WITHOUT_BUG)).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /**
- * Multi-Paxos with three proposers that compete, three and five acceptors, and everything that can fail failing: as it is written
- * its nodes agree, and as it is rewritten it is a run of what is written, and its nodes agree. `explore.ts` does the same for longer.
+ * Runs Multi-Paxos with three competing proposers, three or five acceptors, and every kind of fault. The nodes must
+ * agree in the original and in the rewrite, and the rewrite must refine the original. `explore.ts` runs a longer
+ * version.
  */
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
@@ -10,7 +11,7 @@ import { byTier } from "../../support/tier.ts";
 
 const RUNS = { "as written": 40, rewritten: 12 } as const;
 const VERIFIED_RUNS = 12;
-/** Of each run, on the average: where leaders die all the time most commands wait in vain. */
+/** The average per run. Most commands never complete when leaders crash constantly. */
 const COMPLETED = 0.5;
 
 const SYSTEMS = byTier({ standard: [3], long: [3, 5] }).flatMap((acceptors) =>
@@ -20,7 +21,7 @@ const SYSTEMS = byTier({ standard: [3], long: [3, 5] }).flatMap((acceptors) =>
 );
 
 describe.each(SYSTEMS)("%d acceptors; with faults: %s", (_, faults, system) => {
-  it.each(["as written", "rewritten"] as const)("agrees, %s", async (form) => {
+  it.each(["as written", "rewritten"] as const)("reaches agreement, %s", async (form) => {
     const seeds = RUNS[form];
     const rewritten = form === "rewritten" ? (await loadSample("paxos")).rewritten : undefined;
     const options = { system, rewritten, faults, seeds, firstSeed: 41, operations: 5, partitions: 2 };
@@ -33,7 +34,7 @@ describe.each(SYSTEMS)("%d acceptors; with faults: %s", (_, faults, system) => {
     if (faults) expect(seen.holes).toBeGreaterThan(0);
   });
 
-  it("is, rewritten, a run of what is written", async () => {
+  it("refines the original when rewritten", async () => {
     const { rewritten } = await loadSample("paxos");
     const { verdict, violations, coverage } = verifySystem({ system, rewritten, faults, seeds: VERIFIED_RUNS });
     expect(violations).toEqual([]);

@@ -1,4 +1,4 @@
-/** The tempting plans that samples keep are refused. Built all the same, the verifier shows what goes wrong. */
+/** The compiler refuses each plan in the samples' `refused` folders, and the verifier exposes the forced rewrite. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -18,16 +18,16 @@ const refused = readRefusedSamples().map((fixture) => [fixture.folder, fixture] 
 afterAll(removeScratchFolder);
 
 describe.each(refused)("samples/%s", (folder, fixture) => {
-  it("is refused there", () => {
+  it("is refused at the expected place", () => {
     expect(findMismatches(checkFixture(fixture), [fixture.diagnostic])).toEqual([]);
   });
 
-  it("is rightly refused", async () => {
+  it("has a counterexample when it is forced", async () => {
     const verification = await verifyFixture(fixture, checkFixture(fixture, true), SEEDS);
     expect(printVerification(verification)).toMatch(/^counterexample/);
   });
 
-  it("is in the README of the sample", () => {
+  it("is described in the sample's README", () => {
     const [sample = "", , variant = ""] = folder.split("/");
     const readme = readFileSync(join(process.cwd(), "samples", sample, "README.md"), "utf8");
     expect(readme).toContain(`refused/${variant}`);
@@ -35,15 +35,15 @@ describe.each(refused)("samples/%s", (folder, fixture) => {
   });
 });
 
-it("holds everything that samples keep as refused", () => {
+it("covers every refused variant of the samples", () => {
   const samples = join(process.cwd(), "samples");
-  const kept = readdirSync(samples)
+  const variants = readdirSync(samples)
     .filter((sample) => existsSync(join(samples, sample, "refused")))
     .flatMap((sample) => readdirSync(join(samples, sample, "refused")).map((name) => `${sample}/refused/${name}`));
-  expect(kept.sort()).toEqual(refused.map(([folder]) => folder).sort());
+  expect(variants.sort()).toEqual(refused.map(([folder]) => folder).sort());
 });
 
-it("lets items be counted apart, in any order, where nothing is removed by order of arrival", async () => {
+it("accepts the decoupled item count when there are no removals", async () => {
   const removal = refused.find(([folder]) => folder === "crdt-cart/refused/removal-by-arrival")?.[1];
   if (removal === undefined) throw new Error("There is no such sample any more.");
   const { files } = removal;
@@ -53,7 +53,7 @@ it("lets items be counted apart, in any order, where nothing is removed by order
   );
   expect(onlyAdds).not.toBe(files["protocol.ts"]);
   const fixture: Fixture = { ...removal, name: "only-additions", files: { ...files, "protocol.ts": onlyAdds } };
-  const judged = checkFixture(fixture);
-  expect(findMismatches(judged, [])).toEqual([]);
-  expect(printVerification(await verifyFixture(fixture, judged, SEEDS))).toMatch(/^refines/);
+  const checked = checkFixture(fixture);
+  expect(findMismatches(checked, [])).toEqual([]);
+  expect(printVerification(await verifyFixture(fixture, checked, SEEDS))).toMatch(/^refines/);
 });

@@ -1,13 +1,12 @@
-/**
- * The tempting plans that samples keep: each folder in `refused` of a sample is a protocol with a plan that the rules refuse, at
- * the place that is given here and in the sample's README.
- */
+/** Reads the samples' refused variants. Each has a plan that the rules refuse at the place listed here. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Fixture } from "../../support/fixtures.ts";
 import type { ExpectedDiagnostic } from "../../support/expectedDiagnostics.ts";
 
-/** By folder: the code, and how the text at the diagnostic's place begins; nothing where the place is in the plan. */
+/**
+ * The code and the start of the source text at the diagnostic, by folder. The text is empty for a place in the plan.
+ */
 const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] } = {
   "lock-server/refused/global-tokens": ["RVN301", "this.token += 1"],
   "lock-server/refused/statistics": ["RVN302", "this.holders.size"],
@@ -19,7 +18,7 @@ const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] 
 };
 
 export interface RefusedSample extends Fixture {
-  /** Below `samples`. */
+  /** Relative to `samples`. */
   readonly folder: string;
   readonly diagnostic: ExpectedDiagnostic;
 }

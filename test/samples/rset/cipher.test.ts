@@ -2,15 +2,15 @@ import { seal, unseal, type Cipher } from "../../../samples/rset/cipher.ts";
 
 const CIPHER: Cipher = { secret: "a secret", rounds: 1 };
 
-describe("what is sealed", () => {
+describe("a sealed text", () => {
   const sealed = seal(CIPHER, "request 1", "ein Wörtchen");
 
-  it("can be unsealed, and is the same every time", () => {
+  it("can be unsealed, and is deterministic", () => {
     expect(unseal(CIPHER, "request 1", sealed)).toBe("ein Wörtchen");
     expect(seal(CIPHER, "request 1", "ein Wörtchen")).toEqual(sealed);
   });
 
-  it("does not depend on the number of rounds, which is only work", () => {
+  it("does not depend on the number of rounds", () => {
     const busy = { ...CIPHER, rounds: 3 };
     expect(seal(busy, "request 1", "ein Wörtchen")).toEqual(sealed);
     expect(unseal(busy, "request 1", sealed)).toBe("ein Wörtchen");

@@ -71,7 +71,7 @@ async function main(): Promise<void> {
   noteIn(join(folder, "notes"));
   try {
     await build({
-      entryPoints: ["test/mutation/plugins.ts"],
+      entryPoints: ["test/mutation/stryker/plugins.ts"],
       outfile: PLUGINS,
       bundle: true,
       packages: "external",

@@ -2,7 +2,7 @@
 import { declareClassPlugin, PluginKind } from "@stryker-mutator/api/plugin";
 import { IgnoreWords } from "./ignoreWords.ts";
 import { KeepResults } from "./keepResults.ts";
-import { InProcessRunner } from "./strykerRunner.ts";
+import { InProcessRunner } from "./runner.ts";
 import { TypeChecker } from "./typeChecker.ts";
 
 export const strykerPlugins = [

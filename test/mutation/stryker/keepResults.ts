@@ -2,8 +2,8 @@
 import { relative } from "node:path";
 import type { MutantResult } from "@stryker-mutator/api/core";
 import type { MutationTestingPlanReadyEvent, Reporter } from "@stryker-mutator/api/report";
-import { readNotes } from "./notes.ts";
-import { outcomeOf, readOutcomes, writeOutcome } from "./survivors.ts";
+import { readNotes } from "../notes.ts";
+import { outcomeOf, readOutcomes, writeOutcome } from "../survivors.ts";
 
 export class KeepResults implements Reporter {
   private readonly tested = new Map<string, MutantResult[]>();

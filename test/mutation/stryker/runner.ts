@@ -13,15 +13,15 @@ import {
   type TestResult,
   type TestRunner,
 } from "@stryker-mutator/api/test-runner";
-import type { Test } from "./collectTests.ts";
-import { cpuGuard } from "./cpuGuard.ts";
-import { differenceOf, DIFFERENCES, type Difference, type Output } from "./differences.ts";
-import { bundleTests } from "./loadTests.ts";
-import type { Injected } from "./injected.ts";
-import { memoryOf } from "./memory.ts";
-import { writeNote } from "./notes.ts";
-import { readRecordings, sourceKey } from "./recordings.ts";
-import { isOther, watchValues, type Watch } from "./watchValues.ts";
+import type { Test } from "../collectTests.ts";
+import { cpuGuard } from "../cpuGuard.ts";
+import { differenceOf, DIFFERENCES, type Difference, type Output } from "../differences.ts";
+import { bundleTests } from "../loadTests.ts";
+import type { Injected } from "../injected.ts";
+import { memoryOf } from "../memory.ts";
+import { writeNote } from "../notes.ts";
+import { readRecordings, sourceKey } from "../recordings.ts";
+import { isOther, watchValues, type Watch } from "../watchValues.ts";
 
 /** The CPU time limit for one test, fifty times the duration of the slowest. */
 const LIMIT = 10_000;

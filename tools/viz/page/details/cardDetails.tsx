@@ -21,7 +21,8 @@ export function CardDetails({ picture, card }: { readonly picture: Picture; read
       </Heading>
       {provided && (
         <p>
-          Riven provides this coordinator. It orders the messages that every partition must handle, and the partitions apply each one at a barrier.
+          Riven provides this coordinator. It orders the messages that every partition must handle, and the partitions
+          apply each one at a barrier.
         </p>
       )}
       {proofs.map(({ rule, statement, facts }) => (
@@ -46,7 +47,11 @@ export function CardDetails({ picture, card }: { readonly picture: Picture; read
             names={fields.map(({ name, type, durable, distribution }) => ({
               name,
               href: hrefOf({ kind: "field", id: `${role}.${name}` }),
-              note: [type, durable ? "durable" : "", distribution === "replicated" ? "replicated on each partition" : ""]
+              note: [
+                type,
+                durable ? "durable" : "",
+                distribution === "replicated" ? "replicated on each partition" : "",
+              ]
                 .filter((note) => note !== "")
                 .join(", "),
             }))}

@@ -65,7 +65,13 @@ export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps):
   );
 }
 
-function AccessList({ title, lines }: { readonly title: string; readonly lines: readonly string[] }): JSX.Element | null {
+function AccessList({
+  title,
+  lines,
+}: {
+  readonly title: string;
+  readonly lines: readonly string[];
+}): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
     <section>

@@ -71,7 +71,13 @@ export function Diagram({ picture, layout, view, selection, onPoint }: DiagramPr
       {cards.map((card) => (
         <CardFrame
           key={`${view} ${card.id}`}
-          {...{ ...target, card, place: layout.cards[card.id], mark: markOf(card.decoupledBy), dimmed: isDimmed(card.id) }}
+          {...{
+            ...target,
+            card,
+            place: layout.cards[card.id],
+            mark: markOf(card.decoupledBy),
+            dimmed: isDimmed(card.id),
+          }}
         />
       ))}
       {cards.flatMap((card) =>

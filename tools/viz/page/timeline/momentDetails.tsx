@@ -17,7 +17,8 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
   const row = run.rows[moment];
   const lifeline = run.lifelines[row?.at ?? -1];
   const held = stateAt(recording, run.steps?.[moment] ?? 0);
-  const isHere = ({ node, instance }: InstanceState): boolean => node === lifeline?.node && instance === (lifeline.instance ?? null);
+  const isHere = ({ node, instance }: InstanceState): boolean =>
+    node === lifeline?.node && instance === (lifeline.instance ?? null);
   const role = roles[lifeline?.node ?? ""] ?? "";
   const handler = picture.cards
     .filter((card) => card.role === role && !card.provided)

@@ -39,10 +39,10 @@ test("explain prints the roles, the possible rewrites and the plan", async () =>
   const { exitCode, out } = await inFolder("explain");
   expect(exitCode).toBe(0);
   expect(out).toContain(`Server  protocol.ts:9:14
-  state         heard: Map<string, number>
+  state         counts: Map<string, number>
   on say(m: { id: string }) from Client
-    reads       heard[m.id]
-    writes      set heard[m.id]
+    reads       counts[m.id]
+    writes      set counts[m.id]
     sends       say -> Client.echoed
 `);
   expect(out).toContain(`  yes  partition Server by id  (co-hashing)
@@ -52,13 +52,13 @@ test("explain prints the roles, the possible rewrites and the plan", async () =>
   component main (2 partitions)
     runs: say
     routes: say by id
-    partitioned state: heard
+    partitioned state: counts
     safe by co-hashing: `);
 });
 
 test("explain prints effects and the output of a pass", async () => {
   const { out } = await inFolder("explain", "--effects");
-  expect(out).toContain("    effects     set heard[m.id] ");
+  expect(out).toContain("    effects     set counts[m.id] ");
   expect(json(await inFolder("explain", "--after", "readPlans", "--json"))).toMatchObject({
     result: {
       pass: "readPlans",

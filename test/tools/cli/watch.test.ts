@@ -73,13 +73,13 @@ test("rebuilds after the protocol, its plan or an import changes, and continues 
 
   // These changes form one batch, so no build sees an inconsistent intermediate state.
   mkdirSync(join(root, "shared"));
-  writeFileSync(join(root, "shared", "heard.ts"), "export type Heard = number;\n");
-  edit("echo/protocol.ts", "Map<string, number>()", "Map<string, Heard>()");
-  edit("echo/protocol.ts", "import ", 'import type { Heard } from "../shared/heard.ts";\nimport ');
+  writeFileSync(join(root, "shared", "count.ts"), "export type Count = number;\n");
+  edit("echo/protocol.ts", "Map<string, number>()", "Map<string, Count>()");
+  edit("echo/protocol.ts", "import ", 'import type { Count } from "../shared/count.ts";\nimport ');
   edit("echo/riven.plan.ts", '"nothing"', '"id"');
   expect(await printed.until("wrote   echo/rewritten/server.main.ts.map\n")).not.toContain("error");
 
-  writeFileSync(join(root, "shared", "heard.ts"), "export type Heard = string;\n");
+  writeFileSync(join(root, "shared", "count.ts"), "export type Count = string;\n");
   expect(await printed.until("Nothing was written.\n")).toContain("Operator '+' cannot be applied");
 
   interrupt();

@@ -71,8 +71,13 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
       <section>
         <h3>State after this event</h3>
         {held.length === 0 && <p class="dim">No instance has state yet.</p>}
+        {/* The key remounts an instance that moves to the top. Chromium paints a moved details element as closed. */}
         {[...held.filter(isHere), ...held.filter((one) => !isHere(one))].map((one) => (
-          <InstanceStateView key={`${one.node} ${String(one.instance)}`} {...one} here={isHere(one)} />
+          <InstanceStateView
+            key={`${one.node} ${String(one.instance)} ${String(isHere(one))}`}
+            {...one}
+            here={isHere(one)}
+          />
         ))}
       </section>
     </article>

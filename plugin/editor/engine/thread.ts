@@ -28,5 +28,5 @@ function answer({ id, call }: ThreadRequest): ThreadResponse {
 
 function perform([method, ...args]: ThreadRequest["call"]): unknown {
   // The caller type-checks the arguments against the method, but the types are lost between threads.
-  return (assistant[method] as (...all: readonly unknown[]) => unknown).apply(assistant, args);
+  return (assistant[method] as (...all: readonly unknown[]) => unknown)(...args);
 }

@@ -36,7 +36,7 @@ export function createPlugin(): ts.server.PluginModule {
         );
         return info.languageService;
       }
-      log(`reads the program of TypeScript ${ts.version}`);
+      log(`Loaded for TypeScript ${ts.version}`);
       const service = decorate(info, log, () => isEnabled);
       served.add(service);
       ({ project } = info);

@@ -186,6 +186,6 @@ describe.each(["typescript", ...longOnly("typescript-5.9")] as const)("the plugi
       file: join(project, "ledger/protocol.ts"),
     });
     expect(codes).toEqual(expect.arrayContaining(["111", "301"]));
-    expect(readFileSync(log, "utf8")).toContain("[riven] reads the program of TypeScript");
+    expect(readFileSync(log, "utf8")).toContain("[riven] Loaded for TypeScript");
   });
 });

@@ -50,7 +50,7 @@ export interface BodyOptions {
 export class Body {
   readonly random: Random;
   readonly style: RoleStyle;
-  readonly #learnt: Term[] = [];
+  readonly #values: Term[] = [];
   readonly #names: Set<string>;
 
   constructor(
@@ -65,7 +65,7 @@ export class Body {
   /** Creates an inner scope. Its values are invisible outside, but names stay unique across scopes. */
   nested(): Body {
     const inner = new Body(this.options, this.#names);
-    inner.#learnt.push(...this.#learnt);
+    inner.#values.push(...this.#values);
     return inner;
   }
 
@@ -79,16 +79,16 @@ export class Body {
   }
 
   addValue(type: Type, code: string, ...args: Term[]): void {
-    this.#learnt.push({ type, code, args });
+    this.#values.push({ type, code, args });
   }
 
   /** Picks a value of the type: one read from state, a column or a constant. */
   value(type: Type): Term {
     const { random } = this;
-    const learnt = this.#learnt.filter((term) => term.type === type);
+    const computed = this.#values.filter((term) => term.type === type);
     const given = [...this.options.given.values()].filter((term) => term.type === type);
     const { sender } = this.options;
-    if (learnt.length > 0 && random.chance(0.45)) return random.pick(learnt);
+    if (computed.length > 0 && random.chance(0.45)) return random.pick(computed);
     if (type === "string" && sender !== undefined && random.chance(0.2)) return sender;
     if (given.length > 0 && random.chance(0.9)) return random.pick(given);
     if (type === "number" && random.chance(0.25)) {
@@ -99,8 +99,8 @@ export class Body {
 
   /** Picks a value for a reply, preferring one that was read from state. */
   replyValue(type: Type): Term {
-    const learnt = this.#learnt.filter((term) => term.type === type);
-    return learnt.length > 0 && this.random.chance(0.8) ? this.random.pick(learnt) : this.value(type);
+    const computed = this.#values.filter((term) => term.type === type);
+    return computed.length > 0 && this.random.chance(0.8) ? this.random.pick(computed) : this.value(type);
   }
 
   /** Picks the key under which this handler accesses a field. */

@@ -194,7 +194,7 @@ describe("entries that the activation creates or no longer reads", () => {
 });
 
 test.each([
-  ["a different effect", "this.done.add(m.id); this.clients.at(m.id).done({ id: m.id });"],
+  ["something else", "this.done.add(m.id); this.clients.at(m.id).done({ id: m.id });"],
   ["nothing", "this.done.add(m.id);"],
 ])("refuses a mark that guards %s in another handler", (marks, other) => {
   const component = componentOf(

@@ -114,7 +114,7 @@ export function callPerElement(
   const perElement = (parameters: readonly Value[]): Value => {
     if (decided === undefined) return inTurn(parameters);
     const span = context.span(call);
-    const term: Term = { kind: "mixed", inputs: [decided], why: "an earlier turn", span };
+    const term: Term = { kind: "mixed", inputs: [decided], why: "an earlier iteration", span };
     return context.under({ term, negated: true, span }, () => inTurn(parameters));
   };
 

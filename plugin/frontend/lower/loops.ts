@@ -101,7 +101,7 @@ export function executeLoop(
   const rehearsal = callForNothing(interpreter, () => turn(left));
   widenAssigned(interpreter, loop, frame, before, decisionsOf(rehearsal));
   for (const exit of rehearsal.exits)
-    if (exit.breaks) left.push({ kind: "mixed", inputs: [exit.when], why: "an earlier turn", span: exit.span });
+    if (exit.breaks) left.push({ kind: "mixed", inputs: [exit.when], why: "an earlier iteration", span: exit.span });
   expressions.length = Node.isForStatement(loop) ? Math.min(expressions.length, declares.length) : 0;
   const outcome = turn(left);
   const decisions = decisionsOf(outcome);
@@ -172,7 +172,7 @@ function enterTurn(interpreter: Interpreter, loop: LoopStatement, frame: Frame, 
   if (expression === undefined) return { condition: undefined, over: undefined, expression: undefined };
   const condition = interpreter.observe(interpreter.evaluate(expression, frame), expression);
   if (!Node.isDoStatement(loop)) return { condition, over: condition, expression };
-  const why = "the first turn happens in any case";
+  const why = "the first iteration always runs";
   const mixed: Term = { kind: "mixed", inputs: [condition], why, span: context.span(expression) };
   return { condition: mixed, over: mixed, expression };
 }

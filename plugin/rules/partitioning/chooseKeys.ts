@@ -12,7 +12,7 @@ import {
   type KeyTerm,
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
-import { ownershipId } from "../../analysis/dependencies/ownership.ts";
+import { isSameOwnership } from "../../analysis/dependencies/ownership.ts";
 import { rankByCardinality } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
@@ -123,11 +123,14 @@ function findOwnershipMismatch(
   policies: readonly (readonly KeyPolicy[])[],
 ): RecoveryBlocker | undefined {
   // For each segment of the routing key, at most one group of handlers owns the field.
-  const ownerOf = (field: string): string =>
-    policies.map((groups) => groups.flatMap(({ through }) => through[field] ?? []).map(ownershipId)).join("; ");
+  const haveSameOwners = (a: string, b: string): boolean =>
+    policies.every((groups) => {
+      const [ofA, ofB] = [a, b].map((field) => groups.flatMap(({ through }) => through[field] ?? [])[0]);
+      return ofA === undefined || ofB === undefined ? ofA === ofB : isSameOwnership(ofA, ofB);
+    });
   const { accesses } = inferFootprint(role, handler);
   const [first] = accesses;
-  const access = accesses.find(({ cell }) => first !== undefined && ownerOf(cell.field) !== ownerOf(first.cell.field));
+  const access = accesses.find(({ cell }) => first !== undefined && !haveSameOwners(cell.field, first.cell.field));
   return access === undefined
     ? undefined
     : { kind: "recovery", handler: handler.name, span: access.span, reason: { kind: "other-entry", access } };

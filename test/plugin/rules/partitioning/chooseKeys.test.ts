@@ -1,5 +1,7 @@
 /** The choice of a routing key when the plan names none. */
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
 import { applySource, componentOf } from "../../../support/protocolInMemory.ts";
 
 const node = (body: string, decorators: string): string => `
@@ -52,4 +54,34 @@ it("routes all handlers by the sender if one is `@Fifo`", () => {
 it("refuses a non-primitive key even for a stateless handler", () => {
   const applied = applySource(node("from.seen({ id: m.id });", "@On()"), 'plan(Node, { main: { by: "at", into: 2 } })');
   expect(applied.diagnostics.map(({ code }) => code)).toEqual(["RVN310"]);
+});
+
+it.each([
+  ["replicates a field that recovery reads if another function of the same name keys it", "./south.ts", ["shipped"]],
+  ["partitions both fields that recovery reads if one function keys them", "./north.ts", undefined],
+])("%s", (_title, secondModule, replicated) => {
+  const region = (length: number): string =>
+    `import { pure } from "riven"; export const region = pure((order: string) => order.slice(0, ${String(length)}));`;
+  const imports = `import { region } from "./north.ts"; import { region as other } from "${secondModule}";`;
+  const project = openInMemory({
+    "north.ts": region(1),
+    "south.ts": region(2),
+    "protocol.ts": `import { Durable, On, OnRecover, peers, Role } from "riven";
+      @Role({ external: true }) export abstract class Client { abstract late(m: { order: string }): void; }
+      @Role() export class Warehouse {
+        private readonly clients = peers(() => Client);
+        @Durable() private readonly orders = new Map<string, string>();
+        @Durable() private readonly shipped = new Set<string>();
+        @On() order(m: { order: string; client: string }): void { this.orders.set(m.order, m.client); }
+        @On() ship(m: { order: string }): void { this.shipped.add(m.order); }
+        @OnRecover() remind(): void {
+          for (const [order, client] of this.orders) if (!this.shipped.has(order)) this.clients.at(client).late({ order });
+        }
+      }`,
+    "riven.plan.ts": `import { plan } from "riven"; import { Warehouse } from "./protocol.ts"; ${imports}
+      export default plan(Warehouse, { main: { by: { order: (m) => region(m.order), ship: (m) => other(m.order) }, into: 2 } });`,
+  });
+  const { diagnostics, rewrite } = compileProject(project, { emit: false });
+  expect(diagnostics).toEqual([]);
+  expect(rewrite.roles[0]?.components[0]?.partitioning?.replication?.fields).toEqual(replicated);
 });

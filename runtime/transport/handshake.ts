@@ -8,7 +8,7 @@ import type { Deployment } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 
 /** Incremented when the format of frames or payloads changes. */
-export const PROTOCOL_VERSION = 5;
+export const PROTOCOL_VERSION = 6;
 
 /**
  * Identifies one start of a process. A process without volatile state restarts alone, which advances its generation but

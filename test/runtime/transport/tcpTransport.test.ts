@@ -117,7 +117,7 @@ describe("TCP", () => {
       [
         "another protocol version",
         frame(...encodePayload({ riven: 99 })),
-        /uses version 99 of the wire protocol, but this process uses 5/,
+        /uses version 99 of the wire protocol, but this process uses 6/,
       ],
       [
         "no name",

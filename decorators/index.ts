@@ -3,6 +3,8 @@
  * runtime.
  *
  * @packageDocumentation
+ *
+ * @module riven
  */
 export {
   Role,

@@ -5,6 +5,7 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
     about: "the rendered diagnostics of the refused fixtures; takes rule folders, such as co-hashing",
     command: tsx("test/verdicts/writeSnapshots.ts"),
   },
+  samples: { about: "the rewritten code and the picture of each sample", command: tsx("scripts/buildSamples.ts") },
   diagnostics: { about: "the generated blocks of docs/diagnostics", command: tsx("test/diagnostics/refresh.ts") },
   "fixture-results": {
     about: "docs/internals/fixture-results.md; measures new fixtures, and those that match --only <pattern>",

@@ -1,4 +1,8 @@
-/** The entry point `riven/jest`. */
+/**
+ * The entry point `riven/jest`.
+ *
+ * @module riven/jest
+ */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";

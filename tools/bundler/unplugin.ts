@@ -1,4 +1,8 @@
-/** The entry point `riven/unplugin`. */
+/**
+ * The entry point `riven/unplugin`.
+ *
+ * @module riven/unplugin
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createUnplugin, type SourceMapCompact, type UnpluginInstance, type UnpluginMessage } from "unplugin";

@@ -1,4 +1,8 @@
-/** `riven/runtime`: declares systems and runs them in memory or as processes. */
+/**
+ * `riven/runtime`: declares systems and runs them in memory or as processes.
+ *
+ * @module riven/runtime
+ */
 export { system, instances } from "../../runtime/index.ts";
 export type {
   ClientDriver,

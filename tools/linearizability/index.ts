@@ -1,4 +1,8 @@
-/** The entry point `riven/linearizability`: a linearizability checker with models, history readers and renderers. */
+/**
+ * The entry point `riven/linearizability`: a linearizability checker with models, history readers and renderers.
+ *
+ * @module riven/linearizability
+ */
 export {
   checkLinearizability,
   type Budget,

@@ -1,4 +1,8 @@
-/** The deterministic simulator: `riven/simulator`. */
+/**
+ * The deterministic simulator: `riven/simulator`.
+ *
+ * @module riven/simulator
+ */
 export { simulate } from "./simulation.ts";
 export type { FaultOptions, SimulationOptions, Watch } from "./options.ts";
 export type {

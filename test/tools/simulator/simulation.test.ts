@@ -97,7 +97,7 @@ describe("a run", () => {
       expect(activations[0]?.handler).toBe("greet");
       const beats = activations.flatMap(({ cause }) => (cause.kind === "timer" ? [cause.atQuiescence] : []));
       expect(beats).toHaveLength(6);
-      expect(beats.filter((atRest) => atRest).length).toBeGreaterThanOrEqual(3);
+      expect(beats.filter((isQuiescent) => isQuiescent).length).toBeGreaterThanOrEqual(3);
     }
     const waited = simulate({
       deployment: deploy(batcher, { clients: 2 }),

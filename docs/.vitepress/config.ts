@@ -1,0 +1,120 @@
+/** The documentation site. Its root is the repository, so that relative links work both here and in a Git browser. */
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { defineConfig, type DefaultTheme, type MarkdownRenderer } from "vitepress";
+
+const root = join(import.meta.dirname, "../..");
+const PAGES = /^(docs\/.*|samples\/[^/]+\/README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|CHANGELOG)\.md$/;
+
+function page(path: string): DefaultTheme.SidebarItem {
+  const title = /^# (.*)$/m.exec(readFileSync(join(root, `${path}.md`), "utf8"))?.[1] ?? path;
+  return { text: title.replaceAll("`", ""), link: `/${path.replace(/index$/, "")}` };
+}
+
+/** Lists the pages of a folder: those in `first` in that order, then all others, so that no page is unreachable. */
+function pagesOf(folder: string, first: readonly string[] = []): DefaultTheme.SidebarItem[] {
+  const names = readdirSync(join(root, folder)).flatMap((file) => /^(.*)\.md$/.exec(file)?.[1] ?? []);
+  return [...new Set([...first, ...names])].map((name) => page(`${folder}/${name}`));
+}
+
+const guide = [
+  { text: "Learn", items: [page("docs/tutorial/index")] },
+  {
+    text: "Concepts",
+    items: pagesOf("docs/concepts", ["execution-model", "correctness", "decoupling", "partitioning", "durability"]),
+  },
+  { text: "Guides", items: pagesOf("docs/guides", ["projects", "test", "measure", "editors", "typescript-plugin"]) },
+  {
+    text: "Reference",
+    items: [
+      ...pagesOf("docs/reference", ["language", "plan", "system", "cli", "verification", "exact-verification"]),
+      { text: "API", link: "/docs/reference/api/README" },
+      page("docs/diagnostics/README"),
+    ],
+  },
+  {
+    text: "Samples",
+    collapsed: true,
+    items: readdirSync(join(root, "samples")).map((name) => page(`samples/${name}/README`)),
+  },
+  {
+    text: "Internals",
+    collapsed: true,
+    items: [
+      ...["ARCHITECTURE", "CONTRIBUTING", "CHANGELOG", "bench/results/README"].map(page),
+      ...pagesOf("docs/internals"),
+    ],
+  },
+];
+
+/** Points a link to a folder at its README, and turns a link to a source file, which the site lacks, into plain text. */
+function adaptRepositoryLinks(md: MarkdownRenderer): void {
+  md.core.ruler.push("repository-links", ({ tokens, env }) => {
+    const { realPath, path } = env as { realPath?: string; path?: string };
+    const folder = dirname(realPath ?? path ?? root);
+    for (const inline of tokens.map(({ children }) => children ?? [])) {
+      for (const [index, token] of inline.entries()) {
+        const [href = ""] = token.attrGet("href")?.split("#") ?? [];
+        const target = join(folder, href);
+        if (href === "" || !existsSync(target) || PAGES.test(relative(root, target))) continue;
+        const readme = join(target, "README.md");
+        if (statSync(target).isDirectory() && existsSync(readme) && PAGES.test(relative(root, readme))) {
+          token.attrSet("href", `${href}/README.md`);
+          continue;
+        }
+        const close = inline.slice(index).find(({ type }) => type === "link_close");
+        for (const end of [token, close ?? token]) Object.assign(end, { type: "text", content: "" });
+      }
+    }
+  });
+}
+
+/** Renders Mermaid blocks as diagrams, and shows the file name of a block that has one. */
+function adaptCodeBlocks(md: MarkdownRenderer): void {
+  const { fence } = md.renderer.rules;
+  md.renderer.rules.fence = (tokens, index, ...rest) => {
+    const { info = "", content = "" } = tokens[index] ?? {};
+    if (info.trim() === "mermaid") return `<Mermaid source="${encodeURIComponent(content)}" />`;
+    const file = /\[(.*)\]/.exec(info)?.[1];
+    const caption = file === undefined ? "" : `<p class="file-name">${md.utils.escapeHtml(file)}</p>`;
+    return caption + (fence?.(tokens, index, ...rest) ?? "");
+  };
+}
+
+/** Appends the interactive `riven viz` page to the README of each sample. */
+function embedViewers(md: MarkdownRenderer): void {
+  md.core.ruler.before("block", "sample-viewer", (state) => {
+    const sample = /^samples\/([^/]+)\/README\.md$/.exec((state.env as { relativePath?: string }).relativePath ?? "");
+    if (sample === null || state.inlineMode) return;
+    state.src += `\n\n## Explore the rewrite\n\n<Viewer sample="${sample[1] ?? ""}" />\n`;
+  });
+}
+
+export default defineConfig({
+  title: "Riven",
+  description: "Scale out a distributed protocol written in TypeScript.",
+  srcDir: "..",
+  srcExclude: [
+    "{decorators,dist,plugin,riven-bench,runtime,scripts,test,tools}/**",
+    "bench/!(results)/**",
+    "README.md",
+  ],
+  rewrites: { "docs/index.md": "index.md" },
+  vite: { publicDir: join(import.meta.dirname, "public"), build: { chunkSizeWarningLimit: 2000 } },
+  markdown: { config: (md) => md.use(adaptRepositoryLinks).use(adaptCodeBlocks).use(embedViewers) },
+  themeConfig: {
+    nav: [
+      { text: "Tutorial", link: "/docs/tutorial/" },
+      { text: "Concepts", link: "/docs/concepts/execution-model" },
+      { text: "Reference", link: "/docs/reference/language" },
+      { text: "Diagnostics", link: "/docs/diagnostics/README" },
+      { text: "Samples", link: "/samples/voting/README" },
+    ],
+    sidebar: {
+      "/docs/diagnostics/": [{ text: "Diagnostics", items: pagesOf("docs/diagnostics", ["README"]) }],
+      "/": guide,
+    },
+    outline: [2, 3],
+    search: { provider: "local" },
+  },
+});

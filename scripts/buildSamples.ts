@@ -1,0 +1,24 @@
+/** `npm run generate -- samples`: rebuilds the committed output and the picture of each sample, without verification. */
+import { copyFileSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { compile, relativePath, writeEmitted } from "../plugin/internal.ts";
+import { builtPage } from "../tools/viz/builtPage.ts";
+import { computeLayout } from "../tools/viz/layout/computeLayout.ts";
+import { describePicture } from "../tools/viz/picture/describePicture.ts";
+
+const names = readdirSync("samples", { recursive: true, encoding: "utf8" }).flatMap(
+  (path) => /^(.*)\/rewritten$/.exec(path.replaceAll("\\", "/"))?.[1] ?? [],
+);
+for (const name of names) {
+  const folder = `samples/${name}`;
+  const pictureFile = join(folder, "picture.svg");
+  const result = compile(folder, { explore: existsSync(pictureFile) });
+  if (result.files.length === 0) throw new Error(`${folder} does not build. Run riven check ${folder}.`);
+  const output = relativePath(result.root, join(result.folder, "rewritten"));
+  console.log(`${folder}: ${String(writeEmitted(result.root, output, result.files).written.length)} files written`);
+  if (!existsSync(pictureFile)) continue;
+  const picture = describePicture(result, { name, folder, file: (path) => path });
+  writeFileSync(pictureFile, builtPage().renderStill(picture, await computeLayout(picture), "after"));
+}
+// The README ships in the package, and the samples do not.
+copyFileSync("samples/voting/picture.svg", "docs/voting.svg");

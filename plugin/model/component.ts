@@ -95,7 +95,7 @@ export interface Partitioning {
    */
   readonly positions: { readonly [field: string]: readonly number[] };
   /**
-   * The function that maps the keys of an entry to its routing key. Column `["0"]` stands for the key in `field[key]`,
+   * The function that maps the keys of an entry to its routing key. Column `["0"]` denotes the key in `field[key]`,
    * and `["1"]` for the key in `field[x][key]`.
    *
    * @defaultValue the keys at `positions`, unchanged

@@ -1,5 +1,5 @@
 /**
- * The syntax that the name of a pure term stands for. Lowering assigns the names; analyses and printers parse them here.
+ * The syntax encoded in a pure term's name. Lowering assigns the names; analyses and printers parse them here.
  *
  * | name | arguments | written |
  * |---|---|---|
@@ -61,7 +61,7 @@ export function pureForm(name: string, args: number): PureForm | undefined {
   return args >= 1 && (FUNCTIONS.has(name) || name.startsWith("Math.")) ? { kind: "language", name } : undefined;
 }
 
-/** Returns the term name of a module's declaration. `exported` says whether the module exports it under that name. */
+/** Returns the term name of a module's declaration. `exported` is true if the module exports it under that name. */
 export function moduleName(file: string, name: string, exported: boolean): string {
   return `${file}#${exported ? name : `(${name})`}`;
 }

@@ -15,7 +15,7 @@ export function contains(outer: Span, inner: Span): boolean {
   return outer.file === inner.file && outer.start <= inner.start && inner.end <= outer.end;
 }
 
-/** Prints the start of a span: `samples/voting/protocol.ts:12:5`. */
+/** Prints the start of a span: `voting/protocol.ts:12:5`. */
 export function printPlace(span: Span): string {
   return `${span.file}:${String(span.line)}:${String(span.column)}`;
 }

@@ -48,7 +48,7 @@ export type Term =
        */
       readonly certain?: true;
       /**
-       * The body of a one-argument module function, if a term can express it. The whole payload stands for the
+       * The body of a one-argument module function, if a term can express it. The whole payload represents the
        * argument.
        */
       readonly means?: Term;

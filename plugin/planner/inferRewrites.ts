@@ -39,8 +39,9 @@ export interface RoleRewrites {
 
 export interface FieldOption {
   readonly field: string;
-  /** Handlers that would move whole. Those in `split` would be sliced. */
+  /** The handlers that would move whole. */
   readonly handlers: readonly string[];
+  /** The handlers that would be sliced. */
   readonly split: readonly string[];
   readonly proof: Proof | undefined;
   readonly refusals: readonly Diagnostic[];

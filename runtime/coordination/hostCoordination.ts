@@ -18,7 +18,7 @@ export interface HostCoordination {
   readonly isStopped: boolean;
   /** The rounds of earlier incarnations that a coordinator must retransmit, in order. */
   readonly repeats: readonly number[];
-  /** Retransmits one of {@link repeats} in an activation of its own. */
+  /** Retransmits one of {@link repeats} in a separate activation. */
   repeat(round: number): void;
   /**
    * The number of rounds that all incarnations of a coordinator have decided. An activation that increments it has

@@ -24,7 +24,7 @@ export interface CoordinationContext {
   readonly onDecided: () => void;
 }
 
-/** How one partition treats a message that its handler sends. */
+/** The way one partition treats a message that its handler sends. */
 export interface Sending {
   /** False when another partition sends the message instead. */
   readonly leaves: boolean;

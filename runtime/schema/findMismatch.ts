@@ -253,7 +253,7 @@ function compileUnion(schema: Schema, members: readonly Schema[], context: Conte
   };
 }
 
-/** Picks the mismatch of the union member that the value most probably stands for. */
+/** Picks the mismatch of the union member that the value was most likely meant to match. */
 function mostRelevant(mismatches: readonly Mismatch[]): Mismatch | undefined {
   const [deepest] = mismatches
     .filter(({ path, expected }) => path.length > 1 || !isDiscriminant({ schema: expected }))

@@ -5,7 +5,7 @@
  * depends. An activation inherits the dependencies of the writes that it reads. A crash that loses a record thus loses
  * all of its consequences before any message has revealed them.
  *
- * A field stands for everything reachable from it. Once a container may be reachable from two fields, that is unsound,
+ * A field represents everything reachable from it. Once a container may be reachable from two fields, that is unsound,
  * and all fields are treated as one.
  */
 import type { FieldSlot } from "./membraneFields.ts";

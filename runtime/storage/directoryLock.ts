@@ -2,7 +2,7 @@
  * The lock of a data directory: a listening Unix socket in its subdirectory `@lock`. The kernel closes the socket when
  * the holder dies, so the lock depends on no process id and works across PID namespaces.
  *
- * A contender listens in a directory of its own and renames that to `@lock`, which succeeds only while `@lock` is
+ * A contender listens in a private directory and renames that to `@lock`, which succeeds only while `@lock` is
  * absent or empty. Every socket has a unique name, so removing a dead one can never remove the socket of a faster
  * contender.
  */

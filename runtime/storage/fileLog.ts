@@ -1,4 +1,4 @@
-/** The write-ahead log of one instance: segment files and a manifest in a directory of its own. */
+/** The write-ahead log of one instance: segment files and a manifest in a dedicated directory. */
 import { randomUUID, type Hash } from "node:crypto";
 import {
   closeSync,
@@ -71,7 +71,7 @@ interface OpenSegment {
 }
 
 const SEGMENT_BYTES = 64 * 1024 * 1024;
-/** How long the manifest may lag behind the acknowledged records. Updating it with each would triple the syncs. */
+/** The longest time the manifest may lag behind acknowledged records. An update per record would triple the syncs. */
 const MANIFEST_LAG_MILLISECONDS = 1000;
 const SEGMENT_NAME = /^(\d{15})\.log$/;
 const sync = promisify(fdatasync);

@@ -50,7 +50,7 @@ function fileName(text: string): string {
 const RESERVED_NAME = /^(?:layout\.json|exchange\.|backup-\d)/i;
 
 /**
- * Checks that every instance gets a directory of its own, even on a case-insensitive file system.
+ * Checks that every instance gets a distinct directory, even on a case-insensitive file system.
  *
  * @throws Error when a name is empty or reserved, or differs from another only in case.
  */

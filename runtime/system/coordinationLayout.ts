@@ -11,7 +11,7 @@ export type SealedColumns = ReadonlyMap<string, readonly SealedColumn[]>;
 export interface DeployedReplication {
   /** The index, within the role, of the component whose partitions run the handler. */
   readonly component: number;
-  /** How each message is sent, by `Role.handler`. The first partition sends those that are not listed. */
+  /** The send mode of each message, by `Role.handler`. The first partition sends unlisted messages. */
   readonly sends: NonNullable<ReplicatedRoute["sends"]>;
 }
 

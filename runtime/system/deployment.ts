@@ -222,7 +222,7 @@ function checkMembers({ roleClass, configuration }: Members, schema: ProtocolSch
         `The driver ${roleClass.name} has no method ${missing}, which ${name} declares. Implement it in a class that extends ${name}.`,
       );
   } else if (roleClass.name === name) {
-    // A subclass has a constructor of its own, which the schema does not describe.
+    // A subclass has its own constructor, which the schema does not describe.
     const problem = findArgumentProblem(schema, name, configuration);
     if (problem !== undefined)
       fail(

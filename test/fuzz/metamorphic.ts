@@ -134,7 +134,7 @@ function withUnusedField(role: Role): Role {
   return { ...role, fields: [...role.fields, unused] };
 }
 
-/** It has all the columns of the others, so that it can be routed by whatever they are. */
+/** Adds a handler that has every column of the other handlers, so that any of their routing keys applies to it. */
 function withUnrelatedHandler(role: Role): Role {
   const columns = role.handlers.flatMap(({ trigger }) => (trigger.kind === "message" ? trigger.columns : []));
   const all = [...new Map(columns.map((column) => [column.name, column])).values()];

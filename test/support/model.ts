@@ -39,7 +39,7 @@ export function write(field: string, ...keys: readonly Term[]): Write {
 export interface HandlerSketch {
   readonly reads?: readonly Access[];
   readonly writes?: readonly Write[];
-  /** The message's columns. A bare name stands for a required string column. */
+  /** The message's columns. A bare name denotes a required string column. */
   readonly columns?: readonly (string | Column)[];
   readonly trigger?: HandlerTrigger;
   readonly opaque?: string;

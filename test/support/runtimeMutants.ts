@@ -363,7 +363,7 @@ function mutateCommits(
 
 // Routing
 
-/** Delivers each fragment of a sealed message as a message of its own. */
+/** Delivers each fragment of a sealed message as a separate message. */
 export const skipsMerging: Mutant = () => ({
   send: (outgoing, _origin, next) => next(outgoing.internal ? outgoing : { ...outgoing, fragment: undefined }),
 });

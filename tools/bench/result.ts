@@ -43,7 +43,7 @@ export interface ContenderSummary {
   readonly name: string;
   /** 0 for the original protocol. */
   readonly partitions: number;
-  /** The number of protocol processes. Each stands for one machine. */
+  /** The number of protocol processes. Each models one machine. */
   readonly processes: number;
   readonly topology: readonly ComponentCount[];
 }

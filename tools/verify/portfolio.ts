@@ -11,6 +11,7 @@ import {
   type Scheduler,
 } from "../simulator/index.ts";
 
+/** The names of the scheduling strategies that a verification campaign can use. */
 export const SCHEDULERS = ["random", "swarm", "pct", "pos", "lagging", "bytes"] as const;
 export type SchedulerName = (typeof SCHEDULERS)[number];
 

@@ -7,7 +7,7 @@ export function isForwarded(term: Term): boolean {
   return term.kind === "pure" && (term.name.endsWith(FORWARDED) || term.args.some(isForwarded));
 }
 
-/** Tests whether a term stands for a value that the upstream component computed and forwarded. */
+/** Tests whether a term denotes a value that the upstream component computed and forwarded. */
 export function isForwardedValue(term: Term): boolean {
   return term.kind === "pure" && term.name.endsWith(FORWARDED);
 }

@@ -3,7 +3,7 @@ import type { Operand, Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import type { SliceContext } from "./slice.ts";
 
-/** How often an expression is evaluated when its statement runs. A loop may have zero iterations. */
+/** The number of times an expression is evaluated when its statement runs. A loop may have zero iterations. */
 export type Frequency = "always" | "per iteration" | "sometimes";
 
 export interface FoundOperand {

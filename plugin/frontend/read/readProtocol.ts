@@ -66,7 +66,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     const now = (): HandlerWrites => lowerWrites(source, span);
     return open.cache === undefined ? now() : open.cache.lowerWrites(source, now);
   };
-  // Which fields handlers write is known only after lowering; those that none writes are configuration.
+  // Writes are known only after lowering. A field that no handler writes is configuration.
   const facts = declaration.external ? guessed : settle(guessed, methods.map(writesOf));
   const durable = new Set(
     everyFieldDeclaration(owner)

@@ -42,7 +42,7 @@ export function checkSenders(open: OpenProject, protocol: Protocol): readonly Di
   const diagnostics = findSends(open, protocol).sends.flatMap(({ sender, role, handler, span }) => {
     const receiver = findRole(protocol, role);
     const from = receiver && findHandler(receiver, handler)?.from;
-    // A `from` that names no role has a diagnostic of its own.
+    // A `from` that names no role is reported separately.
     if (from === undefined || from.roles.length === 0 || from.roles.includes(sender)) return [];
     const message = `\`${role}.${handler}\` does not accept messages from \`${sender}\``;
     const related = [{ span: from.span, message: `only ${from.roles.join(" and ")} can send this message` }];

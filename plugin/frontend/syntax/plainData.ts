@@ -7,7 +7,7 @@ export interface NotPlain {
   /** A noun phrase, such as "a Date" or "a function". */
   readonly what: string;
   readonly kind: "ref" | "identity" | "lattice" | "other";
-  /** The property path, such as `["owner", "since"]`. `[]` stands for an element or value of a collection. */
+  /** The property path, such as `["owner", "since"]`. `[]` denotes an element or value of a collection. */
   readonly path: readonly string[];
   /** The declaration of the last property on the path, if it is in the project. */
   readonly declaration: Node | undefined;

@@ -34,7 +34,7 @@ export function typedArrayTag(value: object): number | undefined {
   return Reflect.get(value, Symbol.toStringTag) === name ? TAGS.get(name) : undefined;
 }
 
-/** Returns the class that a tag stands for; undefined for any other tag. */
+/** Returns the class that a tag identifies, or undefined for any other tag. */
 export function typedArrayClass(tag: number): TypedArrayClass | undefined {
   return CLASSES.get(tag);
 }

@@ -143,7 +143,7 @@ describe("a durable write", () => {
   });
 });
 
-describe("a durable field in a component of its own", () => {
+describe("a durable field in a separate component", () => {
   const put = (before: string): string => `@On() put(m: { id: string }): void { ${before} this.marks.set(m.id, ""); }`;
   const COUNTED = put("this.seen += 1;");
   const GET = `@On() get(m: { id: string }, from: Ref<Client>): void { from.ok({ id: this.marks.get(m.id) ?? "" }); }`;

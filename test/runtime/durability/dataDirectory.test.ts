@@ -79,7 +79,7 @@ describe("a data directory", () => {
     await start(deployment, path);
   });
 
-  it("says that no command resolves a renamed node", async () => {
+  it("reports that no command resolves a renamed node", async () => {
     const path = join(folder, "renamed");
     await start(deployment, path);
     const roles = saving.roles.map((role) => ({ ...role, ids: ["safe"] }));

@@ -19,7 +19,7 @@ function directory(name: string): string {
 const UNSHARE = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child"];
 const hasNamespaces = spawnSync("unshare", [...UNSHARE, "true"]).status === 0;
 
-/** Starts a process that locks the directory; as pid 1 of a namespace of its own, where the system allows that. */
+/** Starts a process that locks the directory. It runs as pid 1 of a new namespace if the system allows that. */
 async function holder(path: string): Promise<ChildProcess> {
   const args = ["--import", typescriptLoaderUrl(), join(__dirname, "lockHolder.ts"), path];
   const child = hasNamespaces

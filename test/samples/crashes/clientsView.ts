@@ -1,7 +1,7 @@
 import { heardEvent } from "./recordedEvent.ts";
 import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
-/** How long clients may receive nothing before the system is considered stuck. */
+/** The time for which clients may receive nothing before the system is considered stuck. */
 const PATIENCE_MILLISECONDS = 60_000;
 
 /** The history of all clients in a run so far. */

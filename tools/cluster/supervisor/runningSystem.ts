@@ -34,6 +34,23 @@ import { planProcesses } from "./planProcesses.ts";
 import type { ProfileEntry } from "./profile.ts";
 import { writeProgram, type Program } from "./program.ts";
 
+/**
+ * A system that runs with one operating-system process per instance. It can kill, restart and profile the processes,
+ * and measure the system under load. Call {@link RunningSystem.stop} to end the processes.
+ *
+ * @example
+ * import voting from "./run.ts";
+ *
+ * const running = await RunningSystem.start(voting, { modulePath: resolve("run.ts") });
+ * try {
+ *   running.beginWindow();
+ *   await running.elapse(5);
+ *   const result = await running.endWindow();
+ *   console.log(result.busiest.name);
+ * } finally {
+ *   await running.stop();
+ * }
+ */
 export class RunningSystem {
   /** The directory that holds durable state. */
   readonly data: string;

@@ -23,7 +23,7 @@ export interface StateSpaceOptions {
    */
   readonly window?: number | undefined;
   /**
-   * With `lazy`, issuing an operation is a transition of its own. With `eager`, a client issues at startup and in the
+   * With `lazy`, issuing an operation is a separate transition. With `eager`, a client issues at startup and in the
    * transition that delivers the awaited reply, as the clients of published models do.
    *
    * @defaultValue "lazy"

@@ -115,7 +115,7 @@ export interface Step {
   readonly verdict: "done" | "possible" | "refused";
   readonly kind: "decouple" | "partition";
   readonly title: string;
-  /** The rule that justifies the rewrite. `statement` says why it applies. */
+  /** The rule that justifies the rewrite. `statement` explains why it applies. */
   readonly rule: string | null;
   readonly statement: string | null;
   /** The element that the step links to. */

@@ -126,7 +126,7 @@ interface Mark {
   readonly isOptional: boolean;
 }
 
-/** Lists the possible values at `path` inside a written value. An undefined element stands for an unknown value. */
+/** Lists the possible values at `path` inside a written value. An undefined element denotes an unknown value. */
 export function valuesAt(value: Term | undefined, path: readonly string[]): readonly (Term | undefined)[] {
   const [name, ...rest] = path;
   if (name === undefined) return [value];

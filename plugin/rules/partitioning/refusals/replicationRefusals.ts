@@ -146,7 +146,7 @@ function explainReplication(
   }
 }
 
-/** Returns the note that says why every partition must run a handler. */
+/** Returns the note that explains why every partition must run a handler. */
 function whyEverywhere({ role }: PartitioningStep, division: Division, name: string): string {
   const handler = findHandler(role, name);
   const accesses = handler === undefined ? [] : inferFootprint(role, handler).accesses;

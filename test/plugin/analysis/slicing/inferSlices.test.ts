@@ -1,4 +1,4 @@
-/** Which statements move out of a handler together with their state, and why others cannot. */
+/** Tests which statements move out of a handler together with their state, and why others cannot. */
 import { inferSlices, smallestStatements, type SliceBlocker } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import type { Effect } from "../../../../plugin/model/effect.ts";

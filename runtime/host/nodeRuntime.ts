@@ -196,7 +196,7 @@ export class NodeRuntime {
     else for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
   }
 
-  /** Validates a message before any channel, coordinator or activation sees it, and reports a rejection to the sender. */
+  /** Validates a message before any channel, coordinator or activation sees it. Reports a rejection to the sender. */
   #rejects(host: ComponentHost, message: Incoming): boolean {
     const problem = findArrivalProblem(this.#options.deployment, host.instance, message);
     if (problem === undefined) return false;

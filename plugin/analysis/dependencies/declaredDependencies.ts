@@ -1,5 +1,5 @@
 /**
- * Dependencies that a handler declares. `@Determines("a", "b")` states that messages with the same `a` have the same `b`,
+ * Dependencies that a handler declares. `@Determines("a", "b")` states that messages with equal `a` have equal `b`,
  * so `b` is an unknown function of `a`, specific to that handler. State that only this handler accesses may then be
  * keyed by `a` although its messages are routed by `b`.
  *

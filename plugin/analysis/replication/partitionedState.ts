@@ -37,7 +37,7 @@ export function identifyingColumns(role: Role, field: string): readonly string[]
 }
 
 /**
- * Tests whether no entry of a field has a column. The type is inconclusive, because objects may have undeclared properties.
+ * Tests whether no entry of a field has a column. The type is inconclusive: objects may have undeclared properties.
  */
 export function lacksColumn(role: Role, field: string, column: string): boolean {
   return holdsForAllWrites(

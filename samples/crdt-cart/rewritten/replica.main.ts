@@ -17,19 +17,19 @@ import type { ReplicaHerald } from "./replica.herald.ts";
 
 // Copied from the source, which does not export these declarations.
 
-/** How long a replica waits until it tells the others again, and the till until it asks again, in milliseconds. */
+/** The retransmission interval for gossip, and below it for closing a cart, in milliseconds. */
 const GOSSIP_DUE = 1000;
 
 /**
- * How many additions, and how many removals, a replica takes for one cart, and how long a name may be. A cart that no
- * message can carry would be sent again for ever.
+ * Limits on the additions, the removals and the name lengths of one cart. Without them, a cart too large for a message
+ * would be retransmitted forever.
  */
 const MOST_TAGS = 1000;
 const LONGEST_NAME = 256;
 
 const areShort = (names: readonly string[]): boolean => names.every((name) => name.length <= LONGEST_NAME);
 
-/** Additions that were not removed, by tag. */
+/** Returns the additions that were not removed, sorted by tag. */
 const present = (additions: ReadonlyMap<string, string>, removals: ReadonlySet<string>): Addition[] =>
   [...additions]
     .filter(([tag]) => !removals.has(tag))
@@ -40,13 +40,13 @@ export class ReplicaMain {
   private readonly replicas = peers(() => Replica);
   private readonly timers = timers<"gossip">();
 
-  /** The items of each cart, by tag, whether they were removed or not. */
+  /** The items of each cart by tag, including removed ones. */
   @Durable() private readonly additions = new Map<string, Map<string, string>>();
-  /** The tags that were removed from each cart, whether they were added or not. */
+  /** Tombstones for each cart. A tombstone may arrive before its addition. */
   @Durable() private readonly removals = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
-  /** The carts that are being ordered. */
+  /** The carts that are closed for checkout. */
   @Durable() private readonly closing = new GrowSet<string>();
-  /** What the others are known to have heard about each cart: as much as this replica knew when it knew so many tags. */
+  /** For each cart and peer, this replica's tag count in the latest state that the peer acknowledged. */
   private readonly heard = new Map<string, Map<string, number>>();
   private readonly herald = component<ReplicaHerald>("herald");
 
@@ -87,7 +87,7 @@ export class ReplicaMain {
     from.contents({ cart: m.cart, request: m.request, pieces: present(additions, removals) });
   }
 
-  /** With `tags`, this is everything that the other replica knows about the cart: so many tags. */
+  /** Merges an update. If `tags` is present, the update is the sender's full state and is acknowledged. */
   @On() learn(
     m: { cart: string; additions: readonly Addition[]; removals: readonly string[]; tags?: number },
     from: Ref<Replica>,
@@ -105,7 +105,7 @@ export class ReplicaMain {
     if (m.tags > (heard.get(from.id) ?? 0)) heard.set(from.id, m.tags);
   }
 
-  /** Tells everything about a cart to those that may not know it, until they do. */
+  /** Retransmits the full cart to each peer that has not acknowledged it. */
   @After("gossip") gossip(cart: string): void {
     const additions = this.additions.get(cart) ?? new Map<string, string>();
     const removals = [...this.removals.at(cart)];

@@ -22,7 +22,7 @@ const LONGEST_NAME = 256;
 
 const areShort = (names: readonly string[]): boolean => names.every((name) => name.length <= LONGEST_NAME);
 
-/** Additions that were not removed, by tag. */
+/** Returns the additions that were not removed, sorted by tag. */
 const present = (additions: ReadonlyMap<string, string>, removals: ReadonlySet<string>): Addition[] =>
   [...additions]
     .filter(([tag]) => !removals.has(tag))
@@ -34,10 +34,10 @@ export class TillMain {
   private readonly replicas = peers(() => Replica);
   private readonly timers = timers<"closing">();
 
-  /** Who is to hear about each cart. */
+  /** The shoppers to notify of each cart's order. */
   @Durable() private readonly buyers = new Map<string, Set<string>>();
   @Durable() private readonly orders = new Map<string, readonly Addition[]>();
-  /** What the replicas have said about carts that are not ordered yet. */
+  /** The replicas' replies for checkouts in progress. */
   private readonly replies = new Map<string, Map<string, Reply>>();
   private readonly closer = component<TillCloser>("closer");
 

@@ -21,7 +21,7 @@ export class LeaderCollector {
   private readonly clients = peers(() => Client);
   private readonly storages = peers(() => Storage);
 
-  /** Receipts for values that some storage node has not answered for yet, and the clients that wait. */
+  /** The receipts and waiting clients of each value that still lacks a receipt. */
   private readonly puts = new Map<string, { readonly receipts: Map<string, Receipt>; readonly clients: Set<string> }>();
   private readonly detector = component<LeaderDetector>("detector");
 

@@ -8,9 +8,8 @@
  * duplicate forwards.
  * - `stored` forwards `m.value` and `m.collisions` to `detector`.
  * - Only `detector` uses `numbers` and `reported`.
- * - `numbers[…][…]` only grows.
- * - `reported[…]` only grows.
- * - `reported` lets `inconsistent` of `Client` in `updateNumbers` fire once per `m.value`.
+ * - Writes to `numbers[…][…]` and `reported[…]` only add elements.
+ * - `reported` ensures that `Client.inconsistent` is sent once per `m.value`.
  *
  * Co-hashing: Each message to `detector` accesses only state that belongs to its routing key: `updateNumbers`
  * is routed by `value`.
@@ -22,9 +21,9 @@ import { Client } from "../protocol.ts";
 export class LeaderDetector {
   private readonly clients = peers(() => Client);
 
-  /** The numbers of collisions that storage nodes have reported for each value. */
+  /** The collision counts that storage nodes have reported for each value. */
   private readonly numbers = new Map<string, Set<number>>();
-  /** The values that clients know to be inconsistent. */
+  /** The values already reported as inconsistent. */
   private readonly reported = new Set<string>();
 
   /** Continues `LeaderCollector.stored`. */

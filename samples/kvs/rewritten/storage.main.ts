@@ -15,7 +15,7 @@ import { digest, type PublicKeys, sign, verify } from "../signatures.ts";
 export class StorageMain {
   private readonly self = self();
 
-  /** Hash, value, and how many values of that hash were there before it. */
+  /** Maps a hash and a value to the number of earlier values with that hash. */
   @Durable() private readonly table = new Map<string, Map<string, number>>();
 
   constructor(

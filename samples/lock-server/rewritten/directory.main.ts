@@ -11,14 +11,14 @@
 import { On, type Ref } from "riven";
 import type { Client } from "../protocol.ts";
 
-/** Answers from what it was last told. */
+/** An eventually consistent view of the lock holders. */
 export class DirectoryMain {
-  /** A lock that is free again has no holder, and the token of its last one. */
+  /** A released lock has no holder and retains its last token. */
   private readonly known = new Map<string, { readonly token: number; readonly holder?: string | undefined }>();
 
   @On() changed(m: { lock: string; token: number; holder?: string | undefined }): void {
     const { token = 0, holder } = this.known.get(m.lock) ?? {};
-    // Changes may come in any order: of one token, that it is over is the later one.
+    // Changes may arrive in any order. For the same token, the release is newer than the grant.
     const isNews = m.token > token || (m.token === token && holder !== undefined);
     if (isNews) this.known.set(m.lock, { token: m.token, holder: m.holder });
   }

@@ -17,7 +17,7 @@ import type { LockServerAnnouncer } from "./lock-server.announcer.ts";
 
 // Copied from the source, which does not export this declaration.
 
-/** A longer lease is shortened to this, in milliseconds. */
+/** The maximum lease, in milliseconds. Longer requests are clamped. */
 const LONGEST_LEASE = 60_000;
 
 export class LockServerMain {
@@ -29,7 +29,7 @@ export class LockServerMain {
   @Durable() private readonly tokens = new Map<string, number>();
   /** The grant of each lock that is held. */
   @Durable() private readonly grants = new Map<string, Grant>();
-  /** Who waits for each lock, first come, first served. */
+  /** The FIFO queue of each lock. */
   @Durable() private readonly queues = new Map<string, Request[]>();
   /** The last request of each client for each lock. */
   @Durable() private readonly requests = new Map<string, Map<string, number>>();
@@ -80,7 +80,7 @@ export class LockServerMain {
     this.announcer.sendChangedOnLeaseOver({ lock, token, holder });
   }
 
-  /** Holders keep what they hold through a crash, for a whole lease from now. */
+  /** Grants survive a crash, and each gets a full new lease. */
   @OnRecover() resume(): void {
     for (const [lock, { lease }] of this.grants) this.timers.lease.set(lease, lock);
   }
@@ -90,7 +90,7 @@ export class LockServerMain {
     return grant?.token === token && grant.client === client;
   }
 
-  /** Gives the lock to whoever is first in line, or to nobody. @returns who holds it now, and the token of its last grant */
+  /** Grants the lock to the first waiting client, or frees it. Returns the holder and the latest token. */
   private passOn(lock: string): { token: number; holder: string | undefined } {
     const queue = this.queues.get(lock) ?? [];
     const next = queue.shift();
@@ -110,7 +110,7 @@ export class LockServerMain {
     return { token, holder: next.client };
   }
 
-  /** A client that has heard nothing asks again, and is told how things stand. */
+  /** Answers a retransmitted request with its current status. */
   private repeat(lock: string, request: number, from: Ref<Client>): void {
     const grant = this.grants.get(lock);
     if (grant?.client === from.id && grant.request === request) {

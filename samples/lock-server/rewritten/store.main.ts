@@ -13,13 +13,13 @@ import type { Client } from "../protocol.ts";
 
 // Copied from the source, which does not export this declaration.
 
-/** How far a token may be ahead of the last one that the store knows to be issued: a write may overtake the news of its grant. */
+/** How far a token may exceed the last one reported to the store, since a write can overtake that report. */
 const TOKENS_AHEAD = 100;
 
-/** What is protected by locks: a text for each, written by its holders. */
+/** The resource that the locks protect: one text per lock, written by its holder. */
 export class StoreMain {
   @Durable() private readonly texts = new Map<string, { readonly token: number; readonly text: string }>();
-  /** The last token that the server is known to have issued for each lock. A made-up token must not fence all later holders. */
+  /** The last token reported for each lock. It stops a forged token from fencing all later holders. */
   @Durable() private readonly latest = new Map<string, number>();
 
   @On() issued(m: { lock: string; token: number }): void {

@@ -19,11 +19,11 @@ const MOST_PIECES = 1_000_000;
 const isQuantity = (quantity: number): boolean => Number.isInteger(quantity) && quantity > 0 && quantity <= MOST_PIECES;
 
 export class InventoryMain {
-  /** What is there of each article and not reserved. */
+  /** The unreserved stock of each article. */
   @Durable() private readonly stock = new Map<string, number>();
   /** By article, and by order. */
   @Durable() private readonly reservations = new Map<string, Map<string, Reservation>>();
-  /** By article: the deliveries that were put into the shelves. */
+  /** The deliveries already added to the stock, by article. */
   @Durable() private readonly deliveries = new Map<string, Set<string>>();
 
   @On() reserve(m: { order: string; sku: string; quantity: number }, from: Ref<Orders>): void {

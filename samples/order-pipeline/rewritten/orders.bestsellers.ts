@@ -8,9 +8,8 @@
  * duplicate forwards.
  * - `charged` forwards `m.ok`, `m.sku` and `m.order` to `bestsellers`.
  * - Only `bestsellers` uses `sales` and `announced`.
- * - `sales[…][…]` only grows.
- * - `announced[…]` only grows.
- * - `announced` lets `bestseller` of `Customer` in `updateSales` fire once per `m.sku`.
+ * - Writes to `sales[…][…]` and `announced[…]` only add elements.
+ * - `announced` ensures that `Customer.bestseller` is sent once per `m.sku`.
  *
  * Co-hashing: Each message to `bestsellers` accesses only state that belongs to its routing key:
  * `updateSales` is routed by `sku`.
@@ -21,13 +20,13 @@ import { Customer } from "../protocol.ts";
 
 // Copied from the source, which does not export this declaration.
 
-/** How many orders of an article make it a bestseller. */
+/** The number of orders that makes an article a bestseller. */
 const BESTSELLING = 3;
 
 export class OrdersBestsellers {
   private readonly customers = peers(() => Customer);
 
-  /** The orders of each article that were paid for. A crash forgets them: bestsellers are no promise. */
+  /** The paid orders of each article. Bestseller notices are best effort, so this is not durable. */
   private readonly sales = new Map<string, Set<string>>();
   private readonly announced = new Set<string>();
 

@@ -16,12 +16,12 @@ import type { OrdersBestsellers } from "./orders.bestsellers.ts";
 
 // Copied from the source, which does not export these declarations.
 
-/** How long answers of another service, and the customer's consent, are waited for, in milliseconds. */
+/** The timeouts for another service's reply and for the customer's consent, in milliseconds. */
 const ANSWER_DUE = 1000;
 
 /** The largest quantity of an order or a delivery. Stock is a sum of these, and must stay an exact integer. */
 const MOST_PIECES = 1_000_000;
-/** The longest id of an order or an article. A request that no message can carry would be repeated for ever. */
+/** The longest id of an order or an article. A request too large for a message would be retried forever. */
 const LONGEST_ID = 256;
 
 const isQuantity = (quantity: number): boolean => Number.isInteger(quantity) && quantity > 0 && quantity <= MOST_PIECES;
@@ -83,7 +83,7 @@ export class OrdersMain {
     }
   }
 
-  /** Asks for the next step of an order, and again until it is done. */
+  /** Requests the next step of an order and sets a timer to retry it. */
   private proceed(id: string): void {
     const order = this.orders.get(id);
     if (order === undefined) return;

@@ -13,7 +13,7 @@ import { Customer, type Orders } from "../protocol.ts";
 
 export class ShippingMain {
   private readonly customers = peers(() => Customer);
-  /** The orders whose parcels have left. */
+  /** The orders that have shipped. */
   @Durable() private readonly parcels = new Set<string>();
 
   @On() ship(m: { order: string; customer: string; sku: string; quantity: number }, from: Ref<Orders>): void {

@@ -18,11 +18,11 @@ import { Durable, On, type Ref } from "riven";
 import type { Proposal, Proposer } from "../protocol.ts";
 
 export class AcceptorMain {
-  /** Nothing of lower ballots is accepted. */
+  /** The acceptor rejects lower ballots. */
   @Durable() private promised = 0;
-  /** Everything below was chosen, and saved by a majority of the replicas. */
+  /** All lower slots are chosen and saved by a majority of replicas. */
   @Durable() private settled = 0;
-  /** What was accepted last, and in which ballot, by slot. */
+  /** The last accepted value and its ballot, by slot. */
   @Durable() private readonly log = new Map<number, Omit<Proposal, "slot">>();
 
   @On() p1a(m: { ballot: number }, from: Ref<Proposer>): void {
@@ -35,7 +35,7 @@ export class AcceptorMain {
     from.p1b({ ballot: m.ballot, settled: this.settled, log });
   }
 
-  /** Only what was promised is accepted: an acceptor that has missed phase 1 of a ballot waits until it is asked again. */
+  /** Accepts only the promised ballot. An acceptor that missed phase 1 abstains until the leader repeats it. */
   @On() p2a(m: Proposal, from: Ref<Proposer>): void {
     if (m.slot < this.settled) return;
     if (m.ballot === this.promised) this.log.set(m.slot, { ballot: m.ballot, value: m.value });

@@ -22,7 +22,7 @@ import type { ProposerMain } from "./proposer.main.ts";
 
 // Copied from the source, which does not export these declarations.
 
-/** How long votes are kept; by then they are complete, or the proposal is sent again. */
+/** How long votes are stored, in milliseconds. An incomplete proposal is retransmitted by then. */
 const VOTES_KEPT = 2000;
 
 function majority(size: number): number {
@@ -34,11 +34,11 @@ export class ProposerCollector {
   private readonly replicas = peers(() => Replica);
   private readonly timers = timers<"election" | "votes">();
 
-  /** Who has accepted a proposal, by slot and ballot. */
+  /** The acceptors that have accepted each proposal, by slot and ballot. */
   private readonly votes = new Map<string, Set<string>>();
   private readonly main = component<ProposerMain>("main");
 
-  /** Also tells of a higher ballot that the acceptor has promised; of a lower one when it has yet to hear of this one. */
+  /** Counts a vote. `promised` is higher than the ballot after a preemption, and lower if phase 1 was missed. */
   @On() p2b(m: Proposal & { promised: number }, from: Ref<Acceptor>): void {
     this.main.updateHighestOnP2b({ m: { promised: m.promised } });
     if (m.promised !== m.ballot) return;

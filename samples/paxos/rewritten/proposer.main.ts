@@ -20,12 +20,12 @@ import type { ProposerBroadcaster } from "./proposer.broadcaster.ts";
 
 // Copied from the source, which does not export these declarations.
 
-/** How many proposals are sent again at a time: what is late because there is much to do must not make more of it. */
+/** The maximum number of proposals retransmitted at once, so that retries do not amplify an overload. */
 const SENT_AGAIN = 100;
-/** A campaign is given up after the patience that leaders are met with, times two to the power of this at most. */
+/** The maximum exponent in a campaign's timeout, which is `patience * 2 ** attempts`. */
 const LONGEST_CAMPAIGN = 4;
 
-/** The longest key and the longest value, in UTF-16 code units. A command that no message can carry would block its slot. */
+/** The maximum key and value lengths in UTF-16 code units. An oversized command would block its slot. */
 const LONGEST_KEY = 1024;
 const LONGEST_VALUE = 65_536;
 
@@ -45,45 +45,45 @@ export class ProposerMain {
   private readonly clients = peers(() => Client);
   private readonly timers = timers<"election" | "votes">();
 
-  /** The last ballot with which this proposer has campaigned. It is durable so that none is used twice. */
+  /** This proposer's last ballot. It is durable so that no ballot is reused. */
   @Durable() private used = 0;
   /**
-   * The same as long as it remembers what it did in that ballot: 0 after a crash, for whatever is still under way to an earlier
-   * life must not elect it again. Ballots are numbers, and each belongs to the proposer of that number modulo how many there are.
+   * The current ballot. A crash resets it to 0, so in-flight replies to an earlier incarnation cannot elect this one. A
+   * ballot belongs to the proposer whose index is the ballot modulo the number of proposers.
    */
   private ballot = 0;
-  /** The highest ballot that this proposer has heard of from others. Whoever hears of a higher one than its own does not lead. */
+  /** The highest ballot received from other nodes. A proposer whose own ballot is lower does not lead. */
   private highest = 0;
-  /** Whether a majority has promised to accept nothing of lower ballots. */
+  /** True once a majority has promised this ballot. */
   private elected = false;
-  /** Whether a leader, or somebody who is about to become one, was heard of since the election timer was set. */
+  /** True if a leader or candidate has been active since the election timer was set. */
   private heard = false;
-  /** Commands that were sent during an election, by client. Who has sent them is told how it ended. */
+  /** The commands received during an election, by client. They are redirected when it ends. */
   private readonly waiting = new Map<string, Set<number>>();
-  /** How often the election timer was set. */
+  /** The number of times the election timer has been set. */
   private draws = 0;
-  /** How many campaigns were begun since a leader was heard of, this one included. */
+  /** The number of campaigns since a leader was last active, including the current one. */
   private campaigned = 0;
 
   /** The acceptors that have promised this ballot. */
   private readonly promised = new Set<string>();
-  /** The ballots of what acceptors had accepted before they promised: of each slot the highest one. */
+  /** For each slot, the highest accepted ballot reported in phase 1. */
   private readonly recovered = new Map<number, number>();
-  /** Everything below was chosen, and saved by a majority of the replicas: nobody asks for it any more. */
+  /** All lower slots are chosen and saved by a majority of replicas, so they can be discarded. */
   private settled = 0;
-  /** The first slot that was not used in this ballot. */
+  /** The first unused slot in this ballot. */
   private next = 0;
-  /** What is proposed in this ballot and not settled. */
+  /** The unsettled proposals of this ballot. */
   private readonly proposals = new Map<number, Value>();
-  /** Proposals below are old enough to be sent again. */
+  /** Proposals in lower slots are old enough to retransmit. */
   private overdue = 0;
-  /** Up to where each replica has executed the log, and saved what has become of it. */
+  /** For each replica, the slot below which it has executed the log and saved the result. */
   private readonly saved = new Map<string, number>();
   private readonly broadcaster = component<ProposerBroadcaster>("broadcaster");
 
   /**
-   * @param patience In milliseconds: a leader that is silent for so long, and a bit more that differs each time, is not one any
-   *   more. Longer than it may be busy with what it has read.
+   * @param patience The election timeout in milliseconds, before jitter is added. It must exceed the time that a leader
+   *   may need to process the messages it has already read.
    */
   constructor(private readonly patience: number) {}
 
@@ -160,15 +160,15 @@ export class ProposerMain {
     this.awaitLeader();
   }
 
-  /** Others are to know that there is a leader. */
+  /** Sends the leader's heartbeat. */
   @Every(100) beat(): void {
     if (!this.leads) return;
     for (const proposer of this.proposers.others) proposer.heartbeat({ ballot: this.ballot });
   }
 
   /**
-   * What has long been proposed and is not settled may be lost, and what is settled is no use to acceptors. Whoever has not
-   * promised may have missed that it was asked, or has a long log to tell of: that is not asked for too often.
+   * Retransmits old unsettled proposals and lets acceptors truncate settled ones. Also repeats phase 1 for acceptors
+   * that have not promised. The period is long because such an acceptor may still be sending a large log.
    */
   @Every(1000) upkeep(): void {
     if (!this.leads) return;
@@ -194,20 +194,20 @@ export class ProposerMain {
     return !this.elected && this.highest < this.ballot;
   }
 
-  /** Who owns the highest ballot, if there is one. */
+  /** The owner of the highest known ballot, if any. */
   private get leader(): string | undefined {
     const highest = Math.max(this.highest, this.ballot);
     return highest === 0 ? undefined : this.proposers.ids[highest % this.proposers.size];
   }
 
-  /** Each campaign is given twice the time of the one before: what acceptors have to tell takes as long as it takes. */
+  /** Sets the election timer. The timeout doubles with each campaign, because phase 1 may transfer a long log. */
   private awaitLeader(): void {
     this.draws += 1;
     const patience = this.patience * 2 ** Math.min(this.campaigned, LONGEST_CAMPAIGN);
     this.timers.election.set(patience + jitter(`${this.self.id}/${this.used}/${this.draws}`, this.patience));
   }
 
-  /** Phase 1, with a ballot that is higher than all that were heard of. */
+  /** Starts phase 1 with a ballot above every known one. */
   private campaign(): void {
     const { ids, size } = this.proposers;
     const round = Math.floor(Math.max(this.highest, this.used) / size) + 1;
@@ -222,7 +222,7 @@ export class ProposerMain {
     for (const acceptor of this.acceptors) acceptor.p1a({ ballot: this.ballot });
   }
 
-  /** Whoever leads a lower ballot than that of this proposer's campaign is about to lose it, and nobody to wait for. */
+  /** Records another leader's activity. A lower ballot is about to be preempted, so it does not delay elections. */
   private hear(ballot: number): void {
     if (ballot < Math.max(this.highest, this.ballot)) return;
     if (ballot > this.highest) this.highest = ballot;

@@ -18,7 +18,7 @@ import type { CoordinatorRequester } from "./coordinator.requester.ts";
 
 // Copied from the source, which does not export these declarations.
 
-/** How long votes, acknowledgements and outcomes are waited for, in milliseconds. */
+/** The timeouts for votes, acknowledgements and outcomes, in milliseconds. */
 const VOTES_DUE = 2000;
 const ACKS_DUE = 1000;
 
@@ -27,11 +27,11 @@ export class CoordinatorMain {
   private readonly clients = peers(() => Client);
   private readonly timers = timers<"votes" | "acks">();
 
-  /** What is being voted on. A crash forgets it, and with it every transaction that is not committed. */
+  /** The transactions in the voting phase. A crash discards them, which aborts them. */
   private readonly ballots = new Map<string, { readonly client: string; readonly voters: Set<string> }>();
   /** The commit records: committed transactions that some participant may not know of yet. */
   @Durable() private readonly committed = new Map<string, { readonly client: string }>();
-  /** Who has acknowledged a commit; a crash forgets it, and then all are asked again. */
+  /** The participants that have acknowledged each commit. After a crash, the commit is sent to all again. */
   private readonly acks = new Map<string, Set<string>>();
   private readonly committer = component<CoordinatorCommitter>("committer");
   private readonly requester = component<CoordinatorRequester>("requester");
@@ -45,7 +45,7 @@ export class CoordinatorMain {
 
   @On() voted(m: { id: string; yes: boolean }, from: Ref<Participant>): void {
     const ballot = this.ballots.get(m.id);
-    if (ballot === undefined) return; // decided, or forgotten: whoever waits will ask
+    if (ballot === undefined) return; // already decided or forgotten; a waiting participant will inquire
     if (!m.yes) {
       this.ballots.delete(m.id);
       this.timers.votes.clear(m.id);
@@ -71,7 +71,7 @@ export class CoordinatorMain {
     this.clients.at(ballot.client).decided({ id, committed: false });
   }
 
-  /** Presumed abort: what is neither being voted on nor on record as committed is aborted. */
+  /** Presumed abort: a transaction with neither an open vote nor a commit record has aborted. */
   @On() inquire(m: { id: string }, from: Ref<Participant>): void {
     if (this.ballots.has(m.id)) return;
     if (this.committed.has(m.id)) from.commit({ id: m.id });
@@ -83,7 +83,7 @@ export class CoordinatorMain {
     const acknowledged = this.acks.get(m.id) ?? new Set<string>();
     this.acks.set(m.id, acknowledged.add(from.id));
     if (acknowledged.size < this.participants.size) return;
-    // The end record: nobody is left to ask.
+    // Every participant has acknowledged, so none will inquire.
     this.acks.delete(m.id);
     this.committed.delete(m.id);
     this.timers.acks.clear(m.id);

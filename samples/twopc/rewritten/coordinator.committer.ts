@@ -23,9 +23,9 @@ import { Client, Participant } from "../protocol.ts";
 
 // Copied from the source, which does not export these declarations.
 
-/** How long the first vote waits for the last one, in milliseconds. */
+/** The timeout from the first vote to the last, in milliseconds. */
 const VOTES_DUE = 2000;
-/** How long a commit waits for its acknowledgements: each time it is sent, twice as long as before, up to the longest. */
+/** The timeout for a commit's acknowledgements. It doubles with each retransmission, up to a maximum. */
 const ACKS_DUE = 1000;
 const ACKS_DUE_AT_MOST = 32_000;
 
@@ -34,11 +34,11 @@ export class CoordinatorCommitter {
   private readonly clients = peers(() => Client);
   private readonly timers = timers<"votes" | "acks">();
 
-  /** What is being voted on. A crash forgets it, and with it every transaction that is not committed. */
+  /** The transactions in the voting phase. A crash discards them, which aborts them. */
   private readonly ballots = new Map<string, { client: string; voters: Set<string>; aborted: boolean }>();
-  /** The commit records: the client of each committed transaction that somebody may not know of yet. */
+  /** The commit records: the client of each committed transaction that has not ended. */
   @Durable() private readonly committed = new Map<string, string>();
-  /** How long those that were sent again wait now. What is late because there is much to do must not make more of it. */
+  /** The current timeout of each retransmitted commit. Backoff keeps retries from amplifying an overload. */
   private readonly patience = new Map<string, number>();
 
   @On() voted(m: { id: string; client: string; yes: boolean }, from: Ref<Participant>): void {
@@ -76,7 +76,7 @@ export class CoordinatorCommitter {
     for (const [id, client] of this.committed) this.commit(id, client);
   }
 
-  /** The end of a transaction is recorded when there is time for it; until then its commit may be sent once more. */
+  /** Removes the commit record lazily. Until then, the commit may be retransmitted. */
   @On() ended(m: { id: string }): void {
     this.committed.delete(m.id);
     this.patience.delete(m.id);

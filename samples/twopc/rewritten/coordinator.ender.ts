@@ -23,7 +23,7 @@ export class CoordinatorEnder {
   private readonly participants = peers(() => Participant);
   private readonly clients = peers(() => Client);
 
-  /** Who has acknowledged a commit. */
+  /** The participants that have acknowledged each commit. */
   private readonly acks = new Map<string, Set<string>>();
   /** The end records. */
   private readonly ends = journal<{ id: string }>();

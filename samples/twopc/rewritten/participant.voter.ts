@@ -11,7 +11,7 @@ import type { Coordinator, LogRecord, Transaction } from "../protocol.ts";
 
 // Copied from the source, which does not export this declaration.
 
-/** What a participant has room for, in bytes. */
+/** A participant's capacity, in bytes. */
 const ROOM = 1024;
 
 export class ParticipantVoter {

@@ -25,7 +25,7 @@ export class LeaderCollector {
     const voters = this.votes.get(m.id) ?? new Set<string>();
     this.votes.set(m.id, voters.add(from.id));
     if (voters.size === this.participants.size) {
-      this.votes.delete(m.id); // nobody is left to vote on this ballot
+      this.votes.delete(m.id); // every participant has voted
       this.clients.at(m.client).decided({ id: m.id });
     }
   }

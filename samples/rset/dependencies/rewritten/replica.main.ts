@@ -16,7 +16,7 @@ import type { Client, Leader } from "../protocol.ts";
 
 export class ReplicaMain {
   private readonly self = self();
-  /** Hash, element, and how many elements of that hash were there before it. */
+  /** Maps a hash and an element to the number of earlier elements with that hash. */
   @Durable() private readonly table = new Map<string, Map<string, number>>();
 
   constructor(private readonly cipher: Cipher) {}

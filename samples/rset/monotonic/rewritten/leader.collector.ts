@@ -8,10 +8,9 @@
  * duplicate forwards.
  * - `acked` forwards `m.id` to `collector`.
  * - Only `collector` uses `stored` and `answered`.
- * - `stored[…]` is deleted when nothing will look at it again.
- * - `stored[…][…]` only grows.
- * - `answered[…]` only grows.
- * - `answered` lets `inserted` of `Client` in `updateStored` fire once per `m.id`.
+ * - Writes to `stored[…]` delete an entry only after its last use.
+ * - Writes to `stored[…][…]` and `answered[…]` only add elements.
+ * - `answered` ensures that `Client.inserted` is sent once per `m.id`.
  */
 import { peers, type Ref } from "riven";
 import { type Cipher, seal } from "../../cipher.ts";
@@ -19,7 +18,7 @@ import { Client, Replica } from "../protocol.ts";
 
 // Copied from the source, which does not export this declaration.
 
-/** The id of a request is that of its client, a colon, and a number. */
+/** Returns the client of a request. A request id has the form `client:number`. */
 const clientOf = (id: string): string => id.split(":")[0] ?? "";
 
 export class LeaderCollector {

@@ -87,7 +87,8 @@ interface Row extends Sample {
 function summarise(samples: readonly Sample[], transport: TransportKind, partitions: number, mix: Mix): Row {
   const of = (target: Mix): readonly Sample[] =>
     samples.filter((one) => one.transport === transport && one.partitions === partitions && one.mix === target);
-  const middle = (metric: Exclude<keyof Sample, "transport">): number => median(of(mix).map((sample) => sample[metric]));
+  const middle = (metric: Exclude<keyof Sample, "transport">): number =>
+    median(of(mix).map((sample) => sample[metric]));
   const without = of(0);
   const ratios = of(mix).map(
     ({ cpuMicroseconds }, round) => cpuMicroseconds / (without[round]?.cpuMicroseconds ?? Number.NaN),

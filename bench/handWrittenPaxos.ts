@@ -147,7 +147,8 @@ const rows = IN_FLIGHT.map((inFlight) => {
   const middle = (
     kind: Sample["kind"],
     metric: "commandsPerSecond" | "busiestMicroseconds" | "allMicroseconds",
-  ): number => median(samples.filter((one) => one.kind === kind && one.inFlight === inFlight).map((one) => one[metric]));
+  ): number =>
+    median(samples.filter((one) => one.kind === kind && one.inFlight === inFlight).map((one) => one[metric]));
   const figures = (kind: Sample["kind"]): Record<"commandsPerSecond" | "busiest" | "all", number> => ({
     commandsPerSecond: middle(kind, "commandsPerSecond"),
     busiest: middle(kind, "busiestMicroseconds"),

@@ -75,7 +75,8 @@ class Pair {
 
   async connect(): Promise<void> {
     const [atServer, atReceiver] = await Promise.all([this.server.receive(), this.receiver.receive()]);
-    if (atServer.kind !== "listening" || atReceiver.kind !== "listening") throw new Error("The processes are not listening.");
+    if (atServer.kind !== "listening" || atReceiver.kind !== "listening")
+      throw new Error("The processes are not listening.");
     const connected = [this.server.receive()];
     if (this.kind === "runtime") connected.push(this.receiver.receive());
     this.server.send({ kind: "connect", port: atReceiver.port });

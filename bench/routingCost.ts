@@ -10,7 +10,14 @@ import { encodePayload } from "../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../runtime/system/deployment.ts";
 import { ComponentHost } from "../runtime/host/componentHost.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
-import { createParcel, rewrittenRouted, routedSystem, Sender, VARIANTS, type Variant } from "./routingCost/routedSystem.ts";
+import {
+  createParcel,
+  rewrittenRouted,
+  routedSystem,
+  Sender,
+  VARIANTS,
+  type Variant,
+} from "./routingCost/routedSystem.ts";
 import { median } from "../tools/bench/statistics.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 21);
@@ -128,7 +135,8 @@ function printTable(rows: readonly Row[]): string {
 }
 
 // JIT warm-up.
-for (let i = 0; i < 3; i++) for (const position of POSITIONS) for (const variant of VARIANTS) measure(position, variant);
+for (let i = 0; i < 3; i++)
+  for (const position of POSITIONS) for (const variant of VARIANTS) measure(position, variant);
 const samples: Sample[] = [];
 for (let round = 0; round < ROUNDS; round++) {
   for (const position of POSITIONS) for (const variant of VARIANTS) samples.push(measure(position, variant));

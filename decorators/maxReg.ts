@@ -44,7 +44,8 @@ export class MaxReg<T extends Ordered> extends Lattice<Record<string, unknown>> 
 
 /** Copies and freezes tuples so that the caller cannot modify them later, and replaces -0 with 0. */
 function normalize(value: Ordered): Ordered {
-  if (typeof value === "object") return Object.freeze(value.map((element) => normalize(element) as number | bigint | string));
+  if (typeof value === "object")
+    return Object.freeze(value.map((element) => normalize(element) as number | bigint | string));
   return value === 0 ? 0 : value;
 }
 

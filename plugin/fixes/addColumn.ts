@@ -85,7 +85,12 @@ function hasColumn({ payload }: Handler, name: string): boolean {
  *
  * @param chain The downstream handlers visited so far. A cycle cannot supply the value.
  */
-function carry(context: FixContext, missing: MissingColumn, handler: Handler, chain: readonly Handler[]): Carried | undefined {
+function carry(
+  context: FixContext,
+  missing: MissingColumn,
+  handler: Handler,
+  chain: readonly Handler[],
+): Carried | undefined {
   if (chain.includes(handler) || chain.length === MAX_HOPS) return undefined;
   const senders = sendersOf(inferMessageFlow(context.protocol), handler.role, handler.name);
   const provided = senders

@@ -48,7 +48,9 @@ export function resolveMoves(
   });
   const gathered = resolved.map(({ request, targets }) => ({ request, ...gather(role, targets) }));
   diagnostics.push(
-    ...repetitions(resolved.flatMap(({ request, targets }) => targets.map((one) => ({ component: request.name, ...one })))),
+    ...repetitions(
+      resolved.flatMap(({ request, targets }) => targets.map((one) => ({ component: request.name, ...one }))),
+    ),
     ...takenTwice(gathered),
   );
   return { components: gathered, diagnostics };
@@ -68,7 +70,7 @@ function resolveMove(
     return {
       diagnostic: createDiagnostic("RVN452", `cannot move \`${text}\`: it is ${kind}`, move.span, {
         scenario: [note],
-help,
+        help,
         related: [{ message: `\`${text}\` is declared here`, span: field.nameSpan }],
       }),
     };
@@ -82,18 +84,33 @@ help,
 }
 
 /** Explains why a field that is not state cannot be moved. */
-function describeImmovable(role: Role, { is }: Field): { readonly kind: string; readonly note: string; readonly help: string } {
+function describeImmovable(
+  role: Role,
+  { is }: Field,
+): { readonly kind: string; readonly note: string; readonly help: string } {
   switch (is.kind) {
     case "journal":
-      return { kind: "a journal", note: "each component that appends to a journal has its own.", help: "move the handlers that append to it." };
+      return {
+        kind: "a journal",
+        note: "each component that appends to a journal has its own.",
+        help: "move the handlers that append to it.",
+      };
     case "timers":
-      return { kind: "a set of timers", note: "a timer belongs to the handlers that arm it.", help: "move the handlers that arm these timers." };
+      return {
+        kind: "a set of timers",
+        note: "a timer belongs to the handlers that arm it.",
+        help: "move the handlers that arm these timers.",
+      };
     case "state":
     case "configuration":
     case "peers":
     case "peer":
     case "self":
-      return { kind: "configuration", note: `no handler of \`${role.name}\` changes it, so every component already has it.`, help: "name the handlers to move, or a field that they change." };
+      return {
+        kind: "configuration",
+        note: `no handler of \`${role.name}\` changes it, so every component already has it.`,
+        help: "name the handlers to move, or a field that they change.",
+      };
   }
 }
 
@@ -119,7 +136,9 @@ function resolveSend(
   const receivers = roles.split("|").map((name) => name.trim());
   const found = sendsOf(handler).find(
     (send) =>
-      send.message === message && send.ordinal === Number(ordinal) && receivers.every((name) => send.roles.includes(name)),
+      send.message === message &&
+      send.ordinal === Number(ordinal) &&
+      receivers.every((name) => send.roles.includes(name)),
   );
   if (found !== undefined) return { targets: [{ kind: "send", handler: from, effect: found.id, move }] };
   const known = sendsOf(handler).map((send) => printSend(handler.name, send));
@@ -136,7 +155,8 @@ function resolveSend(
   return {
     diagnostic: createDiagnostic("RVN450", `\`${from}\` has no such send`, move.span, {
       help,
-      scenario: unknown === undefined ? [] : [`the analysis may miss sends, because it does not follow ${unknown.why}.`],
+      scenario:
+        unknown === undefined ? [] : [`the analysis may miss sends, because it does not follow ${unknown.why}.`],
       related: [
         { message: `\`${from}\` is declared here`, span: handler.nameSpan },
         ...(unknown === undefined ? [] : [{ message: "this code is opaque", span: unknown.span }]),

@@ -33,7 +33,6 @@ export function addHold(component: string): string {
   return `add \`hold: true\` to \`${component}\` in the plan`;
 }
 
-
 export function verbOf(access: StateAccess): "reads" | "writes" {
   return access.write === undefined ? "reads" : "writes";
 }
@@ -53,16 +52,10 @@ export function columnsBehind(term: Term): readonly Term[] {
   return found.filter((one, i) => found.findIndex((other) => sameTerm(one, other)) === i);
 }
 
-
-
-
 /** Returns a related span that points at the plan's request, or none in a search without a plan. */
 export function requestedAt(request: Span | undefined, what: string): readonly Related[] {
   return request === undefined ? [] : [{ message: `the plan requests ${what} here`, span: request }];
 }
-
-
-
 
 /** Returns the proof facts that every split shares: the values that each handler forwards, and the ownership of the state. */
 export function describeSplit(step: DecouplingStep, { slices, receiver }: Split): readonly string[] {

@@ -51,7 +51,11 @@ export class Coordinator<Input> {
   /** Starts a round for an input, and returns its number. The caller must ask every partition to vote. */
   begin(input: Input): number {
     const round = ++this.#last;
-    this.#open.push({ round, input, missing: new Set(Array.from({ length: this.#partitions }, (_, partition) => partition)) });
+    this.#open.push({
+      round,
+      input,
+      missing: new Set(Array.from({ length: this.#partitions }, (_, partition) => partition)),
+    });
     return round;
   }
 

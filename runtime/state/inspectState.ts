@@ -24,7 +24,8 @@ export function inspectState(instance: object, slots: ReadonlyMap<string, FieldS
       Object.defineProperty(view, name, { enumerable: true, get: onFirstUse(() => copy(slot.value)), set });
     } else if (typeof held === "function") {
       // The closure has captured the real, mutable node.
-      const get = (): never => refuse(`${className}.${name} is a function in a field. Invariants can call only methods.`);
+      const get = (): never =>
+        refuse(`${className}.${name} is a function in a field. Invariants can call only methods.`);
       Object.defineProperty(view, name, { get, set });
     } else {
       Object.defineProperty(view, name, { enumerable: true, get: () => held, set });

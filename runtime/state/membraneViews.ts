@@ -73,7 +73,8 @@ export class LentViews {
     this.#raws.push(raw);
     this.#views.push(view);
     if (this.#many !== undefined) this.#many.set(raw, view);
-    else if (this.#raws.length > MAX_LINEAR_SEARCH) this.#many = new Map(this.#raws.map((one, i) => [one, this.#views[i] ?? view]));
+    else if (this.#raws.length > MAX_LINEAR_SEARCH)
+      this.#many = new Map(this.#raws.map((one, i) => [one, this.#views[i] ?? view]));
     return view;
   }
 

@@ -23,7 +23,8 @@ export async function openLanguageServer(project: Workspace): Promise<Integratio
     }));
   return {
     name: "language server",
-    expected: (diagnostics) => printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
+    expected: (diagnostics) =>
+      printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
     report: async (folders) => {
       const files = folders.map((folder) => sourcesIn(project, folder));
       await editor.settled(async () => {

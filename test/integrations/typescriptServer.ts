@@ -28,7 +28,8 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
   };
   return {
     name: `plugin in ${typescript}`,
-    expected: (diagnostics) => printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
+    expected: (diagnostics) =>
+      printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
     report: async (folders) => {
       const reported: (readonly string[])[] = [];
       for (const folder of folders) {

@@ -43,7 +43,9 @@ export interface CompareOptions {
  */
 export async function compare(options: CompareOptions): Promise<Comparison> {
   const { contenders, settings, save } = options;
-  const { groups, refusal } = options.limited ? openGroups() : { groups: undefined, refusal: "CPU limits are disabled" };
+  const { groups, refusal } = options.limited
+    ? openGroups()
+    : { groups: undefined, refusal: "CPU limits are disabled" };
   const contest = new Contest(options, groups);
   const soFar = (stoppedBecause: string | null): Comparison => ({
     format: 1,

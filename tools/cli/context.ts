@@ -52,7 +52,9 @@ export async function perform(
     const parts = [diagnostics, outcome.text].filter((part) => part !== "");
     if (parts.length > 0) io.out(`${parts.join("\n\n")}\n`);
   };
-  const outcome = await withCleanup(line.end, () => work({ io, colours: coloursFor(colour), progress: line.show, show }));
+  const outcome = await withCleanup(line.end, () =>
+    work({ io, colours: coloursFor(colour), progress: line.show, show }),
+  );
   const code = exitCodeOf(outcome);
   if (options.json === true) {
     const sources = sourceFiles(outcome.root, io.cwd);

@@ -29,7 +29,10 @@ export function describer<Input, Output>({
  * console.log(explain(checkLinearizability(history, model), model));
  * ```
  */
-export function explain<Input, Output>(checked: CheckResult<Input, Output>, model: ModelDescription<Input, Output>): string {
+export function explain<Input, Output>(
+  checked: CheckResult<Input, Output>,
+  model: ModelDescription<Input, Output>,
+): string {
   const { operations, partitions, steps } = checked.effort;
   const what = `${operations} ${operations === 1 ? "operation" : "operations"} on a ${model.name}`;
   const parts = partitions > 1 ? ` in ${partitions} partitions` : "";

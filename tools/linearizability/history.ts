@@ -1,4 +1,3 @@
-
 /**
  * One operation of one client.
  *

@@ -11,9 +11,7 @@ export type ValueKey = string | number | boolean | bigint | null | undefined;
 export function keyOfValue(value: unknown): ValueKey {
   const key = keyOfPlainValue(value);
   if (key !== undefined || value === undefined) return key;
-  throw new TypeError(
-    "Values are compared structurally, so they must be primitives, arrays or plain objects.",
-  );
+  throw new TypeError("Values are compared structurally, so they must be primitives, arrays or plain objects.");
 }
 
 /** Works like {@link keyOfValue}, but returns undefined instead of throwing. */

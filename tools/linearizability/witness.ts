@@ -57,7 +57,8 @@ export function shrinkToWitness<State, Input, Output>(
 
   const end = firstViolatedEnd(operations, deadEnd.next.returned, (time) => isViolated(endingAt(time)));
   let remaining = endingAt(end);
-  for (let size = Math.ceil(remaining.length / 2); size > 1; size = Math.ceil(size / 2)) remaining = pass(remaining, size);
+  for (let size = Math.ceil(remaining.length / 2); size > 1; size = Math.ceil(size / 2))
+    remaining = pass(remaining, size);
   // // Weakening one operation can make another one unnecessary, so repeat until nothing changes.
   for (let before = -1; before !== weightOf(remaining);) {
     before = weightOf(remaining);
@@ -86,7 +87,11 @@ export function shrinkToWitness<State, Input, Output>(
  * Finds the earliest response at which the truncated history is provably violated, or else the last response. This may
  * be later than the search's dead end, because the search knows the future outputs of operations in flight.
  */
-function firstViolatedEnd(operations: readonly Operation[], guess: number, isViolatedAt: (end: number) => boolean): number {
+function firstViolatedEnd(
+  operations: readonly Operation[],
+  guess: number,
+  isViolatedAt: (end: number) => boolean,
+): number {
   const ends = [...new Set(operations.filter((one) => !isOpen(one)).map(({ returned }) => returned))];
   ends.sort((a, b) => a - b);
   // // The search found a valid order up to this response.

@@ -1,22 +1,22 @@
 /** Discards logs that are missing, damaged or not the recorded ones, so that their processes can start again. */
 import {
-addressOfLog,
-type ComponentLayout,
-componentName,
-DamagedLogError,
-exchangeLogs,
-type ExchangeOptions,
-type ExchangeResult,
-type InstanceAddress,
-instanceDirectory,
-type Layout,
-logPath,
-printInstance,
-readRecords,
-replayFields,
+  addressOfLog,
+  type ComponentLayout,
+  componentName,
+  DamagedLogError,
+  exchangeLogs,
+  type ExchangeOptions,
+  type ExchangeResult,
+  type InstanceAddress,
+  instanceDirectory,
+  type Layout,
+  logPath,
+  printInstance,
+  readRecords,
+  replayFields,
 } from "../../runtime/index.ts";
-import { ROUND,roundOf } from "../repartition/readPartitions.ts";
-import { encodePartitionState,readPartitionState } from "../repartition/partitionState.ts";
+import { ROUND, roundOf } from "../repartition/readPartitions.ts";
+import { encodePartitionState, readPartitionState } from "../repartition/partitionState.ts";
 
 export interface ReplaceOptions extends ExchangeOptions {
   /** Names of the form `Role/id#component.partition`. */

@@ -19,7 +19,11 @@ export function fieldsForgottenAfter(body: HandlerBody, ids: Iterable<number>): 
 }
 
 /** Tests whether a span lies in the condition of a `@Forget` deletion among `ids`. */
-export function isInForgetCondition({ effects }: HandlerBody, ids: ReadonlySet<number>, { span }: Pick<Access, "span">): boolean {
+export function isInForgetCondition(
+  { effects }: HandlerBody,
+  ids: ReadonlySet<number>,
+  { span }: Pick<Access, "span">,
+): boolean {
   return effects.some((effect) => forgets(effect) && ids.has(effect.id) && contains(effect.span, span));
 }
 

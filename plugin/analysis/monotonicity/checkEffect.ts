@@ -183,7 +183,10 @@ function checkDeletion(component: ComponentView, rule: Rule): OrderBlocker | und
 }
 
 /** Refuses a send, journal append or increment that would happen again in a repeated activation. */
-function checkRepetition(component: ComponentView, { effect, control, guards, handler }: Rule): OrderBlocker | undefined {
+function checkRepetition(
+  component: ComponentView,
+  { effect, control, guards, handler }: Rule,
+): OrderBlocker | undefined {
   const isCount = component.writes.some((write) => write.effect === effect && write.update.kind === "count");
   if ((effect.kind === "write" && !isCount) || control.once !== undefined) return undefined;
   if (control.monotone.length === 0 && !handler.forwarded) return undefined;

@@ -136,7 +136,9 @@ function isDefinitelyPresent(component: ComponentView, item: EffectView, cell: C
   const entry = locationOf(component.role, cell).lastIndexOf("*");
   return (
     isPresent(cell) ||
-    (entry > 0 && !isOptional(component.role, cell) && isPresent({ field: cell.field, keys: cell.keys.slice(0, entry) }))
+    (entry > 0 &&
+      !isOptional(component.role, cell) &&
+      isPresent({ field: cell.field, keys: cell.keys.slice(0, entry) }))
   );
 }
 

@@ -132,7 +132,8 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
       const right = valueOf(test.right, components, assignment);
       if (left === undefined || right === undefined) return undefined;
       const hasMissingOperand = left.value === undefined || right.value === undefined;
-      if (hasMissingOperand && test.is !== "===" && test.is !== "!==") return assignment.whenMissing ?? test.orMissing === true;
+      if (hasMissingOperand && test.is !== "===" && test.is !== "!==")
+        return assignment.whenMissing ?? test.orMissing === true;
       return compare(left.value, test.is, right.value);
     }
     case "each":
@@ -165,7 +166,12 @@ export function isStoredValue(term: Term, { stored }: Pick<Component, "stored">)
   if (term.name === "??" && first !== undefined && second !== undefined)
     return isStoredValue(first, { stored }) && isConstant(second);
   if (term.name === "?:" && first !== undefined && second !== undefined && third !== undefined)
-    return isEnclosingEntry(first, stored) && third.kind === "literal" && third.value === undefined && isStoredValue(second, { stored });
+    return (
+      isEnclosingEntry(first, stored) &&
+      third.kind === "literal" &&
+      third.value === undefined &&
+      isStoredValue(second, { stored })
+    );
   return false;
 }
 
@@ -174,7 +180,8 @@ export function isStoredValue(term: Term, { stored }: Pick<Component, "stored">)
  * some messages.
  */
 function isEnclosingEntry(term: Term, stored: Component["stored"]): boolean {
-  if (term.kind !== "read" || term.cell.field !== stored.field || term.cell.keys.length >= stored.keys.length) return false;
+  if (term.kind !== "read" || term.cell.field !== stored.field || term.cell.keys.length >= stored.keys.length)
+    return false;
   return sameKeys(term.cell.keys, stored.keys.slice(0, term.cell.keys.length));
 }
 

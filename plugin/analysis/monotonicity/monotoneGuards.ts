@@ -29,7 +29,9 @@ function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
     case "compare":
       if (!readsState(test.left) && !readsState(test.right)) return true;
       if (test.is !== ">=" && test.is !== ">") return false;
-      return isMonotoneValue(test.left, monotoneState) && !readsState(test.right) && !holdsWhileMissing(test, monotoneState);
+      return (
+        isMonotoneValue(test.left, monotoneState) && !readsState(test.right) && !holdsWhileMissing(test, monotoneState)
+      );
     case "each":
       return isFixed(test.over) && isMonotoneGuard(test.of, monotoneState);
     case "truth":
@@ -40,7 +42,10 @@ function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
 /**
  * Tests whether a comparison may hold because the value is still missing. A small first value would then make it false.
  */
-function holdsWhileMissing({ left, orMissing }: Extract<Test, { kind: "compare" }>, monotoneState: MonotoneState): boolean {
+function holdsWhileMissing(
+  { left, orMissing }: Extract<Test, { kind: "compare" }>,
+  monotoneState: MonotoneState,
+): boolean {
   const holds = (value: null | undefined): boolean => value === null || orMissing === true; // `null >= 0` is true
   const mayHold = (term: Term): boolean => {
     switch (term.kind) {
@@ -67,7 +72,9 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
   switch (term.kind) {
     case "read":
       if (term.cell.keys.some(readsState)) return false;
-      return term.cell.aspect === "size" || (term.cell.aspect === "value" && monotoneState.value(term.cell) !== undefined);
+      return (
+        term.cell.aspect === "size" || (term.cell.aspect === "value" && monotoneState.value(term.cell) !== undefined)
+      );
     case "pure": {
       const [first, second, third] = term.args;
       if (first === undefined) return false;
@@ -87,15 +94,21 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
         case "+":
           // On strings, `+` concatenates, which does not preserve order.
           return (
-            second !== undefined && [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one)))
+            second !== undefined &&
+            [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one)))
           );
         case "-":
         case "/":
           return second !== undefined && isMonotone(first) && (term.name === "-" ? isConstant : isPositive)(second);
         case "*":
-          return second !== undefined && ((isMonotone(first) && isPositive(second)) || (isPositive(first) && isMonotone(second)));
+          return (
+            second !== undefined &&
+            ((isMonotone(first) && isPositive(second)) || (isPositive(first) && isMonotone(second)))
+          );
         case "sum":
-          return first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count";
+          return (
+            first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count"
+          );
         case "Math.max":
         case "Math.min":
           return term.args.every((one) => isMonotone(one) || isConstant(one));

@@ -115,7 +115,10 @@ function isAmong(condition: Condition, others: readonly Condition[]): boolean {
  * Selects the values that are stored whenever the condition is tested. A value that is stored only if the condition
  * holds is being compared with the old state.
  */
-function storedRegardlessOf(condition: Condition, stored: readonly (readonly [Term, Stored])[]): ReadonlyMap<Term, Stored> {
+function storedRegardlessOf(
+  condition: Condition,
+  stored: readonly (readonly [Term, Stored])[],
+): ReadonlyMap<Term, Stored> {
   return new Map(stored.filter(([, { by }]) => !isAmong(condition, by.guard)));
 }
 

@@ -57,7 +57,9 @@ export function writtenMaximum(
   const formulas = [...comparisons, ...tests].map(({ formula }) => formula);
   const tested = formulas.flatMap(termsIn);
   if (tested.some((term) => leavesNull(role, term))) return undefined;
-  const group = leaves.map((parts) => (parts?.every((leaf) => tested.some((term) => readsLeaf(term, leaf))) ? parts : []));
+  const group = leaves.map((parts) =>
+    parts?.every((leaf) => tested.some((term) => readsLeaf(term, leaf))) ? parts : [],
+  );
   const own = group[beside.findIndex(({ effect }) => effect === view.effect)] ?? [];
   const parts = group
     .flat()
@@ -78,7 +80,9 @@ export function writtenMaximum(
  * meaningless.
  */
 function belongTogether(role: Role, parts: readonly Leaf[]): boolean {
-  const [first, ...others] = parts.map(({ stored }) => stored.keys.filter((_, i) => locationOf(role, stored)[i + 1] === "*"));
+  const [first, ...others] = parts.map(({ stored }) =>
+    stored.keys.filter((_, i) => locationOf(role, stored)[i + 1] === "*"),
+  );
   return (
     !parts.some(({ stored }) => isOptional(role, stored)) &&
     others.every((keys) => first !== undefined && sameKeys(keys, first))

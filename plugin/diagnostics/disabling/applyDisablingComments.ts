@@ -68,7 +68,10 @@ function unknownComment({ name, removal }: DisablingComment): Diagnostic {
   const suggestion = nearestName(name.text, names);
   return createDiagnostic("RVN152", `unknown directive \`${name.text}\``, name.span, {
     help: `write one of ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
-    fixes: [...(suggestion === undefined ? [] : [replace(name, suggestion)]), { title: "Remove the comment", edits: [removal] }],
+    fixes: [
+      ...(suggestion === undefined ? [] : [replace(name, suggestion)]),
+      { title: "Remove the comment", edits: [removal] },
+    ],
   });
 }
 
@@ -80,7 +83,9 @@ function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
 }
 
 function unknownCode(comment: DisablingComment, word: Word): Diagnostic {
-  const codes = Object.keys(catalog).filter(isCode).filter((code) => !isError(code));
+  const codes = Object.keys(catalog)
+    .filter(isCode)
+    .filter((code) => !isError(code));
   const suggestion =
     codes.find((code) => code === word.text.toUpperCase() || catalog[code].name === word.text) ??
     nearestName(word.text, codes);
@@ -120,9 +125,7 @@ function withoutReason({ span, words, removal }: DisablingComment, codes: number
           },
         ];
   const message =
-    reason === undefined
-      ? "the comment gives no reason for disabling the diagnostic"
-      : "the reason must follow `--`";
+    reason === undefined ? "the comment gives no reason for disabling the diagnostic" : "the reason must follow `--`";
   return createDiagnostic("RVN151", message, span, { fixes });
 }
 

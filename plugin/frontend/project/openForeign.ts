@@ -72,7 +72,8 @@ function wrapperFor(program: ts.Program): (file: ts.SourceFile) => SourceFile | 
   let requested: ts.Symbol | undefined;
   const typeChecker: ts.TypeChecker = {
     ...checker,
-    getSymbolsInScope: (node, meaning) => (requested === undefined ? checker.getSymbolsInScope(node, meaning) : [requested]),
+    getSymbolsInScope: (node, meaning) =>
+      requested === undefined ? checker.getSymbolsInScope(node, meaning) : [requested],
   };
   let world: Node | undefined;
   return (file) => {

@@ -64,7 +64,9 @@ function refuseLogs(
   );
   if (receiver.partitioning === undefined || handler === undefined || durable === undefined) return [];
   const [one, other] = [sender.partitioning?.keys[forward.handler], receiver.partitioning.keys[forward.name]];
-  const upstream = isSameKey(one, other) ? undefined : findUpstreamAccess(role, handler, ownedBy(role, receiver), false);
+  const upstream = isSameKey(one, other)
+    ? undefined
+    : findUpstreamAccess(role, handler, ownedBy(role, receiver), false);
   if (upstream === undefined) return [];
   const span = plan.components.find(({ name }) => name === receiver.name)?.into?.span ?? plan.span;
   return [
@@ -92,7 +94,13 @@ function ownedBy(role: Role, { handlers, forwards }: Component): readonly string
   return effects.flatMap((effect) => inferEffectFootprint(effect).writes?.field ?? []);
 }
 
-function preservesOrder(protocol: Protocol, role: Role, sender: Component, receiver: Component, forward: Forward): boolean {
+function preservesOrder(
+  protocol: Protocol,
+  role: Role,
+  sender: Component,
+  receiver: Component,
+  forward: Forward,
+): boolean {
   const isPartial = [sender, receiver].some(({ partitioning }) => partitioning?.replication !== undefined);
   if (isPartial && forward.channel !== undefined && forward.channel !== "once") return false;
   switch (forward.channel) {
@@ -128,7 +136,12 @@ function isSameKey(one: RoutingKey | undefined, other: RoutingKey | undefined): 
   return one !== undefined && other !== undefined && one.length > 0 && JSON.stringify(one) === JSON.stringify(other);
 }
 
-function refuse(plan: RequestedPlan, components: readonly Component[], receiver: Component, forward: Forward): Diagnostic {
+function refuse(
+  plan: RequestedPlan,
+  components: readonly Component[],
+  receiver: Component,
+  forward: Forward,
+): Diagnostic {
   const { from, handler, region } = forward;
   const isSenderPartitioned = components.some(({ name, partitioning }) => name === from && partitioning !== undefined);
   const partitioned = receiver.partitioning === undefined ? from : receiver.name;

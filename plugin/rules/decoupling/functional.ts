@@ -39,13 +39,18 @@ import { printSend, type SendEffect } from "../../model/effect.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
-import { statelessFragments, type DecouplingStep, type DecouplingRule, type HandlerSlice, type MovedFragment } from "../rule.ts";
+import {
+  statelessFragments,
+  type DecouplingStep,
+  type DecouplingRule,
+  type HandlerSlice,
+  type MovedFragment,
+} from "../rule.ts";
 import { requestedAt, cannotSlice, forwardedValues } from "../wording.ts";
 
 export const functional: DecouplingRule = {
   name: "functional decoupling",
-  mechanism:
-    "The handler forwards the values that its sends need, and a stateless component performs the sends.",
+  mechanism: "The handler forwards the values that its sends need, and a stateless component performs the sends.",
   obligation: "sends",
   concerns: (step) => statelessFragments(step).length > 0,
   decide: (step) => {
@@ -83,7 +88,11 @@ function refuseOpaqueEffect(step: DecouplingStep, fragment: MovedFragment, handl
   if (opaque === undefined) return [];
   const { culprit, why } = opaque;
   const isOwn = culprit === handler.name;
-  const message = cannotSlice(handler.name, step.component, isOwn ? "it contains opaque code" : `\`${culprit}\` is opaque`);
+  const message = cannotSlice(
+    handler.name,
+    step.component,
+    isOwn ? "it contains opaque code" : `\`${culprit}\` is opaque`,
+  );
   return [
     createDiagnostic("RVN212", message, why.span, {
       label: "this code may access any field",

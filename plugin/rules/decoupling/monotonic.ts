@@ -96,11 +96,7 @@ export const monotonic: DecouplingRule = {
   },
 };
 
-function prove(
-  step: DecouplingStep,
-  split: Split,
-  facts: readonly string[],
-): Proof {
+function prove(step: DecouplingStep, split: Split, facts: readonly string[]): Proof {
   return {
     rule: monotonic.name,
     statement: `${names(step.owned)} ${step.owned.length === 1 ? "is" : "are"} monotone, so \`${step.component}\` tolerates reordered and duplicate forwards.`,

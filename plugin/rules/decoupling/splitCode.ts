@@ -41,7 +41,10 @@ export function prepareReturns(step: DecouplingStep, to: OtherComponent): Prepar
   const timers = step.role.fields.flatMap(({ name, is }) =>
     is.kind === "timers" ? is.names.map((timer) => `${name}.${timer}`) : [],
   );
-  const found = sliceFragments(step, step.returned, [...staying, ...timers.filter((name) => !step.owned.includes(name))]);
+  const found = sliceFragments(step, step.returned, [
+    ...staying,
+    ...timers.filter((name) => !step.owned.includes(name)),
+  ]);
   if ("refusals" in found) return found;
   const { slices } = found;
   const sender = {

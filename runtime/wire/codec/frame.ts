@@ -268,7 +268,8 @@ function readFragment(bytes: Uint8Array, end: number): FrameFragment {
   const ordinal = readSequence(bytes, end);
   const partition = readVarint(bytes, end);
   const partitions = readVarint(bytes, end);
-  if (partition >= partitions) throw new FrameError(`a fragment from partition ${String(partition)} of only ${String(partitions)}`);
+  if (partition >= partitions)
+    throw new FrameError(`a fragment from partition ${String(partition)} of only ${String(partitions)}`);
   return { epoch, round, ordinal, partition, partitions, by: readVarint(bytes, end) };
 }
 

@@ -25,7 +25,8 @@ export function notANumber(payload: unknown): PayloadError {
 export function findNaN(value: unknown, path: string): string | undefined {
   if (typeof value === "number") return Number.isNaN(value) ? path : undefined;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
-  if (value instanceof Map || value instanceof Set) return firstFault([...value].flat(), (element) => findNaN(element, path));
+  if (value instanceof Map || value instanceof Set)
+    return firstFault([...value].flat(), (element) => findNaN(element, path));
   const within = (name: string): string => (Array.isArray(value) ? `${path}[${name}]` : joinPath(path, name));
   return firstFault(Object.entries(value), ([name, element]) => findNaN(element, within(name)));
 }

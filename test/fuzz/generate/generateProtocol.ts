@@ -21,7 +21,9 @@ export function generateProtocol(seed: number): ProtocolTree {
     [2, 3],
   ]);
   const key = random.pick(KEYS);
-  const roles = ROLES.slice(0, count).map((name) => draftRole(random, name, random.chance(0.8) ? key : random.pick(KEYS)));
+  const roles = ROLES.slice(0, count).map((name) =>
+    draftRole(random, name, random.chance(0.8) ? key : random.pick(KEYS)),
+  );
   const messages = draftMessages(random, roles);
   for (const [number, { role, isEntry, senders }] of messages.entries()) {
     if (role === undefined) continue;

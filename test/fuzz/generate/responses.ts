@@ -31,7 +31,8 @@ export function respond(
   if (reachable.length === 0) return [];
   const answers = reachable.filter((one) => one.role === undefined);
   const inner = reachable.filter((one) => one.role !== undefined);
-  const target = inner.length > 0 && (answers.length === 0 || random.chance(0.4)) ? random.pick(inner) : random.pick(answers);
+  const target =
+    inner.length > 0 && (answers.length === 0 || random.chance(0.4)) ? random.pick(inner) : random.pick(answers);
   return send(body, role, current, target);
 }
 
@@ -80,7 +81,9 @@ function payloadOf(body: Body, target: MessageDraft, current: MessageDraft | und
     if (target.role === undefined) return [name, body.replyValue(type)];
     return [name, same !== undefined && random.chance(0.85) ? same : body.value(type)];
   });
-  const completed = isPassedOn(columns, target, current, given) ? columns : satisfyAssumption(target.assumption, columns);
+  const completed = isPassedOn(columns, target, current, given)
+    ? columns
+    : satisfyAssumption(target.assumption, columns);
   const brought = current?.columns.map(({ name }) => name) ?? [];
   const passed = completed.filter(([name, term]) => term === given.get(name));
   const isAll = passed.length === brought.length && brought.every((name) => given.get(name)?.code === `m.${name}`);
@@ -100,7 +103,9 @@ function isPassedOn(
   given: ReadonlyMap<string, Term>,
 ): boolean {
   if (assumption?.from !== current?.assumption?.from || assumption?.to !== current?.assumption?.to) return false;
-  return columns.every(([name, term]) => (name !== assumption?.from && name !== assumption?.to) || term === given.get(name));
+  return columns.every(
+    ([name, term]) => (name !== assumption?.from && name !== assumption?.to) || term === given.get(name),
+  );
 }
 
 /** Renumbers the last `#0` hole to follow `by` other arguments. */

@@ -55,7 +55,10 @@ const MEMBERS = ["p", "q"];
  *
  * @param parks The parking that the analysis requires.
  */
-export function createRunner({ bodies }: GeneratedComponent, parks: OrderSensitivity["parks"]): (inputs: readonly Input[]) => string {
+export function createRunner(
+  { bodies }: GeneratedComponent,
+  parks: OrderSensitivity["parks"],
+): (inputs: readonly Input[]) => string {
   const handlers = bodies.map((body) => {
     const { outputText } = ts.transpileModule(body, { compilerOptions: { target: ts.ScriptTarget.ES2022 } });
     return compileFunction(outputText, ["m", "from"]) as Handler;

@@ -32,8 +32,7 @@ it("continues after two slow steps", async () => {
 });
 
 it("skips discarded steps, including the first ones", async () => {
-  const busy = (max: number) => (inflight: number) =>
-    inflight <= max ? { discarded: "saturated machine" } : {};
+  const busy = (max: number) => (inflight: number) => (inflight <= max ? { discarded: "saturated machine" } : {});
   expect(await systemOf(64_000, busy(4)).find()).toMatchObject({ inflight: 64 });
 });
 

@@ -118,9 +118,7 @@ describe("summarise", () => {
       windows: [windowFor("peak", 9, 1, "saturated machine"), windowFor("peak", 1000, 1)],
     };
     expect(summarise(comparison([repeated]))[0]).toMatchObject({ peak: { median: 1000 }, discarded: 1, windows: 2 });
-    expect(renderSummary(comparison([repeated]))).toContain(
-      "1 of 2 windows were discarded: saturated machine (1).",
-    );
+    expect(renderSummary(comparison([repeated]))).toContain("1 of 2 windows were discarded: saturated machine (1).");
   });
 
   it("reports missing CPU limits and an early stop", () => {

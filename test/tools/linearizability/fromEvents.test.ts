@@ -38,7 +38,9 @@ test("ignores repeated invocations and responses", () => {
 });
 
 test("rejects a response without an invocation", () => {
-  expect(() => historyOf(events.slice(4), meaningOf)).toThrow("a received a response to operation 1, which it did not invoke.");
+  expect(() => historyOf(events.slice(4), meaningOf)).toThrow(
+    "a received a response to operation 1, which it did not invoke.",
+  );
 });
 
 describe("the linearizable invariant", () => {

@@ -87,7 +87,8 @@ function writeOrCompare(
   const place = (file: string): string => displayPath(join(root, file), io.cwd);
   if (checkOnly) {
     const differences = compareEmitted(root, folderBelowRoot, files).map((one) => ({ ...one, path: place(one.path) }));
-    const text = differences.length === 0 ? upToDate(files.length) : staleOutput(differences, displayPath(path, io.cwd));
+    const text =
+      differences.length === 0 ? upToDate(files.length) : staleOutput(differences, displayPath(path, io.cwd));
     const outOfDate = differences.map((one) => one.path);
     return { ...about, text, result: { written: [], removed: [], outOfDate }, failed: outOfDate.length > 0 };
   }

@@ -145,7 +145,10 @@ function withHistoryErrors<T>(name: string, work: () => T): T {
   }
 }
 
-function resultOf(checked: CheckResult<unknown, unknown>, describe: (input: unknown, output: unknown) => string): object {
+function resultOf(
+  checked: CheckResult<unknown, unknown>,
+  describe: (input: unknown, output: unknown) => string,
+): object {
   const { verdict, effort } = checked;
   const plain = ({ process, input, output, invoked, returned }: Operation): object => ({
     process,

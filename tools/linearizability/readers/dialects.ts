@@ -194,13 +194,14 @@ function withDialect<State, Input, Output>(
 }
 
 /** The built-in models, by their `--model` names. */
-export const builtInModels: Readonly<Record<string, (options: DialectOptions) => ModelWithDialect<unknown, unknown>>> = {
-  register: (options) => withDialect(register<unknown>(), registerDialect(options)),
-  kv: (options) => withDialect(keyValueMap(options.absent), keyValueDialect(options)),
-  set: () => withDialect(set(), setDialect),
-  queue: () => withDialect(queue(), queueDialect),
-  counter: () => withDialect(counter(), counterDialect),
-  lock: () => withDialect(lock(), lockDialect),
-  list: () => withDialect(appendOnlyList(), listDialect),
-  log: () => withDialect(logAtMostOnce(), listDialect),
-};
+export const builtInModels: Readonly<Record<string, (options: DialectOptions) => ModelWithDialect<unknown, unknown>>> =
+  {
+    register: (options) => withDialect(register<unknown>(), registerDialect(options)),
+    kv: (options) => withDialect(keyValueMap(options.absent), keyValueDialect(options)),
+    set: () => withDialect(set(), setDialect),
+    queue: () => withDialect(queue(), queueDialect),
+    counter: () => withDialect(counter(), counterDialect),
+    lock: () => withDialect(lock(), lockDialect),
+    list: () => withDialect(appendOnlyList(), listDialect),
+    log: () => withDialect(logAtMostOnce(), listDialect),
+  };

@@ -25,7 +25,9 @@ export async function computeLayout(picture: Picture): Promise<Layouts> {
   );
   const graphviz = await peer.Graphviz.load();
   const arranged = (view: View, direction: Arrangement["direction"]): Layout =>
-    largest([true, false].map((globalRanking) => arrange(graphviz, sceneOf(picture, view), { direction, globalRanking })));
+    largest(
+      [true, false].map((globalRanking) => arrange(graphviz, sceneOf(picture, view), { direction, globalRanking })),
+    );
   const after = largest(DIRECTIONS.map((direction) => arranged("after", direction)));
   return { before: arranged("before", after.direction), after };
 }

@@ -26,7 +26,8 @@ export function recordRun({ system, rewritten, setup, choices }: RecordRunOption
   const reruns = new RunReplayer({ system, rewritten });
   const [observer, states] = [new EvidenceCollector(), new StateRecorder()];
   const { run, problem } = reruns.verify(setup, choices, { observer, maxSteps: MAX_STEPS, watch: states.watch });
-  if (run === undefined) throw new UsageError(`Cannot record a run: ${problem?.summary ?? "the simulation ended early"}`);
+  if (run === undefined)
+    throw new UsageError(`Cannot record a run: ${problem?.summary ?? "the simulation ended early"}`);
   const title = [
     `seed ${String(setup.seed)}`,
     count(setup.clients, "client"),

@@ -23,7 +23,10 @@ function partsOf(shape: Shape, stored: Leaf["stored"], next: Term): readonly Lea
   if (shape.kind !== "record") return undefined;
   const parts = Object.entries(shape.fields).map(([name, inside]) => {
     const value = propertyOf(next, name);
-    const keys: readonly Term[] = [...stored.keys, { kind: "literal", value: /^\d+$/.test(name) ? Number(name) : name }];
+    const keys: readonly Term[] = [
+      ...stored.keys,
+      { kind: "literal", value: /^\d+$/.test(name) ? Number(name) : name },
+    ];
     return value === undefined ? undefined : partsOf(inside, { field: stored.field, keys }, value);
   });
   const known = parts.filter((part) => part !== undefined);

@@ -18,7 +18,12 @@ export const validateAssumptions: Validator = (check) => {
   }
 };
 
-function checkAssumption(assumption: RivenDecorator, method: MethodDeclaration, isHandler: boolean, { report }: Check): void {
+function checkAssumption(
+  assumption: RivenDecorator,
+  method: MethodDeclaration,
+  isHandler: boolean,
+  { report }: Check,
+): void {
   if (assumption.computed !== undefined) return; // reported as RVN119
   if (!isHandler) {
     const message = `\`${method.getName()}\` has \`@Determines\` but is not a message handler`;

@@ -17,7 +17,9 @@ import { requestedAt, headline, verbOf } from "../../wording.ts";
 export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[] {
   const fragments = statefulFragments(step);
   const moved = step.handlers.flatMap(({ handler }) => accessesIn(step.role, handler));
-  const sliced = fragments.flatMap(({ handler, effects }) => accessesIn(step.role, handler, (id) => effects.includes(id)));
+  const sliced = fragments.flatMap(({ handler, effects }) =>
+    accessesIn(step.role, handler, (id) => effects.includes(id)),
+  );
   return step.others.flatMap(({ name, handlers }) =>
     handlers.flatMap((handler) => {
       const fragment = fragments.find((one) => one.handler === handler);
@@ -92,7 +94,10 @@ function refuse({ component }: DecouplingStep, { offending, here, other, there, 
   const handlers = [...new Set([offending.handler, other.handler])];
   return createDiagnostic(
     "RVN216",
-    headline(`\`${field}\` would be needed in both \`${here}\` and \`${there}\``, `two components would need \`${field}\``),
+    headline(
+      `\`${field}\` would be needed in both \`${here}\` and \`${there}\``,
+      `two components would need \`${field}\``,
+    ),
     offending.span,
     {
       label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,

@@ -123,7 +123,11 @@ export function orderedSends(protocol: Protocol, role: Role, name: string): read
 }
 
 /** Refuses a forwarded fragment that sends to a `@Fifo` handler. */
-export function refuseOrderedFragment(step: DecouplingStep, fragment: MovedFragment, handler: Handler): readonly Diagnostic[] {
+export function refuseOrderedFragment(
+  step: DecouplingStep,
+  fragment: MovedFragment,
+  handler: Handler,
+): readonly Diagnostic[] {
   const leaving = (handler.body?.effects ?? []).filter(
     (effect): effect is SendEffect => effect.kind === "send" && fragment.effects.includes(effect.id),
   );

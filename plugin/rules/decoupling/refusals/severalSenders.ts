@@ -6,7 +6,11 @@ import type { Split } from "../../split.ts";
 import { requestedAt, headline } from "../../wording.ts";
 
 /** Refuses ordered forwards that do not all come from one component, because only a single sender defines an order. */
-export function refuseTwoSequences(step: DecouplingStep, split: Split, from: readonly OtherComponent[]): readonly Diagnostic[] {
+export function refuseTwoSequences(
+  step: DecouplingStep,
+  split: Split,
+  from: readonly OtherComponent[],
+): readonly Diagnostic[] {
   const [slice] = split.slices;
   const senders = from.length === 0 ? "no other component" : names(from.map(({ name }) => name));
   const handlers = names([...new Set(split.slices.map(({ handler }) => handler))]);

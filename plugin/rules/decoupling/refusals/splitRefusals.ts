@@ -43,7 +43,9 @@ export function refuseTriggers(step: DecouplingStep, split: Split): readonly Dia
     return createDiagnostic("RVN228", message, handler.nameSpan, {
       label: "this handler precedes every message and timer",
       related: requestedAt(fragment.request, "the move"),
-      scenario: [`\`${component}\` could handle ${rival} before the forward arrives, as if \`${handler.name}\` had not run.`],
+      scenario: [
+        `\`${component}\` could handle ${rival} before the forward arrives, as if \`${handler.name}\` had not run.`,
+      ],
       help: `add \`${handler.name}\` to \`moves\`, or write one such handler for each component.`,
     });
   });

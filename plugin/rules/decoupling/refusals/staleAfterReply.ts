@@ -36,7 +36,9 @@ export function refuseStaleAfterReply(
     {
       label: `this can leave \`${from.name}\` before the forward reaches \`${component}\``,
       related: [
-        ...(slice === undefined ? [] : [{ message: `this is forwarded to \`${component}\``, span: slice.slice.region.span }]),
+        ...(slice === undefined
+          ? []
+          : [{ message: `this is forwarded to \`${component}\``, span: slice.slice.region.span }]),
         ...(input === undefined
           ? []
           : [

@@ -27,7 +27,10 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): R
         summary: "a routing key must be a primitive",
         route,
         span,
-        label: route.kind === "payload" ? `${key} has type \`${reason.type}\`` : `${key} uses a column of type \`${reason.type}\``,
+        label:
+          route.kind === "payload"
+            ? `${key} has type \`${reason.type}\``
+            : `${key} uses a column of type \`${reason.type}\``,
         scenario: [
           `two messages to \`${name}\` can carry equal but distinct objects, so they have no well-defined partition.`,
         ],
@@ -102,7 +105,10 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
   const state = access === undefined ? "its state" : `\`${access.cell.field}\``;
   const sentBy = senders.length === 0 ? "" : ` (sent by ${list([...new Set(senders.map(describeSender))])})`;
   // The two alternatives are the fixes `nameKeys` and `addColumn`, in that order.
-  const rename = columns.length === 0 ? "" : `if another column holds the same key, name it for \`${name}\` in the plan's \`by\`; otherwise `;
+  const rename =
+    columns.length === 0
+      ? ""
+      : `if another column holds the same key, name it for \`${name}\` in the plan's \`by\`; otherwise `;
   return {
     code: "RVN305",
     summary: `messages to \`${name}\` lack the routing key`,
@@ -118,13 +124,18 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
         .filter(({ kind }) => kind === "send")
         .map((sender) => ({ message: `${describeSender(sender)} sends it without ${key}`, span: sender.span })),
     ],
-    scenario: [`without ${key}, a sender must guess the partition, and \`${name}\` may run where its entry does not exist.`],
+    scenario: [
+      `without ${key}, a sender must guess the partition, and \`${name}\` may run where its entry does not exist.`,
+    ],
     help: `${rename}add ${key} to the message${sentBy} and key ${state} by it.`,
   };
 }
 
 /** Explains a key that the upstream fragment reads from state: forwards are routed by message columns only. */
-function explainForwarded({ component, fragments, original }: PartitioningStep, { handler: fragment, access }: ColumnBlocker): Refusal {
+function explainForwarded(
+  { component, fragments, original }: PartitioningStep,
+  { handler: fragment, access }: ColumnBlocker,
+): Refusal {
   const name = fragments.find((one) => one.name === fragment)?.handler ?? fragment;
   const handler = findHandler(original, name);
   return {

@@ -21,7 +21,10 @@ const AMBIGUITIES: Record<Ambiguity, { readonly collision: string; readonly help
     collision: "no separator marks where a segment ends, so 1 and 23 give the same key as 12 and 3",
     help: "separate the segments with a character that numbers do not contain, such as `/`",
   },
-  type: { collision: 'the key does not record types, so 1 and "1" give the same key', help: "give each column a single primitive type" },
+  type: {
+    collision: 'the key does not record types, so 1 and "1" give the same key',
+    help: "give each column a single primitive type",
+  },
   "number-in-json": {
     collision: "JSON writes both Infinity and -Infinity as null, so they give the same key",
     help: "build the key with a template literal and a separator such as `/`",
@@ -82,7 +85,9 @@ export function explainUnreliable(step: PartitioningStep, blocker: Blocker<"unre
   const { by } = equation.why;
   const [column, value] = [quoteKey(equation.of), quoteKey(equation.is)];
   const restrict =
-    by.kind === "external" ? ` If ${describeSender(by)} never sends this message, exclude it from the type of \`from\`.` : "";
+    by.kind === "external"
+      ? ` If ${describeSender(by)} never sends this message, exclude it from the type of \`from\`.`
+      : "";
   return {
     code: "RVN323",
     summary: `senders of \`${access.handler}\` may disagree on the key`,
@@ -147,5 +152,7 @@ export function explainUnknownOwner({ access, route }: Blocker<"owner-unknown">)
 }
 
 export function otherUse(other: StateAccess | undefined): readonly Related[] {
-  return other === undefined ? [] : [{ message: `\`${other.handler}\` also uses \`${other.cell.field}\``, span: other.span }];
+  return other === undefined
+    ? []
+    : [{ message: `\`${other.handler}\` also uses \`${other.cell.field}\``, span: other.span }];
 }

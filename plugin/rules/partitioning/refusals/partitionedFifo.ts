@@ -44,8 +44,14 @@ function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnosti
 function refuseSenders(step: PartitioningStep): readonly Diagnostic[] {
   const sends = step.handlers.flatMap((handler) => orderedSends(step.protocol, step.role, handler));
   return sends.map(({ handler, span, target }) => {
-    const related = [{ message: `\`${target.role}.${target.name}\` relies on per-sender order`, span: target.nameSpan }];
-    return refuse(step, { ...explainOrderedSend(handler), span, related }, requestedAt(step.request, "the partitioning"));
+    const related = [
+      { message: `\`${target.role}.${target.name}\` relies on per-sender order`, span: target.nameSpan },
+    ];
+    return refuse(
+      step,
+      { ...explainOrderedSend(handler), span, related },
+      requestedAt(step.request, "the partitioning"),
+    );
   });
 }
 

@@ -16,7 +16,10 @@ export const COLLECTIONS: readonly FieldKind[] = [
         use: (body, key, { name }) =>
           local(body, "n", (n) => {
             body.addValue("number", n);
-            return [stmt(`const ${n} = (this.${name}.get(#0) ?? 0) + 1;`, key), stmt(`this.${name}.set(#0, ${n});`, key)];
+            return [
+              stmt(`const ${n} = (this.${name}.get(#0) ?? 0) + 1;`, key),
+              stmt(`this.${name}.set(#0, ${n});`, key),
+            ];
           }),
       },
       { weight: 2, use: (body, key, { name }) => [stmt(`this.${name}.set(#0, #1);`, key, body.value("number"))] },

@@ -28,7 +28,11 @@ export const LATTICES: readonly FieldKind[] = [
     weight: { ...WHOLE, loose: 2, monotone: 2 },
     keyed: false,
     uses: [
-      { weight: 3, monotone: true, use: (body, _, { name }) => [stmt(`this.${name}.merge(#0);`, body.value("number"))] },
+      {
+        weight: 3,
+        monotone: true,
+        use: (body, _, { name }) => [stmt(`this.${name}.merge(#0);`, body.value("number"))],
+      },
       { weight: 2, use: (body, _, { name }) => (body.addValue("number", `this.${name}.value`), []) },
     ],
   },
@@ -51,7 +55,10 @@ export const LATTICES: readonly FieldKind[] = [
         monotone: true,
         use: (body, key, { name }) => when(`if (this.${name}.at(#0).size >= 2) {{0}}`, [key], body.block()),
       },
-      { weight: 1, use: (body, key, { name }) => (body.addValue("number", `(this.${name}.get(#0)?.size ?? 0)`, key), []) },
+      {
+        weight: 1,
+        use: (body, key, { name }) => (body.addValue("number", `(this.${name}.get(#0)?.size ?? 0)`, key), []),
+      },
     ],
   },
   {

@@ -43,7 +43,12 @@ const differs = compare(stored("a"), "!==", next("a"));
 const FOUND: readonly (readonly [name: string, parts: string, test: Formula, expected: Maximum])[] = [
   ["the stored value is smaller", "a", larger, { order: [0], first: "nothing" }],
   ["the stored value is not larger", "a", compare(stored("a"), "<=", next("a")), { order: [0], first: "nothing" }],
-  ["larger, with the candidate on the left", "a", compare(next("a"), ">", stored("a")), { order: [0], first: "nothing" }],
+  [
+    "larger, with the candidate on the left",
+    "a",
+    compare(next("a"), ">", stored("a")),
+    { order: [0], first: "nothing" },
+  ],
   ["unless it is smaller", "a", unless(stored("a"), "<", next("a")), { order: [0], first: "anything" }],
   [
     "unless it is smaller than the default",

@@ -165,7 +165,9 @@ describe("conditions on monotone state", () => {
     const guards = view?.effects.at(-1)?.guards ?? [];
     expect(guards).not.toEqual([]);
     expect(guards.every(({ formula }) => isMonotoneGuard(formula, monotoneState))).toBe(STAY.includes(condition));
-    expect(guards.some(({ formula }) => exactSize(formula, monotoneState) !== undefined)).toBe(EXACT.includes(condition));
+    expect(guards.some(({ formula }) => exactSize(formula, monotoneState) !== undefined)).toBe(
+      EXACT.includes(condition),
+    );
   });
 
   test.each<[string, ...(readonly string[])]>([
@@ -178,7 +180,8 @@ describe("conditions on monotone state", () => {
     ["this.a.has(this.text)", "has of a[value of text]"],
   ])("lists the cells that %s tests", (condition, ...expected) => {
     const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);
-    const cells = view?.effects.at(-1)?.guards.flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning)) ?? [];
+    const cells =
+      view?.effects.at(-1)?.guards.flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning)) ?? [];
     expect(cells.map((cell) => nameCell(cell).replaceAll(/payload\["(\w+)"\]/g, "m.$1"))).toEqual(expected);
   });
 

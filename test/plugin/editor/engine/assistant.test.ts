@@ -83,10 +83,9 @@ describe.each([
       type(text, PLAN);
       const diagnostics = assistant.check(folder).diagnostics.filter(({ code }) => code !== "RVN100");
       const notes = [...assistant.lenses(file), ...assistant.hints(file)];
-      return [...diagnostics.map(({ code, span }) => ({ text: code, span })), ...notes].map(({ text: reported, span }) => [
-        reported,
-        text.split("\n")[span.line - 1]?.slice(span.column - 1) ?? "",
-      ]);
+      return [...diagnostics.map(({ code, span }) => ({ text: code, span })), ...notes].map(
+        ({ text: reported, span }) => [reported, text.split("\n")[span.line - 1]?.slice(span.column - 1) ?? ""],
+      );
     };
     const before = shown(countDecisions(VOTING));
     expect(before.map(([reported]) => reported)).toEqual(expect.arrayContaining(["RVN301", "main × 3"]));

@@ -60,7 +60,10 @@ it("gives timers and random draws different codes", () => {
   expect(refuse({ ...one, kind: "random" }).code).toBe("RVN225");
 });
 
-it.each(["payload", "destination", "key", "value", "timer"] as const)("names the %s as the place where state is exposed", (place) => {
-  const { label } = refuse({ ...at, kind: "state-in-output", cell: votes, in: place });
-  expect(label).toContain(`this ${place} depends on`);
-});
+it.each(["payload", "destination", "key", "value", "timer"] as const)(
+  "names the %s as the place where state is exposed",
+  (place) => {
+    const { label } = refuse({ ...at, kind: "state-in-output", cell: votes, in: place });
+    expect(label).toContain(`this ${place} depends on`);
+  },
+);

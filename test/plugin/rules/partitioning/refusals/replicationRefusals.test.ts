@@ -55,8 +55,18 @@ it.each<[string, ReplicationProblem, string, string]>([
 
 it.each<[DivisionBlocker, Division, string, string]>([
   [{ kind: "initial-entries", field: "rows", span }, division(trim), "RVN340", "`trim` must run on all"],
-  [{ kind: "initial-entries", field: "rows", span }, division(raise, trim), "RVN340", "`raise` and `trim` must run on all"],
-  [{ kind: "recovery", handler: trim, effect: SEND, span }, division(raise), "RVN318", "does not belong to a single partitioned entry"],
+  [
+    { kind: "initial-entries", field: "rows", span },
+    division(raise, trim),
+    "RVN340",
+    "`raise` and `trim` must run on all",
+  ],
+  [
+    { kind: "recovery", handler: trim, effect: SEND, span },
+    division(raise),
+    "RVN318",
+    "does not belong to a single partitioned entry",
+  ],
   [{ kind: "one-shot", handler: raise, span }, division(raise), "RVN338", "fires on one partition only"],
   [{ kind: "start", handler: raise, span }, division(raise), "RVN338", "must run before any message"],
 ])("explains why a division is refused: %j", (blocker, divided, code, text) => {

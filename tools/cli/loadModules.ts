@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
+import { roleOf, roleSchemaOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import {
   compareEmitted,
@@ -50,12 +50,25 @@ export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
  * Loads the system of `run.ts`, or generates one without that file. A protocol without a plan runs as written.
  *
  * @param asWritten Skips the rewrite.
- * @throws UsageError when the rewrite is missing or out of date.
+ * @throws UsageError when the types of a role cannot be read, or the rewrite is missing or out of date.
  */
 export async function loadSystem(folder: string, io: Io, asWritten = false): Promise<LoadedSystem> {
   const { system, project } = await loadSystemFrom(systemFile(folder), io);
-  const isUnplanned = project !== undefined && findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
+  requireTypes(system, project, folder, io);
+  const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
   return { system, rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, project, io) };
+}
+
+/** Without a role's types, its input would go unvalidated and its stored data could be misread. */
+function requireTypes(system: SystemDefinition, project: OpenProject | undefined, folder: string, io: Io): void {
+  const schema = project === undefined ? undefined : system.schema;
+  const unread = system.roles.map(({ role }) => roleOf(role).name).find((name) => !roleSchemaOf(schema, name));
+  if (unread === undefined) return;
+  const path = displayPath(folder, io.cwd);
+  throw new UsageError(
+    `The role ${unread} is not declared in ${path}, so Riven cannot check its input or its stored data.`,
+    `Move the class to a module in ${path} other than run.ts, or move run.ts to the folder that declares it.`,
+  );
 }
 
 /** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
@@ -83,7 +96,7 @@ export interface LoadedWorkloads {
 export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadName): Promise<LoadedWorkloads> {
   const file = systemFile(folder);
   const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
-  const { source, project } = (declared === undefined ? requireSource(file, io) : readSource(folder)) ?? {};
+  const { source, project } = (declared === undefined ? requireSource(file, io) : readSource(folder, io)) ?? {};
   const modules = source === undefined ? [] : await importAll(source.modules, io);
   const all: readonly Workload[] =
     source === undefined
@@ -111,7 +124,7 @@ async function loadSystemFrom(
 ): Promise<{ readonly system: SystemDefinition; readonly project: OpenProject | undefined }> {
   if (existsSync(file)) {
     const declared = await loadDeclared(file, io);
-    const { source, project } = readSource(dirname(file)) ?? {};
+    const { source, project } = readSource(dirname(file), io) ?? {};
     return { system: source === undefined ? declared : { ...declared, schema: source.spec.schema }, project };
   }
   const { source, project } = requireSource(file, io);
@@ -167,17 +180,30 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
   );
 }
 
-/** Reads the source, not the last build, so that the schema describes the classes that are about to run. */
-function readSource(folder: string): OpenedSource | undefined {
+/**
+ * Reads the source, not the last build, so that the schema describes the classes that are about to run.
+ *
+ * @returns undefined if the folder declares no role.
+ * @throws UsageError when the project cannot be opened for another reason, such as an invalid tsconfig.json.
+ */
+function readSource(folder: string, io: Io): OpenedSource | undefined {
   const opened = openProject(folder);
-  if (opened.diagnostics !== undefined) return undefined;
+  if (opened.diagnostics !== undefined) {
+    const problem = opened.diagnostics.find(({ code }) => code !== "RVN403");
+    if (problem === undefined) return undefined;
+    const path = displayPath(folder, io.cwd);
+    throw new UsageError(
+      `The protocol in ${path} cannot be read: ${problem.message} (${problem.code}).`,
+      `Run riven check ${path} for details.`,
+    );
+  }
   const protocol = readProtocol(opened.project);
   const spec = deriveWorkload(folder, protocol, deriveSchema(opened.project, protocol));
   return { source: { spec, modules: roleModules(opened.project.root, protocol) }, project: opened.project };
 }
 
 function requireSource(file: string, io: Io): OpenedSource {
-  const source = readSource(dirname(file));
+  const source = readSource(dirname(file), io);
   if (source !== undefined) return source;
   throw new UsageError(
     `There is no ${displayPath(file, io.cwd)}, and no protocol from which to generate a system.`,

@@ -1,6 +1,7 @@
 /** Commands that execute a protocol, with output that is current, outdated or absent. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { writeFiles } from "../../support/writeFiles.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 
 mkdirSync(join(repository, "test/.tmp"), { recursive: true });
@@ -49,4 +50,32 @@ export default plan(Store, { main: { by: "key", into: 2 } });
     expect([exitCode, err]).toEqual([2, expect.stringMatching(/rewritten is out of date.*\n.*riven build/)]);
   }
   expect((await inFolder("verify", "--seeds", "1")).err).toMatch(/^warning: rewritten is out of date/);
+});
+
+describe("when the types of a role cannot be read", () => {
+  const commands = [["run"], ["relay"], ["migrate", "--data", "d"], ["repartition", "--data", "d"]];
+  const systemOf = (protocol: string): string => `import { instances, system } from "riven/runtime";
+import { Client, Store } from "${protocol}";
+class Driver extends Client { request(): undefined {} value(): void {} }
+export default system({ name: "store", roles: [instances(Store, 1)], clients: { driver: Driver } });
+`;
+  const otherRole = `import { Role } from "riven"; @Role() export class Other {}`;
+
+  test.each([
+    ["the folder declares no role", "empty", {}, /role Store is not declared/],
+    ["the folder declares only other roles", "other", { "protocol.ts": otherRole }, /role Store is not declared/],
+    [
+      "tsconfig.json is invalid",
+      "invalid",
+      { "protocol.ts": otherRole, "tsconfig.json": `{ "compilerOptions": { "unheardOf": true } }` },
+      /cannot be read.*RVN402/s,
+    ],
+  ])("refuses to run if %s", async (_title, name, files, message) => {
+    writeProtocol(1);
+    writeFiles(join(folder, name), { ...files, "run.ts": systemOf("../protocol.ts") });
+    for (const argv of commands) {
+      const { exitCode, err } = await inFolder(...argv, name);
+      expect([exitCode, err]).toEqual([2, expect.stringMatching(message)]);
+    }
+  });
 });

@@ -54,8 +54,8 @@ export function declareBench(program: Command, run: Run): void {
     .option("--render <dir>", "regenerate the table and plots from an existing result, without measuring")
     .addHelpText(
       "after",
-      "\nExamples:\n  riven bench samples/voting\n  riven bench samples/paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
-        "  riven bench samples/voting --cpu none --pairs 1\n  riven bench --render riven-bench/voting",
+      "\nExamples:\n  riven bench voting\n  riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
+        "  riven bench voting --cpu none --pairs 1\n  riven bench --render riven-bench/voting",
     )
     .action((folder: string, options: BenchOptions, command: Command) =>
       run(command, (context) =>

@@ -46,7 +46,7 @@ export function declareBuild(program: Command, run: Run): void {
     )
     .addHelpText(
       "after",
-      "\nExamples:\n  riven build samples/voting\n  riven build samples/voting --check\n  riven build samples/voting --watch",
+      "\nExamples:\n  riven build voting\n  riven build voting --check\n  riven build voting --watch",
     )
     .action((folder: string, options: BuildOptions, command: Command) =>
       run(command, (context) => build(folder, options, context)),

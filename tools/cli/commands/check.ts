@@ -27,7 +27,7 @@ export function declareCheck(program: Command, run: Run): void {
     .option("--fix", "apply the suggested fixes to the source files")
     .addHelpText(
       "after",
-      "\nExamples:\n  riven check samples/voting\n  riven check samples/voting --fix\n" +
+      "\nExamples:\n  riven check voting\n  riven check voting --fix\n" +
         "  riven check --json | jq '.diagnostics[].fixes[].title'",
     )
     .action((folder: string, options: { readonly fix?: true }, command: Command) =>

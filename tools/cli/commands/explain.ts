@@ -60,8 +60,8 @@ export function declareExplain(program: Command, run: Run): void {
     .addOption(new Option("--after <pass>", "print the output of a compiler pass or analysis").choices(SHOWN_PASSES))
     .addHelpText(
       "after",
-      "\nExamples:\n  riven explain samples/voting\n  riven explain samples/voting --effects\n" +
-        "  riven explain samples/voting --after inferKeys\n  riven explain RVN302",
+      "\nExamples:\n  riven explain voting\n  riven explain voting --effects\n" +
+        "  riven explain voting --after inferKeys\n  riven explain RVN302",
     )
     .action((subject: string, options: ExplainOptions, command: Command) =>
       run(command, (context) => {

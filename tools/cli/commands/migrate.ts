@@ -39,8 +39,8 @@ export function declareMigrate(program: Command, run: Run): void {
     .option("--dry-run", "convert and check the data without writing it")
     .addHelpText(
       "after",
-      "\nExamples:\n  riven migrate samples/twopc --data /tmp/twopc --with migrations/decisions.ts\n" +
-        "  riven migrate samples/twopc --data /tmp/twopc --base --with migrations/decisions.ts --dry-run",
+      "\nExamples:\n  riven migrate twopc --data /tmp/twopc --with migrations/decisions.ts\n" +
+        "  riven migrate twopc --data /tmp/twopc --base --with migrations/decisions.ts --dry-run",
     )
     .action((folder: string, options: MigrateCommandOptions, command: Command) =>
       run(command, (context) => migrateData(folder, options, context)),

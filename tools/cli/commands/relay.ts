@@ -41,7 +41,7 @@ export function declareRelay(program: Command, run: Run): void {
     .option("--seconds <s>", "time to run (default: until interrupted)", seconds)
     .addHelpText(
       "after",
-      "\nExamples:\n  riven relay samples/voting --port 7000\n  riven relay samples/voting --port 7000 --partitions 5 --clients 100",
+      "\nExamples:\n  riven relay voting --port 7000\n  riven relay voting --port 7000 --partitions 5 --clients 100",
     )
     .action((folder: string, options: RelayCommandOptions, command: Command) =>
       run(command, (context) => relay(folder, options, context)),

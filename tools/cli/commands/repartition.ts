@@ -37,9 +37,9 @@ export function declareRepartition(program: Command, run: Run): void {
     .option("--dry-run", "read and check the data without writing it")
     .addHelpText(
       "after",
-      "\nExamples:\n  riven repartition samples/twopc --data /tmp/twopc --partitions 5\n" +
-        "  riven repartition samples/twopc --data /tmp/twopc --partitions 5 --dry-run\n" +
-        "  riven repartition samples/twopc --data /tmp/twopc --component committer",
+      "\nExamples:\n  riven repartition twopc --data /tmp/twopc --partitions 5\n" +
+        "  riven repartition twopc --data /tmp/twopc --partitions 5 --dry-run\n" +
+        "  riven repartition twopc --data /tmp/twopc --component committer",
     )
     .action((folder: string, options: RepartitionCommandOptions, command: Command) =>
       run(command, (context) => repartitionData(folder, options, context)),

@@ -58,8 +58,8 @@ export function declareRun(program: Command, run: Run): void {
     .option("--give-up <s>", "client timeout for an operation, such as one lost in a crash", seconds)
     .addHelpText(
       "after",
-      "\nExamples:\n  riven run samples/voting\n  riven run samples/voting --transport tcp --partitions 3\n" +
-        "  riven run samples/voting --transport tcp --base --seconds 10\n  riven run samples/twopc --transport tcp --data /tmp/twopc",
+      "\nExamples:\n  riven run voting\n  riven run voting --transport tcp --partitions 3\n" +
+        "  riven run voting --transport tcp --base --seconds 10\n  riven run twopc --transport tcp --data /tmp/twopc",
     )
     .action((folder: string, options: RunCommandOptions, command: Command) =>
       run(command, (context) => runSystem(folder, options, context)),

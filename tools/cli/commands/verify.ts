@@ -136,12 +136,12 @@ function checkOnlyWithExact(command: Command): void {
 
 const EXAMPLES = `
 Examples:
-  riven verify samples/voting
-  riven verify samples/voting --seed 17
-  riven verify samples/voting --workload boundary
-  riven verify samples/twopc --faults --seeds 5000
-  riven verify samples/voting --exact --clients 2 --operations 1
-  riven verify samples/voting --save lost-vote.json --svg lost-vote.svg
+  riven verify voting
+  riven verify voting --seed 17
+  riven verify voting --workload boundary
+  riven verify twopc --faults --seeds 5000
+  riven verify voting --exact --clients 2 --operations 1
+  riven verify voting --save lost-vote.json --svg lost-vote.svg
   riven verify --replay lost-vote.json --save-test lost-vote.test.ts
 
 --save, --save-test and --svg write a file only if there is a counterexample.`;

@@ -79,12 +79,12 @@ function checkRunOptions(command: Command, { run, replay, format, json }: VizOpt
 
 const EXAMPLES = `
 Examples:
-  riven viz samples/voting --open
-  riven viz samples/voting --out docs/voting.html
-  riven viz samples/voting --run --seed 7 --open
+  riven viz voting --open
+  riven viz voting --out docs/voting.html
+  riven viz voting --run --seed 7 --open
   riven viz --replay lost-vote.json --open
-  riven viz samples/voting --format svg --view before --out docs/before.svg
-  riven viz samples/voting --format mermaid`;
+  riven viz voting --format svg --view before --out docs/before.svg
+  riven viz voting --format mermaid`;
 
 async function show(folder: string | undefined, options: VizOptions, { io, progress }: Context): Promise<Outcome> {
   const path = folderOf(folder, options, io);

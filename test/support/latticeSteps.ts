@@ -10,7 +10,7 @@ export class Ledger {
   readonly high = new MaxReg(0);
   readonly votes = new Tally<string>();
   readonly weight = new Counter();
-  readonly decided = new Once<string>();
+  readonly decided = new Once();
   readonly replies = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
   readonly nested = new GrowMap<string, GrowMap<number, MaxReg<number>>>(() => new GrowMap(() => new MaxReg(0)));
   fired = 0;

@@ -170,7 +170,10 @@ export const acceptsStaleForwards: Mutant = (context) => {
   return {
     arrive(packet, next) {
       const incarnation = context.incarnationOf(packet.origin.node);
-      if (packet.content.kind !== "forward" || packet.incarnation === incarnation) return next(packet);
+      if (packet.content.kind !== "forward" || packet.incarnation === incarnation) {
+        next(packet);
+        return;
+      }
       const renewed = { ...packet, incarnation };
       stale.add(renewed);
       next(renewed);
@@ -393,7 +396,10 @@ function mutateMessages(
     transmit(arrival, next) {
       const { packet } = arrival;
       const { content, origin } = packet;
-      if (content.kind !== "message") return next(arrival);
+      if (content.kind !== "message") {
+        next(arrival);
+        return;
+      }
       const changed = change(content.outgoing, origin, context.deployment);
       const { destination } = changed;
       const outgoing = context.derive(content.outgoing, changed);

@@ -1,5 +1,5 @@
 import { explainRecovery } from "../../../../../plugin/rules/partitioning/refusals/recoveryRefusals.ts";
-import { cell, handler, mapField, role, freshSpan } from "../../../../support/model.ts";
+import { cell, freshSpan } from "../../../../support/model.ts";
 
 it.each([
   ["not-partitioned", "reads `epoch`, which is not partitioned"],

@@ -604,7 +604,7 @@ const entries = {
     severity: "error",
     group: "partitioning",
     label: "this access uses a second key",
-    help: "Key all state that the handler uses by one column, or send one message per key.",
+    help: "Key all state that the handler uses by one column, or send one message per key if the two updates need not be atomic.",
   },
   RVN304: {
     name: "key-mismatch",
@@ -660,7 +660,7 @@ const entries = {
     severity: "error",
     group: "partitioning",
     label: "this handler would lose its order",
-    help: "Partition by `from.id`, or remove `@Fifo` if the order does not matter.",
+    help: 'Partition with `by: "from.id"`, or remove `@Fifo` if the order does not matter.',
   },
   RVN313: {
     name: "partitioned-fifo-sender",
@@ -681,7 +681,7 @@ const entries = {
     severity: "error",
     group: "partitioning",
     label: "Riven cannot analyse this",
-    help: "Rewrite the code in the supported subset, or keep the handler in an unpartitioned component.",
+    help: "Read and write the entry for the message's key directly, or keep the handler in an unpartitioned component.",
   },
   RVN316: {
     name: "no-routing-key",
@@ -709,7 +709,7 @@ const entries = {
     severity: "error",
     group: "partitioning",
     label: "these forwards would lose their order",
-    help: "Keep the upstream component unpartitioned, or partition both components by the same columns.",
+    help: "Leave one or both of the components unpartitioned.",
   },
   RVN320: {
     name: "uncomputable-key",

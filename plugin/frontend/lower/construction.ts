@@ -21,7 +21,7 @@ export function evaluateNew(interpreter: Interpreter, node: NewExpression, frame
     case "Array": {
       const object = fresh(name === "Map" ? "map" : name === "Set" ? "set" : "array", context.currentGuard());
       if (args[0] !== undefined && holdsContainers(args[0])) {
-        return data(context.giveUp(`a new ${name} of containers that exist already`, node));
+        return data(context.giveUp(`a new \`${name}\` that is filled with existing objects`, node));
       }
       for (const arg of args) object.spreads.push(interpreter.observe(arg, node));
       if (name === "Array") context.mayThrow("`new Array(n)` throws for some n", node);

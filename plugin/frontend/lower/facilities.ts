@@ -23,7 +23,7 @@ export function callOnFacility(
       if (method !== "clear" && (method !== "set" || milliseconds === undefined)) break;
       if (isPerhapsMissing(call, method === "set" ? 1 : 0)) {
         context.giveUp(
-          `a key of the timer ${facility.timer} that may be missing: it is one timer with a key, and another without`,
+          `a key of the timer \`${facility.timer}\` that may be missing, which would select a different timer`,
           call,
         );
       }

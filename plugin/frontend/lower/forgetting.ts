@@ -22,7 +22,7 @@ export function forgetWritten(interpreter: Interpreter, conditions: ForgetCondit
     if (facts?.kind !== "state") continue;
     const writes = effects.filter((effect): effect is WriteEffect => isWriteTo(effect, field));
     if (writes.some(({ cell, operation }) => cell.keys.length === 0 && operation !== "clear")) {
-      context.giveUp(`the assignment of ${field}, any entry of which may then be forgotten`, condition);
+      context.giveUp(`an assignment to \`${field}\` that may drop any of its entries`, condition);
     }
     for (const { key, guards } of writtenEntries(writes)) {
       const place: Place = pieceOf({ field, keys: [], shape: facts.shape }, key);

@@ -80,7 +80,7 @@ export function callOnFresh(
       (part) => part.kind === "state" || part.kind === "fresh",
     )
   ) {
-    return data(context.giveUp(`the method ${method} of a local collection of containers`, call));
+    return data(context.giveUp(`the method \`${method}\` of a local collection of objects`, call));
   }
   if (THROWING.has(method)) context.mayThrow(`${method} throws for some arguments`, call);
   if (IMPURE_METHODS.has(method)) return data(context.giveUp(`the method ${method}`, call));

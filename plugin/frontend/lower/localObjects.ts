@@ -12,7 +12,7 @@ import { data, pure, termOf, UNDEFINED, type Fresh, type Value } from "./values.
 export function scramble(interpreter: Interpreter, object: Fresh, value: Value | undefined, node: Node): void {
   const parts = [...object.fields.values(), ...(value === undefined ? [] : [value])];
   if (parts.some((part) => part.kind !== "data")) {
-    interpreter.context.giveUp("containers that are moved within a local object", node);
+    interpreter.context.giveUp("a change that moves nested objects within a local object", node);
   }
   interpreter.context.change(object);
   object.fields.clear();
@@ -63,7 +63,7 @@ export function replacePart(
       data(pure("assigned", [...before, value.term, ...interpreter.context.conditionsSince(object)])),
     );
   } else {
-    interpreter.context.giveUp("a container that is added to a local object after its creation", node);
+    interpreter.context.giveUp("an object or collection that is added to a local object after its creation", node);
   }
 }
 

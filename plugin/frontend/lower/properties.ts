@@ -146,7 +146,7 @@ export function readElement(interpreter: Interpreter, receiver: Value, key: Term
       const [stored] = receiver.object.storedAt;
       if (stored !== undefined) return readPlace(interpreter, pieceOf(stored, key), node);
       if (holdsAliases(receiver))
-        return data(interpreter.context.giveUp("a computed element of a collection of containers", node));
+        return data(interpreter.context.giveUp("a computed index into a collection of objects", node));
       return data(pure("[]", [termOf(receiver), key]));
     }
     case "data":

@@ -30,14 +30,14 @@ function join(interpreter: Interpreter, place: Place, value: Value, node: Node):
       return;
     case "state":
       if (!samePlace(value.place, place) && !stayTheSame(interpreter, [value.place, place])) {
-        context.giveUp(`a container of ${value.place.field} that would be reachable from ${place.field} too`, node);
+        context.giveUp(`an object from \`${value.place.field}\` that is stored in a second place; store a copy`, node);
       }
       return;
     case "either":
       for (const one of value.of) join(interpreter, place, one, node);
       return;
     case "entries":
-      context.giveUp("an iterator in the state", node);
+      context.giveUp("an iterator in the state; store an array of its elements", node);
       return;
     case "this":
     case "closure":
@@ -47,7 +47,7 @@ function join(interpreter: Interpreter, place: Place, value: Value, node: Node):
       context.giveUp("something other than plain data in the state", node);
       return;
     case "ref":
-      context.giveUp("a Ref in the state: store its id", node);
+      context.giveUp("a `Ref` in the state; store its id", node);
       return;
     case "data":
       if (place.shape.kind !== "scalar") refuseHiddenContainers(interpreter, place, value.term, node);
@@ -78,7 +78,10 @@ function refuseHiddenContainers({ context }: Interpreter, place: Place, term: Te
     return aspect === "value" ? read.shape.kind !== "scalar" : containersIn(read.shape).length > 0;
   });
   if (hidden === undefined) return;
-  context.giveUp(`an object of ${hidden.field} that may become reachable from ${place.field} too`, node);
+  context.giveUp(
+    `an object from \`${hidden.field}\` that may also be stored in \`${place.field}\`; store a copy`,
+    node,
+  );
 }
 
 /** The parts of this shape that are containers, by name where they have one. */
@@ -100,7 +103,7 @@ function containersIn(shape: Shape): readonly (string | undefined)[] {
 function joinFresh(interpreter: Interpreter, place: Place, object: Fresh, node: Node): void {
   if (object.storedAt.some((known) => samePlace(known, place))) return;
   if (object.storedAt.length > 0 && !stayTheSame(interpreter, [...object.storedAt, place])) {
-    interpreter.context.giveUp("an object that is stored at two places in the state", node);
+    interpreter.context.giveUp("an object that is stored in two places in the state; store a copy", node);
   }
   object.storedAt.push(place);
   for (const [name, part] of object.fields)
@@ -113,7 +116,7 @@ function joinFresh(interpreter: Interpreter, place: Place, object: Fresh, node: 
   for (const shared of object.sharedWith) {
     if (containersIn(shared.shape).some((name) => name === undefined || !object.fields.has(name))) {
       interpreter.context.giveUp(
-        `a copy that shares containers with ${shared.field}: the copy and the original would change together`,
+        `a shallow copy that shares nested objects with \`${shared.field}\`; store copies of those objects too`,
         node,
       );
     }

@@ -38,7 +38,7 @@ export function widenAssigned(
       if (value.kind === "data") inputs.push(value.term);
       else
         context.giveUp(
-          `the variable \`${symbol.getName()}\`, which refers to a different container in each iteration`,
+          `the variable \`${symbol.getName()}\`, which refers to a different object in each iteration`,
           loop,
         );
     }

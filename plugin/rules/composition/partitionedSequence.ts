@@ -47,7 +47,9 @@ function check({ protocol, role, plan, components }: Composition): readonly Diag
       const sender = components.find(({ name }) => name === forward.from);
       return sender === undefined ? [] : refuseLogs(role, plan, sender, receiver, forward);
     });
-    return refused === undefined ? logs.slice(0, 1) : [refuse(plan, components, receiver, refused)];
+    const sender = components.find(({ name }) => name === refused?.from);
+    if (refused === undefined || sender === undefined) return logs.slice(0, 1);
+    return [refuse(plan, sender, receiver, refused, helpForOrder(protocol, role, sender, receiver, refused))];
   });
 }
 
@@ -136,14 +138,43 @@ function isSameKey(one: RoutingKey | undefined, other: RoutingKey | undefined): 
   return one !== undefined && other !== undefined && one.length > 0 && JSON.stringify(one) === JSON.stringify(other);
 }
 
-function refuse(
-  plan: RequestedPlan,
-  components: readonly Component[],
+/** Suggests only those changes to the plan that preserve the order of the forward. */
+function helpForOrder(
+  protocol: Protocol,
+  role: Role,
+  sender: Component,
   receiver: Component,
   forward: Forward,
+): string {
+  const preserves = (from: Component["partitioning"], to: Component["partitioning"]): boolean =>
+    preservesOrder(protocol, role, { ...sender, partitioning: from }, { ...receiver, partitioning: to }, forward);
+  const [from, to] = [sender.partitioning, receiver.partitioning];
+  const [upstream, downstream] = [`\`${sender.name}\``, `\`${receiver.name}\``];
+  const sufficient = [
+    ...(preserves(undefined, to) ? [upstream] : []),
+    ...(preserves(from, undefined) ? [downstream] : []),
+  ];
+  const leave = `leave ${sufficient.join(" or ") || `both ${upstream} and ${downstream}`} unpartitioned`;
+  const key = from?.keys[forward.handler];
+  const commonKeyHelps =
+    from !== undefined &&
+    key !== undefined &&
+    to?.replication === undefined &&
+    preserves(from, { ...from, keys: { [forward.name]: key } });
+  return commonKeyHelps
+    ? `${leave}, or partition ${upstream} and ${downstream} by one key, if a key is legal for both.`
+    : `${leave}.`;
+}
+
+function refuse(
+  plan: RequestedPlan,
+  sender: Component,
+  receiver: Component,
+  forward: Forward,
+  help: string,
 ): Diagnostic {
   const { from, handler, region } = forward;
-  const isSenderPartitioned = components.some(({ name, partitioning }) => name === from && partitioning !== undefined);
+  const isSenderPartitioned = sender.partitioning !== undefined;
   const partitioned = receiver.partitioning === undefined ? from : receiver.name;
   const span = plan.components.find(({ name }) => name === partitioned)?.into?.span ?? plan.span;
   return createDiagnostic("RVN319", cannotPartition(partitioned, "forwards would lose their order"), span, {
@@ -154,7 +185,7 @@ function refuse(
         ? `\`${handler}\` runs on one partition of \`${from}\`, then on another. The second forward could reach \`${receiver.name}\` first.`
         : `\`${handler}\` runs twice and forwards to two partitions of \`${receiver.name}\`. A node that learns of the second forward could query the first partition before its forward arrives.`,
     ],
-    help: `do not partition \`${partitioned}\`, or partition \`${from}\` and \`${receiver.name}\` by the same columns.`,
+    help,
   });
 }
 

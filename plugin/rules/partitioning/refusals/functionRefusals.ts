@@ -131,7 +131,7 @@ function explainCircular(
       `the assumption may hold only because \`${component}\` gives all senders the same answer, which flows to ${handlers}.`,
       `two partitions could answer differently, and messages with the same \`${from}\` would then carry different values of \`${to}\`.`,
     ],
-    help: `partition by \`${from}\`, or by a column that does not depend on the answers of \`${component}\`.`,
+    help: `partition with \`by: "${from}"\`, or by a column that does not depend on the answers of \`${component}\`.`,
   };
 }
 

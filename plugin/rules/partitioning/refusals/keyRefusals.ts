@@ -20,7 +20,7 @@ import {
   otherUse,
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { isQuotable, quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { isQuotable, quoteByOption, quoteKey, refuse, type Refusal } from "./refusal.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
   return refuse(step, explain(step, blocker));
@@ -30,15 +30,18 @@ export function refuseOpaquePartitioning(
   step: PartitioningStep,
   { handler, why, span }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
+  // The reasons for values that cannot be stored end with their own fix.
+  const [construct, fix = "replace this code with direct reads and writes of the entry for the message's key"] =
+    why.split(/; (?=store )/);
   const refusal: Refusal = {
     code: "RVN315",
     summary: `\`${handler}\` contains code that Riven cannot analyse`,
     span,
-    label: `Riven cannot analyse ${why}`,
+    label: `Riven cannot analyse ${construct}`,
     scenario: [
       `this code may access any entry, including one on another partition, where \`${handler}\` would miss it or create a duplicate.`,
     ],
-    help: `rewrite this code in the supported subset of TypeScript, or keep \`${handler}\` in an unpartitioned component.`,
+    help: `${fix}, or keep \`${handler}\` in an unpartitioned component.`,
   };
   return refuse(step, refusal, requestedAt(step.request, "the partitioning"));
 }
@@ -166,7 +169,7 @@ function explainTwoKeys({ access, key, other }: Extract<Blocker, { kind: "two-ke
     scenario: [
       `\`${access.handler}\` runs on one partition, but the entry of \`${access.cell.field}\` for ${quoteKey(key)} may live on another. The handler would miss that entry or create a duplicate.`,
     ],
-    help: `key all state that \`${access.handler}\` uses by one column, or split it into one message per key.`,
+    help: `key all state that \`${access.handler}\` uses by one column, or split it into one message per key if the two updates need not be atomic.`,
   };
 }
 
@@ -183,7 +186,7 @@ function explainOtherKey({ access, key, route, other }: Extract<Blocker, { kind:
     scenario: [
       `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
-    help: `partition by ${actual} if every access uses it, or key \`${field}\` by ${routed}.`,
+    help: `partition with ${quoteByOption(key)} if every access uses that key, or key \`${field}\` by ${routed}.`,
   };
 }
 
@@ -281,6 +284,9 @@ function helpForDerivedKey(field: string, key: Term): string {
   if (!isKeyTerm(key) || !isQuotable(key))
     return `${asColumn}, or compute the key in an exported function and partition by that function.`;
   const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
-  if (unexported.length > 0) return `export ${names(unexported)} and partition by ${quoteKey(key)}, or ${asColumn}.`;
-  return isPrintable(key) ? `partition by ${quoteKey(key)} if every access uses it, or ${asColumn}.` : `${asColumn}.`;
+  if (unexported.length > 0)
+    return `export ${names(unexported)} and partition with ${quoteByOption(key)}, or ${asColumn}.`;
+  return isPrintable(key)
+    ? `partition with ${quoteByOption(key)} if every access uses that key, or ${asColumn}.`
+    : `${asColumn}.`;
 }

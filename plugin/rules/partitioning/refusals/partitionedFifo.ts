@@ -35,7 +35,7 @@ function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnosti
       scenario: [
         "two ordered messages from one sender could go to different partitions, and the second could be handled before the first.",
       ],
-      help: "partition by `from.id`, which keeps each sender on one partition, or remove `@Fifo` if the order does not matter.",
+      help: 'partition with `by: "from.id"`, which keeps each sender on one partition, or remove `@Fifo` if the order does not matter.',
     });
   });
 }

@@ -20,7 +20,7 @@ export {
 export { type Difference, compareEmitted } from "./emit/output/compareEmitted.ts";
 export { replaceFiles } from "./emit/output/replaceFiles.ts";
 export { ForeignFileError, type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
-export { type EmittedFile, isGenerated } from "./emit/text/emittedFile.ts";
+export { type EmittedFile, isGenerated, mentionsMark } from "./emit/text/emittedFile.ts";
 export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
 export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";

@@ -4,19 +4,19 @@ import { basename, dirname, join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
 import { roleOf, roleSchemaOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
   compareEmitted,
   compileProject,
+  type CompileResult,
   deriveSchema,
   deriveWorkload,
   findModule,
-  isGenerated,
+  mentionsMark,
   openProject,
-  type OpenProject,
   OUTPUT_FOLDER,
   outputIndex,
   PLAN_FILE,
-  readProtocol,
   relativePath,
   roleModules,
 } from "../../plugin/internal.ts";
@@ -53,18 +53,21 @@ export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
  * @throws UsageError when the types of a role cannot be read, or the rewrite is missing or out of date.
  */
 export async function loadSystem(folder: string, io: Io, asWritten = false): Promise<LoadedSystem> {
-  const { system, project } = await loadSystemFrom(systemFile(folder), io);
-  requireTypes(system, project, folder, io);
+  const { system, compiled } = await loadSystemFrom(systemFile(folder), io);
+  requireTypes(system, compiled, folder, io);
   const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
-  return { system, rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, project, io) };
+  return { system, rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, compiled, io) };
 }
 
 /** Without a role's types, its input would go unvalidated and its stored data could be misread. */
-function requireTypes(system: SystemDefinition, project: OpenProject | undefined, folder: string, io: Io): void {
-  const schema = project === undefined ? undefined : system.schema;
+function requireTypes(system: SystemDefinition, compiled: CompileResult | undefined, folder: string, io: Io): void {
+  const path = displayPath(folder, io.cwd);
+  // In code that does not resolve, or with two roles of one name, the schema may describe other types than those that run.
+  const ambiguity = compiled?.diagnostics.find(({ code }) => compiled.isUnreadable || code === "RVN133");
+  if (ambiguity !== undefined) throw unreadableProtocol(path, ambiguity);
+  const schema = compiled === undefined ? undefined : system.schema;
   const unread = system.roles.map(({ role }) => roleOf(role).name).find((name) => !roleSchemaOf(schema, name));
   if (unread === undefined) return;
-  const path = displayPath(folder, io.cwd);
   throw new UsageError(
     `The role ${unread} is not declared in ${path}, so Riven cannot check its input or its stored data.`,
     `Move the class to a module in ${path} other than run.ts, or move run.ts to the folder that declares it.`,
@@ -73,8 +76,8 @@ function requireTypes(system: SystemDefinition, project: OpenProject | undefined
 
 /** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
 export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSystem<RewrittenSystem>> {
-  const { system, project } = await loadSystemFrom(benchFile(folder), io);
-  return { system, rewritten: await loadCurrentRewrite(folder, project, io) };
+  const { system, compiled } = await loadSystemFrom(benchFile(folder), io);
+  return { system, rewritten: await loadCurrentRewrite(folder, compiled, io) };
 }
 
 /** The information needed to generate a system from a protocol's source. */
@@ -96,7 +99,7 @@ export interface LoadedWorkloads {
 export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadName): Promise<LoadedWorkloads> {
   const file = systemFile(folder);
   const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
-  const { source, project } = (declared === undefined ? requireSource(file, io) : readSource(folder, io)) ?? {};
+  const { source, compiled } = (declared === undefined ? requireSource(file, io) : readSource(folder, io)) ?? {};
   const modules = source === undefined ? [] : await importAll(source.modules, io);
   const all: readonly Workload[] =
     source === undefined
@@ -108,7 +111,7 @@ export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadN
   const [first, ...others] = all.filter(({ name }) => selected === undefined || name === selected);
   if (first !== undefined) {
     // Only warn: simulating edited or outdated output is harmless, and is a way to test it.
-    const staleness = findStaleness(folder, project, io);
+    const staleness = findStaleness(folder, compiled, io);
     if (staleness !== undefined) io.err(`warning: ${staleness.message} ${staleness.help}\n`);
     return { workloads: [first, ...others], source, rewritten: await loadRewritten(folder, io) };
   }
@@ -121,25 +124,29 @@ export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadN
 async function loadSystemFrom(
   file: string,
   io: Io,
-): Promise<{ readonly system: SystemDefinition; readonly project: OpenProject | undefined }> {
+): Promise<{ readonly system: SystemDefinition; readonly compiled: CompileResult | undefined }> {
   if (existsSync(file)) {
     const declared = await loadDeclared(file, io);
-    const { source, project } = readSource(dirname(file), io) ?? {};
-    return { system: source === undefined ? declared : { ...declared, schema: source.spec.schema }, project };
+    const { source, compiled } = readSource(dirname(file), io) ?? {};
+    return { system: source === undefined ? declared : { ...declared, schema: source.spec.schema }, compiled };
   }
-  const { source, project } = requireSource(file, io);
+  const { source, compiled } = requireSource(file, io);
   const modules = await importAll(source.modules, io);
   const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load"));
-  return { system: withModules(generated, source), project };
+  return { system: withModules(generated, source), compiled };
 }
 
 interface OpenedSource {
   readonly source: ProtocolSource;
-  readonly project: OpenProject;
+  readonly compiled: CompileResult;
 }
 
-async function loadCurrentRewrite(folder: string, project: OpenProject | undefined, io: Io): Promise<RewrittenSystem> {
-  const staleness = findStaleness(folder, project, io);
+async function loadCurrentRewrite(
+  folder: string,
+  compiled: CompileResult | undefined,
+  io: Io,
+): Promise<RewrittenSystem> {
+  const staleness = findStaleness(folder, compiled, io);
   if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
   return loadRewritten(folder, io);
 }
@@ -147,13 +154,13 @@ async function loadCurrentRewrite(folder: string, project: OpenProject | undefin
 /** Compares `rewritten/` with the output that a build would write now. Returns undefined if they match or cannot be compared. */
 function findStaleness(
   folder: string,
-  project: OpenProject | undefined,
+  compiled: CompileResult | undefined,
   io: Io,
 ): { readonly message: string; readonly help: string } | undefined {
-  if (project === undefined || !existsSync(rewrittenFile(folder)) || isHandWritten(folder)) return undefined;
+  if (compiled === undefined || !existsSync(rewrittenFile(folder)) || isHandWritten(folder)) return undefined;
   const output = join(folder, OUTPUT_FOLDER);
   const outdated = `${displayPath(output, io.cwd)} is out of date`;
-  const { root, files } = compileProject(project, { typeCheckOutput: false });
+  const { root, files } = compiled;
   const help = `Run riven build ${displayPath(folder, io.cwd)}.`;
   if (files.length === 0) return { message: `${outdated}: the protocol or its plan now has errors.`, help };
   const changed = compareEmitted(root, relativePath(root, output), files).find(({ path }) => !path.endsWith(".map"));
@@ -163,7 +170,7 @@ function findStaleness(
 
 function isHandWritten(folder: string): boolean {
   const index = rewrittenFile(folder);
-  return existsSync(index) && !isGenerated(readFileSync(index, "utf8"));
+  return existsSync(index) && !mentionsMark(readFileSync(index, "utf8"));
 }
 
 /** Records where a generated system's roles are, for child processes and saved tests. */
@@ -191,15 +198,19 @@ function readSource(folder: string, io: Io): OpenedSource | undefined {
   if (opened.diagnostics !== undefined) {
     const problem = opened.diagnostics.find(({ code }) => code !== "RVN403");
     if (problem === undefined) return undefined;
-    const path = displayPath(folder, io.cwd);
-    throw new UsageError(
-      `The protocol in ${path} cannot be read: ${problem.message} (${problem.code}).`,
-      `Run riven check ${path} for details.`,
-    );
+    throw unreadableProtocol(displayPath(folder, io.cwd), problem);
   }
-  const protocol = readProtocol(opened.project);
-  const spec = deriveWorkload(folder, protocol, deriveSchema(opened.project, protocol));
-  return { source: { spec, modules: roleModules(opened.project.root, protocol) }, project: opened.project };
+  const compiled = compileProject(opened.project, { typeCheckOutput: false });
+  const { protocol, schema } = compiled;
+  const spec = deriveWorkload(folder, protocol, schema ?? deriveSchema(opened.project, protocol));
+  return { source: { spec, modules: roleModules(opened.project.root, protocol) }, compiled };
+}
+
+function unreadableProtocol(path: string, { code, message }: Diagnostic): UsageError {
+  return new UsageError(
+    `The protocol in ${path} cannot be read: ${message} (${code}).`,
+    `Run riven check ${path} for details.`,
+  );
 }
 
 function requireSource(file: string, io: Io): OpenedSource {

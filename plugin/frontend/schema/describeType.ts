@@ -11,6 +11,7 @@ export interface TypeDescriber {
 }
 
 const UNKNOWN: Schema = { kind: "unknown" };
+const UNRESOLVED: Schema = { kind: "opaque", type: "a type that does not resolve" };
 
 const PRIMITIVES = [
   [ts.TypeFlags.Any | ts.TypeFlags.Unknown, "unknown"],
@@ -70,6 +71,8 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
   }
 
   function translate(type: ts.Type): Schema {
+    // TypeScript treats a type that does not resolve like `any`, which would admit every value.
+    if (type.flags & ts.TypeFlags.Any && type !== checker.getAnyType()) return UNRESOLVED;
     const primitive = PRIMITIVES.find(([flags]) => (type.flags & flags) !== 0);
     if (primitive !== undefined) return { kind: primitive[1] };
     if (type.flags & ts.TypeFlags.Never) return { kind: "union", members: [] };

@@ -1,5 +1,5 @@
 /** Commands that execute a protocol, with output that is current, outdated or absent. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeFiles } from "../../support/writeFiles.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
@@ -50,6 +50,10 @@ export default plan(Store, { main: { by: "key", into: 2 } });
     expect([exitCode, err]).toEqual([2, expect.stringMatching(/rewritten is out of date.*\n.*riven build/)]);
   }
   expect((await inFolder("verify", "--seeds", "1")).err).toMatch(/^warning: rewritten is out of date/);
+
+  const index = join(folder, "rewritten/index.ts");
+  writeFileSync(index, `// SPDX-License-Identifier: MIT\n${readFileSync(index, "utf8")}`);
+  expect((await inFolder("run")).err).toMatch(/rewritten is out of date/);
 });
 
 describe("when the types of a role cannot be read", () => {
@@ -64,6 +68,13 @@ export default system({ name: "store", roles: [instances(Store, 1)], clients: { 
   test.each([
     ["the folder declares no role", "empty", {}, /role Store is not declared/],
     ["the folder declares only other roles", "other", { "protocol.ts": otherRole }, /role Store is not declared/],
+    [
+      "an imported type does not resolve",
+      "unresolved",
+      { "protocol.ts": `import type { Gone } from "./gone.ts"; export type T = Gone; ${otherRole}` },
+      /cannot be read.*RVN100/s,
+    ],
+    ["two roles share a name", "twice", { "a.ts": otherRole, "v1/a.ts": otherRole }, /cannot be read.*RVN133/s],
     [
       "tsconfig.json is invalid",
       "invalid",

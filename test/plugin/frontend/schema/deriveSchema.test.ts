@@ -135,3 +135,9 @@ describe("deriveSchema", () => {
     });
   });
 });
+
+it("admits no value of a type that does not resolve, but every value of `any`", () => {
+  const { roles } = schemaOf(`import type { Gone } from "./gone.ts";
+    @Role() export class Node { @Durable() private a?: any; @Durable() private b = new Map<string, Gone>(); }`);
+  expect(roles["Node"]?.durable).toMatchObject({ a: { kind: "unknown" }, b: { value: { kind: "opaque" } } });
+});

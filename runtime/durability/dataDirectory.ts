@@ -2,6 +2,7 @@
 import type { Server } from "node:net";
 import { resolve } from "node:path";
 import type { Deployment } from "../system/deployment.ts";
+import { findOpaque } from "../schema/findOpaque.ts";
 import { lockDirectory } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";
@@ -46,6 +47,7 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
     const nothing = (): void => undefined;
     return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
   }
+  requireComparableTypes(layoutOf(deployment));
   const directory = resolve(path);
   diskFiles.makeDirectory(directory);
   const lock = await lockDirectory(directory);
@@ -62,6 +64,20 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
   } catch (error) {
     lock.release();
     throw error;
+  }
+}
+
+/** The layout records only the name of an opaque type, so a later start could not notice a change to it. */
+function requireComparableTypes({ types }: Layout): void {
+  for (const [role, { fields, definitions }] of Object.entries(types)) {
+    for (const [field, schema] of Object.entries(fields)) {
+      const opaque = findOpaque(schema, definitions);
+      if (opaque === undefined) continue;
+      throw new Error(
+        `The type of the durable field ${role}.${field} contains ${opaque}, which Riven cannot describe, so it could not ` +
+          "detect a change to that type. Use an interface of plain data, and make sure that all of its imports resolve.",
+      );
+    }
   }
 }
 

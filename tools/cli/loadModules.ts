@@ -128,12 +128,28 @@ async function loadSystemFrom(
   if (existsSync(file)) {
     const declared = await loadDeclared(file, io);
     const { source, compiled } = readSource(dirname(file), io) ?? {};
+    requireSameClasses(declared, await importAll(source?.modules ?? [], io), displayPath(file, io.cwd));
     return { system: source === undefined ? declared : { ...declared, schema: source.spec.schema }, compiled };
   }
   const { source, compiled } = requireSource(file, io);
   const modules = await importAll(source.modules, io);
   const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load"));
   return { system: withModules(generated, source), compiled };
+}
+
+/** The schema names roles, so it would also match a class of the same name that is declared elsewhere. */
+function requireSameClasses(system: SystemDefinition, modules: readonly object[], file: string): void {
+  const exported = modules.flatMap((module): unknown[] => Object.values(module));
+  for (const { role } of system.roles) {
+    const { name } = roleOf(role);
+    const namesakes = exported.filter((value) => typeof value === "function" && value.name === name);
+    const isDeclared = (value: unknown): boolean => value === role || Object.prototype.isPrototypeOf.call(value, role);
+    if (namesakes.length === 0 || namesakes.some(isDeclared)) continue;
+    throw new UsageError(
+      `${file} runs a different class ${name} than the one that its folder declares.`,
+      `Import ${name} from the folder, or remove the unused class.`,
+    );
+  }
 }
 
 interface OpenedSource {

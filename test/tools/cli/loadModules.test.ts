@@ -1,5 +1,5 @@
 /** Commands that execute a protocol, with output that is current, outdated or absent. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeFiles } from "../../support/writeFiles.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
@@ -74,6 +74,12 @@ export default system({ name: "store", roles: [instances(Store, 1)], clients: { 
       { "protocol.ts": `import type { Gone } from "./gone.ts"; export type T = Gone; ${otherRole}` },
       /cannot be read.*RVN100/s,
     ],
+    [
+      "the folder declares another class of the role's name",
+      "namesake",
+      { "protocol.ts": otherRole.replace("Other", "Store") },
+      /runs a different class Store/,
+    ],
     ["two roles share a name", "twice", { "a.ts": otherRole, "v1/a.ts": otherRole }, /cannot be read.*RVN133/s],
     [
       "tsconfig.json is invalid",
@@ -89,4 +95,19 @@ export default system({ name: "store", roles: [instances(Store, 1)], clients: { 
       expect([exitCode, err]).toEqual([2, expect.stringMatching(message)]);
     }
   });
+});
+
+test.each([
+  ["a class", "dto", "export class Count { n!: number }", /Store\.counts contains Count/],
+  ["a type that does not resolve", "generated", 'export type { Count } from "./gone.ts";', /does not resolve/],
+])("refuses to store a durable field whose type contains %s", async (_title, name, types, message) => {
+  writeProtocol(1);
+  const protocol = readFileSync(join(folder, "protocol.ts"), "utf8").replace("number>()", "number | Count>()");
+  writeFiles(join(folder, name), {
+    "types.ts": types,
+    "p/protocol.ts": `import type { Count } from "../types.ts";\n${protocol}`,
+  });
+  const { exitCode, err } = await inFolder("run", `${name}/p`, "--data", `${name}/data`, "--seconds", "0.05");
+  expect([exitCode, err]).toEqual([2, expect.stringMatching(message)]);
+  expect(existsSync(join(folder, name, "data"))).toBe(false);
 });

@@ -551,7 +551,7 @@ const entries = {
     help: "add the value to the key, or remove it from the output.",
   },
   RVN225: {
-    name: "order-observed",
+    name: "arrival-order-observed",
     severity: "error",
     group: "decoupling",
     label: "this depends on the order of arrival",

@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
-import { describeLong } from "../support/tier.ts";
+import { describeLong, itLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
 import { outputPattern, parseTutorial } from "./tutorial.ts";
@@ -176,7 +176,7 @@ test("produces the output that the tutorial shows, starting in an empty folder",
   }
 });
 
-test("completes every step that riven init prints, in a project made by npm init -y", () => {
+itLong("completes every step that riven init prints, in a project made by npm init -y", () => {
   const cwd = join(scratch, "fresh");
   mkdirSync(cwd);
   const shell = (command: string): string => execSync(command, { cwd, env: OFFLINE, encoding: "utf8", stdio: "pipe" });

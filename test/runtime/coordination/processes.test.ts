@@ -85,7 +85,7 @@ describe("a run", () => {
     const rewritten = rewrittenRegister({ durable: true, timer: true });
     const result = await runInMemory(register, { rewritten, partitions, clients: 2, warmUpSeconds: 0, seconds: 0.3 });
     expect(result.commands).toBeGreaterThan(0);
-    expect(printRunResult(result)).toMatch(/^rounds {5}[1-9][0-9]* by all partitions/m);
+    expect(printRunResult(result)).toMatch(/^barriers {3}[1-9][0-9]* rounds/m);
     expect(result.processes).toMatchObject([{ failures: 0, deadLetters: 0, rounds: expect.any(Number) as number }]);
     expect(result.processes[0]?.fragments ?? 0).toBeGreaterThanOrEqual(partitions === 1 ? 0 : partitions);
   });

@@ -12,7 +12,7 @@ const UNIT = [
 
 /** Only `npm run test:long -- broad` runs these. To make a smaller piece of a file long, see ../tier.ts. */
 const LONG = [
-  "test/samples/paxos/failover.test.ts",
+  "test/samples/paxos/{failover,seededBugs}.test.ts",
   "test/tools/bench/stopping.test.ts",
   "test/tools/cli/watch.test.ts",
   "test/tools/simulator/schedulers/sameSeed.test.ts",

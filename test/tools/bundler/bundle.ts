@@ -17,7 +17,7 @@ const typescript: Plugin = {
   name: "typescript",
   resolveId: (id) => {
     if (id === "riven") return join(repository, "decorators", "index.ts");
-    return id === "riven/runtime" ? join(repository, "runtime", "index.ts") : undefined;
+    return id === "riven/runtime" ? join(repository, "tools", "cluster", "index.ts") : undefined;
   },
   transform: async (code, id) => {
     const compiled = await transform(code, { loader: "ts", sourcefile: id, sourcemap: true, target: "node20" });

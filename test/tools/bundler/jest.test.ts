@@ -32,7 +32,7 @@ test("runs the rewritten protocol in CommonJS and ES modules, and maps failures 
     },
     moduleNameMapper: {
       "^riven$": join(repository, "decorators", "index.ts"),
-      "^riven/runtime$": join(repository, "runtime", "index.ts"),
+      "^riven/runtime$": join(repository, "tools", "cluster", "index.ts"),
     },
     cacheDirectory: join(folder, "cache"),
   };

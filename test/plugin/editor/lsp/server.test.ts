@@ -142,7 +142,7 @@ describe("riven lsp", () => {
     await editor.until(() => editor.log.some((line) => line.includes("The analysis thread exited")));
     // The file on disk has no diagnostic, so this fix must come from the unsaved text.
     const actions = await editor.actions("died/protocol.ts", "private audits");
-    expect(actions.map(({ title }) => title)).toContain("Rename #audits to private audits");
+    expect(actions.map(({ title }) => title)).toContain("Replace `#audits` with `private audits`");
     await editor.type("died/protocol.ts", TIDY_BANK);
     await editor.until(() => editor.codes("died/protocol.ts").length === 0);
   });

@@ -47,7 +47,7 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
     const nothing = (): void => undefined;
     return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
   }
-  requireComparableTypes(layoutOf(deployment));
+  requireComparableTypes(deployment);
   const directory = resolve(path);
   diskFiles.makeDirectory(directory);
   const lock = await lockDirectory(directory);
@@ -67,9 +67,16 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
   }
 }
 
-/** The layout records only the name of an opaque type, so a later start could not notice a change to it. */
-function requireComparableTypes({ types }: Layout): void {
-  for (const [role, { fields, definitions }] of Object.entries(types)) {
+/** A later start could not notice a change to a type that the layout omits, or of which it records only the name. */
+function requireComparableTypes(deployment: Deployment): void {
+  for (const [role, { fields, definitions }] of Object.entries(layoutOf(deployment).types)) {
+    const stored = Object.values(deployment.table.roles[role]?.components ?? {}).flatMap(({ durable = [] }) => durable);
+    const unlisted = stored.find((field) => !Object.hasOwn(fields, field));
+    if (unlisted !== undefined) {
+      throw new Error(
+        `The schema has no type for the durable field ${role}.${unlisted}. Declare the field in the role's own class, and run riven build.`,
+      );
+    }
     for (const [field, schema] of Object.entries(fields)) {
       const opaque = findOpaque(schema, definitions);
       if (opaque === undefined) continue;

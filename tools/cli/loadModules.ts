@@ -137,17 +137,16 @@ async function loadSystemFrom(
   return { system: withModules(generated, source), compiled };
 }
 
-/** The schema names roles, so it would also match a class of the same name that is declared elsewhere. */
+/** The schema names roles, so it would also match a subclass, or a class of the same name that is declared elsewhere. */
 function requireSameClasses(system: SystemDefinition, modules: readonly object[], file: string): void {
   const exported = modules.flatMap((module): unknown[] => Object.values(module));
   for (const { role } of system.roles) {
     const { name } = roleOf(role);
     const namesakes = exported.filter((value) => typeof value === "function" && value.name === name);
-    const isDeclared = (value: unknown): boolean => value === role || Object.prototype.isPrototypeOf.call(value, role);
-    if (namesakes.length === 0 || namesakes.some(isDeclared)) continue;
+    if (namesakes.length === 0 || namesakes.includes(role)) continue;
     throw new UsageError(
       `${file} runs a different class ${name} than the one that its folder declares.`,
-      `Import ${name} from the folder, or remove the unused class.`,
+      `Run the folder's ${name} itself. To run a subclass, declare it in the folder with @Role() and a name of its own.`,
     );
   }
 }

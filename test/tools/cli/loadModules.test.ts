@@ -111,3 +111,31 @@ test.each([
   expect([exitCode, err]).toEqual([2, expect.stringMatching(message)]);
   expect(existsSync(join(folder, name, "data"))).toBe(false);
 });
+
+test.each([
+  [
+    "run.ts",
+    "subclass",
+    "Store",
+    "class Extended extends Store { @Durable() private more = 0; }",
+    /different class Store/,
+  ],
+  ["the folder", "hidden", "Extended", "", /no type for the durable field Store\.more/],
+])(
+  "refuses a subclass in %s that adds a durable field to a role",
+  async (_title, name, imported, declared, message) => {
+    writeProtocol(1);
+    const protocol = readFileSync(join(folder, "protocol.ts"), "utf8");
+    const hidden = `${protocol.replace("export class Store", "class Store")}
+    export class Extended extends Store { @Durable() private more = 0; }`;
+    writeFiles(join(folder, name), {
+      "protocol.ts": declared === "" ? hidden : protocol,
+      "run.ts": `import { Durable } from "riven"; import { instances, system } from "riven/runtime";
+      import { Client, ${imported} } from "./protocol.ts"; ${declared}
+      class Driver extends Client { request(): undefined {} value(): void {} }
+      export default system({ name: "store", roles: [instances(Extended, 1)], clients: { driver: Driver } });`,
+    });
+    const { exitCode, err } = await inFolder("run", name, "--data", `${name}/data`, "--seconds", "0.05");
+    expect([exitCode, err]).toEqual([2, expect.stringMatching(message)]);
+  },
+);

@@ -67,6 +67,7 @@ export class Mailbox {
 
   readonly #turn = (): void => {
     this.#scheduled = false;
+    if (!this.#open) return;
     this.#running = true;
     if (this.#batch.length === 0) {
       this.#begin(this.#waiting);

@@ -127,6 +127,8 @@ export class NodeRuntime {
     await this.transport.close();
     this.#mailbox.close();
     await Promise.all(this.#logs.map((log) => log.close()));
+    // Handlers that ran while the transport closed may have set timers, which would keep the process alive.
+    for (const clock of this.#clocks.values()) clock.stop();
   }
 
   /** The total number of write-ahead log syncs. */

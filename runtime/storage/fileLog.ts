@@ -99,6 +99,7 @@ export class FileLog implements Storage {
   /** Set while entries are being written. */
   #writing: Promise<void> | undefined;
   #failed = false;
+  #isClosing = false;
 
   /** @throws Error when the directory cannot be created, or the manifest is missing or damaged. */
   constructor(directory: string, options: FileLogOptions) {
@@ -145,14 +146,19 @@ export class FileLog implements Storage {
   }
 
   sync(done: () => void): void {
+    if (this.#isClosing) return;
     this.#waiters.push({ sequence: this.#appended, done });
     // Deferring the write lets the other records of the current task join the batch.
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
-  /** Syncs all appended records, seals the log, and closes its files. */
+  /**
+   * Syncs all appended records, seals the log, and closes its files. Later records are neither written nor acknowledged,
+   * as after a crash, because a new segment would replace the sealed one in the manifest.
+   */
   async close(): Promise<void> {
     this.sync(() => undefined);
+    this.#isClosing = true;
     await this.#writing;
     const segment = this.#segment;
     if (segment === undefined) return;
@@ -187,6 +193,7 @@ export class FileLog implements Storage {
   }
 
   #enqueue(entry: Entry): void {
+    if (this.#isClosing) return;
     this.#appended++;
     this.#entries.push(entry);
   }

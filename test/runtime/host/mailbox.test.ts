@@ -129,3 +129,11 @@ describe("a mailbox", () => {
     expect(ends).toBe(1);
   });
 });
+
+it("handles no message in a turn that was scheduled before the mailbox closed", async () => {
+  const { mailbox, turns } = filled(1, 1);
+  mailbox.close();
+  mailbox.push(delivery(1));
+  await turn();
+  expect(turns).toEqual([]);
+});

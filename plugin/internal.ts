@@ -35,8 +35,7 @@ export {
   readImportedFiles,
   readInputFiles,
 } from "./frontend/project/inputFiles.ts";
-export { type OpenProject, compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
-export { readProtocol } from "./frontend/read/readProtocol.ts";
+export { compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";
 export { relativePath } from "./frontend/syntax/source/relativePath.ts";

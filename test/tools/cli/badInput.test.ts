@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { riven } from "./riven.ts";
 
 let folder: string;
@@ -39,12 +40,12 @@ test.each([
   ],
   [["run", "--transport", "pigeon"], "argument 'pigeon' is invalid. Allowed choices are memory, tcp.\n"],
   [["run", "--base-port", "70000"], "'70000' is invalid. Expected a whole number, from 1 to 65000.\n"],
-  [["run", "."], "error: There is no run.ts, and no protocol from which to generate a system.\n"],
-  [["bench", "."], "error: There is no run.ts, and no protocol from which to generate a system.\n"],
+  [["run", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
+  [["bench", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
   [["bench", "--cpu", "0%"], "argument '0%' is invalid. Expected a value from 1% to 100% of a core, or none.\n"],
   [["bench", "--partitions", "1,x"], "argument '1,x' is invalid. Expected a whole number, from 1 to 256.\n"],
   [["bench", "--render", "."], "error: There is no result.json in ..\n"],
-  [["verify", "."], "error: There is no run.ts, and no protocol from which to generate a system.\n"],
+  [["verify", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
 ])("riven %s", async (argv, message) => {
   write({ "file.ts": "" });
   const ended = await inFolder(...argv);
@@ -103,8 +104,12 @@ test.each([
 });
 
 test("asks for a build if rewritten/ is missing", async () => {
-  write({ "run.ts": "export default { name: 'x', roles: [], clients: { driver: class {} } };" });
-  const ended = await inFolder("run", ".");
+  const cwd = writeTemporaryProject({
+    "protocol.ts": `import { Role } from "riven"; @Role() export class Node {}`,
+    "riven.plan.ts": "export default [];",
+    "run.ts": "export default { name: 'x', roles: [], clients: { driver: class {} } };",
+  });
+  const ended = await riven(["run", "."], { cwd }).finally(() => rmSync(cwd, { recursive: true }));
   expect(ended).toMatchObject({
     exitCode: 2,
     err: "error: There is no rewritten/index.ts.\nRun riven build . first.\n",

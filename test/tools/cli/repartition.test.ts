@@ -1,16 +1,19 @@
 /** Tests `riven repartition` on the data of a small hand-written system. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
+import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { EXAMPLE, library, rewrittenLibrary, store } from "../repartition/library.ts";
 import { riven, type CommandResult } from "./riven.ts";
 
 let folder: string;
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "riven-repartition-"));
-  mkdirSync(join(folder, "rewritten"));
-  for (const file of ["run.ts", join("rewritten", "index.ts")]) writeFileSync(join(folder, file), "");
+  folder = writeTemporaryProject({
+    "protocol.ts": `import { On, Role } from "riven";
+      @Role() export class Library { @On() lend(_m: { readonly title: string }): void {} }`,
+    "run.ts": "",
+    "rewritten/index.ts": "",
+  });
   store(join(folder, "data"), EXAMPLE);
 });
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -58,7 +58,7 @@ describe("timers", () => {
   it("may not have a key that may be missing", () => {
     expect(
       lowered(`${FIELDS}@On() h(m: { id: string | undefined }): void { this.timers.due.clear(m.id); }`).at(-1),
-    ).toMatch(/^not understood: a key of the timer due/);
+    ).toMatch(/^not understood: a key of the timer `due`/);
   });
 
   it("may not be chosen by a name that is computed", () => {

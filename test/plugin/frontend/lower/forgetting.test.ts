@@ -64,7 +64,7 @@ describe("@Forget", () => {
   });
 
   it("is not understood where the field is assigned, or the condition does something else", () => {
-    expect(handler("this.stock = {};").join()).toContain("not understood: the assignment of stock");
+    expect(handler("this.stock = {};").join()).toContain("not understood: an assignment to `stock`");
     const odd = `@Forget((n: number) => Date.now() > n) private readonly due = new Map<string, number>();
       @On() h(m: { id: string }): void { this.due.set(m.id, 1); }`;
     expect(lowered(odd).join()).toContain("not understood");

@@ -14,6 +14,8 @@ export function runChild(importModule: ImportModule): void {
   const program = new ChildProgram(send, importModule);
   let pending = Promise.resolve();
   process.on("disconnect", () => process.exit());
+  // The supervisor may have died while this process loaded. The inherited lock would then keep the process alive.
+  if (!process.connected) process.exit();
   // A signal may go to one process or to all at once. Either way the supervisor stops the run cleanly.
   for (const signal of SIGNALS) process.on(signal, () => send({ kind: "signalled", signal }));
   process.on("message", (message: ToChild, handle) => {

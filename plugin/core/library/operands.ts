@@ -1,0 +1,62 @@
+/** The conditions on operands from which the table builds its tests. Each is an allow-list of types. */
+import type { Operand, Test } from "./row.ts";
+
+export type Condition = (operand: Operand) => boolean;
+
+/** The types whose conversion to a number cannot throw. */
+export const NUMERIC_TYPES = ["string", "number", "boolean", "undefined", "null"];
+/** The types whose conversion to a string cannot throw. */
+export const PRIMITIVE_TYPES = [...NUMERIC_TYPES, "bigint"];
+
+const MISSING: Operand = { types: new Set(["undefined"]), constant: { value: undefined } };
+
+export const anything: Condition = () => true;
+export const absent = is("undefined");
+export const numeric = is(...NUMERIC_TYPES);
+export const primitive = is(...PRIMITIVE_TYPES);
+export const globalRegExp: Condition = (operand) => is("regexp")(operand) && operand.flags?.includes("g") === true;
+
+export function is(...types: readonly string[]): Condition {
+  return (operand) => [...operand.types].every((type) => types.includes(type));
+}
+
+export function either(...conditions: readonly Condition[]): Condition {
+  return (operand) => conditions.some((condition) => condition(operand));
+}
+
+/** Holds if the operand has one of the `outer` types, and everything inside it has one of the `inner` types. */
+export function holding(outer: readonly string[], inner: readonly string[]): Condition {
+  return (operand) =>
+    is(...outer)(operand) &&
+    (primitive(operand) || (operand.contents !== undefined && is(...inner)({ types: operand.contents })));
+}
+
+/** Holds for a constant integer from `least` to `most`, inclusive. */
+export function between(least: number, most: number): Condition {
+  return ({ constant }) =>
+    typeof constant?.value === "number" &&
+    Number.isInteger(constant.value) &&
+    constant.value >= least &&
+    constant.value <= most;
+}
+
+export function oneOf(...values: readonly string[]): Condition {
+  return ({ constant }) => typeof constant?.value === "string" && values.includes(constant.value);
+}
+
+/** Tests the receiver and the leading arguments. The member must ignore any further argument. */
+export function takes(self: Condition, ...parameters: readonly Condition[]): Test {
+  return (receiver, args, each) =>
+    self(receiver) &&
+    parameters.every((condition, i) =>
+      args === undefined
+        ? condition === anything || (each !== undefined && condition(each) && condition(MISSING))
+        : condition(args[i] ?? MISSING),
+    );
+}
+
+/** Tests the receiver and every argument. */
+export function takesAll(self: Condition, condition: Condition): Test {
+  return (receiver, args, each) =>
+    self(receiver) && (args === undefined ? each !== undefined && condition(each) : args.every(condition));
+}

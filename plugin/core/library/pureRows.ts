@@ -1,0 +1,246 @@
+/** The members that are deterministic functions of their operands. Those that depend on the locale or the time zone are absent. */
+import {
+  absent,
+  anything,
+  between,
+  either,
+  globalRegExp,
+  holding,
+  is,
+  numeric,
+  NUMERIC_TYPES,
+  oneOf,
+  primitive,
+  PRIMITIVE_TYPES,
+  takes,
+  takesAll,
+} from "./operands.ts";
+import type { Operand, PureRow, Result, Row, Test } from "./row.ts";
+
+export type Entries = readonly (readonly [string, Row])[];
+
+/** Gives one row to several members. `names` is separated by white space, and `prefix` precedes each name. */
+export function rows(prefix: string, names: string, row: Row): Entries {
+  return names.split(/\s+/).map((name) => [prefix + name, row]);
+}
+
+type Details = Omit<PureRow, "class" | "result" | "total">;
+
+function pure(result: Result | readonly Result[], total?: Test, details: Details = {}): PureRow {
+  return { class: "pure", result: [result].flat(), ...(total && { total }), ...details };
+}
+
+const always: Test = () => true;
+const string = is("string");
+const regexp = is("regexp");
+const pattern = is(...PRIMITIVE_TYPES, "regexp");
+/** A length that comes from a message could exceed every limit, so only small constants count as safe. */
+const smallLength = between(0, 2 ** 20);
+const getter = (result: Result): PureRow => pure(result, always, { getter: true });
+
+const STRING = "String.prototype.";
+const STRINGS: Entries = [
+  ...rows("", "String", pure("string", takes(anything, primitive))),
+  ...rows("String.", "fromCharCode", pure("string", takesAll(anything, numeric))),
+  ...rows("String.", "fromCodePoint", pure("string", takesAll(anything, between(0, 0x10ffff)))),
+  ...rows(STRING, "toString valueOf toLowerCase toUpperCase trim trimStart trimEnd", pure("string", takes(string))),
+  ...rows(STRING, "charAt slice substring substr", pure("string", takes(string, numeric, numeric))),
+  ...rows(STRING, "at", pure(["string", "undefined"], takes(string, numeric))),
+  ...rows(STRING, "charCodeAt", pure("number", takes(string, numeric))),
+  ...rows(STRING, "codePointAt", pure(["number", "undefined"], takes(string, numeric))),
+  ...rows(STRING, "concat", pure("string", takesAll(string, primitive))),
+  ...rows(STRING, "includes startsWith endsWith", pure("boolean", takes(string, primitive, numeric))),
+  ...rows(STRING, "indexOf lastIndexOf", pure("number", takes(string, primitive, numeric))),
+  ...rows(STRING, "padStart padEnd", pure("string", takes(string, smallLength, primitive))),
+  ...rows(STRING, "repeat", pure("string", takes(string, smallLength))),
+  ...rows(STRING, "normalize", pure("string", takes(string, either(absent, oneOf("NFC", "NFD", "NFKC", "NFKD"))))),
+  ...rows(STRING, "search", pure("number", takes(string, regexp))),
+  ...rows(
+    STRING,
+    "split",
+    pure(["strings", "data"], takes(string, pattern, numeric), {
+      // A group of the separator that does not participate yields undefined.
+      narrow: (receiver, args) =>
+        takes(anything, either(primitive, hasNoGroup))(receiver, args) ? ["strings"] : ["strings", "data"],
+    }),
+  ),
+  ...rows(
+    STRING,
+    "match",
+    pure(["match", "strings", "null"], takes(string, regexp), {
+      rewinds: true,
+      narrow: (_, args) => {
+        const flags = args?.[0]?.flags;
+        return flags === undefined ? ["match", "strings", "null"] : [flags.includes("g") ? "strings" : "match", "null"];
+      },
+    }),
+  ),
+  ...rows(STRING, "matchAll", pure("matches", takes(string, globalRegExp), { rewinds: true })),
+  ...rows(
+    STRING,
+    "replace",
+    pure("string", takes(string, pattern, primitive), { rewinds: true, withCallback: "$replace" }),
+  ),
+  ...rows(
+    STRING,
+    "replaceAll",
+    pure("string", takes(string, either(primitive, globalRegExp), primitive), {
+      rewinds: true,
+      withCallback: "$replaceAll",
+    }),
+  ),
+  ...rows("RegExp.prototype.", "test", pure("boolean", takes(regexp, primitive), { stateful: true })),
+  ...rows("RegExp.prototype.", "exec", pure(["match", "null"], takes(regexp, primitive), { stateful: true })),
+  ...rows("RegExp.prototype.", "source flags", getter("string")),
+  ...rows("RegExp.prototype.", "global", getter("boolean")),
+  // Encoding throws for a lone surrogate, and decoding for a malformed escape.
+  ...rows(
+    "",
+    "encodeURI encodeURIComponent decodeURI decodeURIComponent",
+    pure("string", takes(anything, is("number", "bigint", "boolean"))),
+  ),
+];
+
+function hasNoGroup(operand: Operand): boolean {
+  return operand.pattern?.includes("(") === false;
+}
+
+const number = is("number");
+const bigint = is("bigint");
+const radix = either(absent, between(2, 36));
+const NUMBERS: Entries = [
+  ...rows("", "Number parseFloat Number.parseFloat", pure("number", takes(anything, primitive))),
+  ...rows("", "parseInt Number.parseInt", pure("number", takes(anything, primitive, numeric))),
+  ...rows("", "isNaN isFinite", pure("boolean", takes(anything, numeric))),
+  ...rows("Number.", "isNaN isFinite isInteger isSafeInteger", pure("boolean", always, { compares: true })),
+  ...rows("Number.prototype.", "valueOf", pure("number", takes(number))),
+  ...rows("Number.prototype.", "toString", pure("string", takes(number, radix))),
+  ...rows("Number.prototype.", "toFixed toExponential", pure("string", takes(number, either(absent, between(0, 100))))),
+  ...rows("Number.prototype.", "toPrecision", pure("string", takes(number, either(absent, between(1, 100))))),
+  ...rows(
+    "Math.",
+    `abs acos acosh asin asinh atan atanh cbrt ceil clz32 cos cosh exp expm1 floor fround log log10 log1p log2 round sign
+     sin sinh sqrt tan tanh trunc`,
+    pure("number", takes(anything, numeric)),
+  ),
+  ...rows("Math.", "atan2 imul pow", pure("number", takes(anything, numeric, numeric))),
+  ...rows("Math.", "hypot max min", pure("number", takesAll(anything, numeric))),
+  ...rows("", "BigInt", pure("bigint", takes(anything, either(is("bigint", "boolean"), between(-Infinity, Infinity))))),
+  ...rows("BigInt.", "asIntN asUintN", pure("bigint", takes(anything, smallLength, bigint))),
+  ...rows("BigInt.prototype.", "valueOf", pure("bigint", takes(bigint))),
+  ...rows("BigInt.prototype.", "toString", pure("string", takes(bigint, radix))),
+  ...rows("", "Boolean", pure("boolean", always, { compares: true })),
+  ...rows("Boolean.prototype.", "valueOf", pure("boolean", takes(is("boolean")))),
+  ...rows("Boolean.prototype.", "toString", pure("string", takes(is("boolean")))),
+];
+
+const CONTAINERS = ["array", "object", "bytes"];
+const JSON_TYPES = [...NUMERIC_TYPES, ...CONTAINERS];
+const CLONED_TYPES = [...PRIMITIVE_TYPES, ...CONTAINERS];
+const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
+const array = is("array");
+const DATA: Entries = [
+  ...rows("JSON.", "parse", pure(["data", "string", "number", "boolean", "null"])),
+  ...rows(
+    "JSON.",
+    "stringify",
+    pure(
+      ["string", "undefined"],
+      takes(anything, holding(JSON_TYPES, JSON_TYPES), is("undefined", "null"), primitive),
+      { narrow: (_, args) => (args?.[0]?.types.has("undefined") === false ? ["string"] : ["string", "undefined"]) },
+    ),
+  ),
+  ...rows(
+    "",
+    "structuredClone",
+    pure(
+      ["data", ...PRIMITIVES],
+      (receiver, args) =>
+        args?.length === 1 && takes(anything, holding(CLONED_TYPES, [...CLONED_TYPES, "cycle"]))(receiver, args),
+      {
+        // The second argument transfers buffers.
+        applies: takes(anything, anything, absent),
+        narrow: (_, args) => ["data", ...PRIMITIVES.filter((type) => args?.[0]?.types.has(type as string) !== false)],
+      },
+    ),
+  ),
+  ...rows("Object.", "is", pure("boolean", always, { compares: true })),
+  ...rows("Object.prototype.", "toString", pure("string", always)),
+  ...rows("Error.prototype.", "toString", pure("string")),
+  ...rows("Array.prototype.", "includes", pure("boolean", takes(array, anything, numeric), { compares: true })),
+  ...rows(
+    "Array.prototype.",
+    "indexOf lastIndexOf",
+    pure("number", takes(array, anything, numeric), { compares: true }),
+  ),
+  ...rows("Array.prototype.", "join toString", pure("string", takes(holding(["array"], PRIMITIVE_TYPES), primitive))),
+];
+
+/** The members that do not change a typed array. `type` is its name among the types of an operand. */
+function typedArray(name: string, type: string, made: Result, element: "number" | "bigint"): Entries {
+  const self = is(type);
+  const convertible = element === "number" ? NUMERIC_TYPES : ["bigint"];
+  const list = holding(["array"], convertible);
+  const prototype = `${name}.prototype.`;
+  return [
+    ...rows("", name, { class: "namespace" }),
+    ...rows("new ", name, pure(made, takes(anything, either(absent, smallLength, list, self)))),
+    ...rows(`${name}.`, "from", pure(made, takes(anything, either(list, self), absent))),
+    ...rows(`${name}.`, "of", pure(made, takesAll(anything, is(...convertible)))),
+    ...rows(prototype, type === "bytes" ? "byteLength" : "length byteLength", getter("number")),
+    ...rows(prototype, "at", pure([element, "undefined"], takes(self, numeric))),
+    ...rows(prototype, "slice toReversed", pure(made, takes(self, numeric, numeric))),
+    ...rows(prototype, "toSorted", pure(made, takes(self, absent))),
+    ...rows(prototype, "with", pure(made)),
+    ...rows(prototype, "includes", pure("boolean", takes(self, anything, numeric))),
+    ...rows(prototype, "indexOf lastIndexOf", pure("number", takes(self, anything, numeric))),
+    ...rows(prototype, "join toString", pure("string", takes(self, primitive))),
+  ];
+}
+
+const INSTANCES: Entries = [
+  ...typedArray("Uint8Array", "bytes", "bytes", "number"),
+  ...[
+    "Int8",
+    "Uint8Clamped",
+    "Int16",
+    "Uint16",
+    "Int32",
+    "Uint32",
+    "Float32",
+    "Float64",
+    "BigInt64",
+    "BigUint64",
+  ].flatMap((kind) => {
+    const instance = `${kind}Array`;
+    const indexed = kind.startsWith("Big") ? "bigint" : "number";
+    return typedArray(instance, instance, { instance, indexed }, indexed);
+  }),
+  ...rows("", "TextEncoder TextDecoder URL", { class: "namespace" }),
+  ...rows("new ", "TextEncoder", pure({ instance: "TextEncoder" }, always)),
+  ...rows("TextEncoder.prototype.", "encode", pure("bytes", takes(is("TextEncoder"), primitive))),
+  // Options would make a decoder throw for malformed bytes, or keep state between calls.
+  ...rows(
+    "new ",
+    "TextDecoder",
+    pure({ instance: "TextDecoder" }, takes(anything, either(absent, oneOf("utf-8", "utf8"))), {
+      applies: takes(anything, anything, absent),
+    }),
+  ),
+  ...rows(
+    "TextDecoder.prototype.",
+    "decode",
+    pure("string", takes(is("TextDecoder"), is("bytes")), { applies: takes(anything, anything, absent) }),
+  ),
+  ...rows("new ", "URL", pure({ instance: "URL" })),
+  ...rows(
+    "URL.prototype.",
+    "href origin protocol username password host hostname port pathname search hash",
+    getter("string"),
+  ),
+  ...rows("URL.prototype.", "toString toJSON", pure("string", takes(is("URL")))),
+  ...rows("Date.prototype.", "getTime valueOf", pure("number", takes(is("Date")))),
+  ...rows("Date.prototype.", "toISOString", pure("string")),
+];
+
+export const PURE_ROWS: Entries = [...STRINGS, ...NUMBERS, ...DATA, ...INSTANCES];

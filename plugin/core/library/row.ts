@@ -1,0 +1,166 @@
+/**
+ * The rows of the library table. A member without a row is opaque.
+ *
+ * Rows are named `Math`, `Math.floor`, `Map.prototype.get`, `new Map` or `riven#peers`. The prototypes are those of the
+ * receiver's actual kind, whatever its declared type says. The helpers of models begin with `$`.
+ */
+
+/** The possible values of a result. */
+export type Result =
+  | "string"
+  | "number"
+  | "bigint"
+  | "boolean"
+  | "undefined"
+  | "null"
+  /** A fresh array of strings. */
+  | "strings"
+  /** A fresh `Uint8Array`. */
+  | "bytes"
+  /** Fresh plain data of any shape, which shares no object with the arguments. */
+  | "data"
+  /** The array that a regular expression yields, with `index`, `input` and `groups`. */
+  | "match"
+  /** A fresh array or iterator of matches. */
+  | "matches"
+  /**
+   * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those rows are
+   * all pure, so the object is immutable. A typed array other than `Uint8Array` is also `indexed`.
+   */
+  | { readonly instance: string; readonly indexed?: "number" | "bigint" };
+
+/** What the analysis knows about the receiver or an argument of a call. */
+export interface Operand {
+  /**
+   * The possible results of `typeof`, with `null` for null, `array` for an array, `regexp` for a regular expression, `bytes`
+   * for a `Uint8Array` and the name of an `instance` for that instance.
+   */
+  readonly types: ReadonlySet<string>;
+  /** The types of everything that is nested inside, and `cycle` if the value may be cyclic. Absent if they are unknown. */
+  readonly contents?: ReadonlySet<string>;
+  /** Present if the value is a constant. */
+  readonly constant?: { readonly value: string | number | bigint | boolean | null | undefined };
+  /** Present if the value is a regular expression literal. */
+  readonly flags?: string;
+  /** Present if the value is a regular expression literal. */
+  readonly pattern?: string;
+}
+
+/**
+ * Tests a call. `args` is undefined if their number is unknown, and `each` may then describe all of them. The receiver of a
+ * function is `undefined`.
+ */
+export type Test = (receiver: Operand, args: readonly Operand[] | undefined, each?: Operand) => boolean;
+
+/**
+ * A deterministic function of the contents of its receiver and arguments, which reads all of them and changes nothing. The
+ * call is opaque if one of them is, or contains, a function or an instance of a class, because a conversion could run it.
+ */
+export interface PureRow {
+  readonly class: "pure";
+  readonly result: readonly Result[];
+  /** Holds if the call cannot throw. Exhausting memory, the stack or the maximum string length does not count. @defaultValue never */
+  readonly total?: Test;
+  /** Returns the part of `result` that is possible for these operands. */
+  readonly narrow?: (receiver: Operand, args: readonly Operand[] | undefined) => readonly Result[];
+  /** The call is opaque unless this holds. @defaultValue always */
+  readonly applies?: Test;
+  /** The member is an accessor: reading the property is the call. */
+  readonly getter?: true;
+  /** The member compares its operands, or their elements, by identity, and never converts or calls them. */
+  readonly compares?: true;
+  /** The member reads and writes the `lastIndex` of a global regular expression. A sticky expression is always opaque. */
+  readonly stateful?: true;
+  /**
+   * The member reads the `lastIndex` of a global regular expression, or sets it to zero. That is an access only if a
+   * `stateful` member or a store can reach the same expression.
+   */
+  readonly rewinds?: true;
+  /** The model that applies instead if an argument is a function, as for `replace`. */
+  readonly withCallback?: string;
+  /** The name in terms. @defaultValue `.name` for a method or getter, and otherwise the name of the row */
+  readonly term?: string;
+}
+
+/** A member whose behaviour is the TypeScript function of the same name in `models.ts`. */
+export interface ModelRow {
+  readonly class: "model";
+  /** If set, and no argument is a function, the fresh result is this pure function of the receiver and the arguments. */
+  readonly term?: string;
+}
+
+/** A member that moves the elements of an array or of bytes. It converts its other arguments to numbers, and is opaque if one of them is a function. */
+export interface RearrangeRow {
+  readonly class: "rearrange";
+  /** `removed` is a fresh array of former elements. */
+  readonly result: "receiver" | "element" | "removed" | "number" | "undefined";
+  /** The arguments from this position up to `insertsUntil` (exclusive, by default all) become elements. */
+  readonly inserts?: number;
+  readonly insertsUntil?: number;
+  /** The same object may end up at several positions. */
+  readonly repeats?: true;
+  /** The member reads the elements of its first argument, and throws if they do not fit. */
+  readonly copies?: true;
+}
+
+/** The operations that the analysis implements itself. Every other member is built from them. */
+export type Primitive =
+  /** Methods of maps and sets, and of the lattices that behave like them. `size` is an accessor. */
+  | ("get" | "set" | "has" | "add" | "delete" | "clear" | "size")
+  /** `Array.prototype.push` */
+  | "push"
+  /** Methods that return an iterator over a map, a set or an array, and the `next` method of such an iterator. */
+  | ("keys" | "values" | "entries" | "next")
+  /** `$elements(array)` iterates as `forEach` does: up to the initial length, and without holes. */
+  | "elements"
+  /** `$slots(array)` iterates as `find` does: up to the initial length, with undefined for a hole. */
+  | "slots"
+  /** `$backwards(iterator)` reverses the order of a new `$elements` or `$slots` iterator, and returns it. */
+  | "backwards"
+  /** `$position(iterator)` is the index of the element that one of these iterators has yielded last. */
+  | "position"
+  /**
+   * `$align(out, iterator)` follows a loop that has pushed one value for each element of an `$elements` iterator. It inserts
+   * a hole into `out` for each index that the iterator has skipped, so it does nothing if the array has no holes and has not shrunk.
+   */
+  | "align"
+  /** `$allKeys(object)` iterates as `for...in` does: over inherited keys too, and without those that are deleted meanwhile. */
+  | "allKeys"
+  /** `$define(object, key, value)` is the `define` instruction. */
+  | "define"
+  /** `Function.prototype.call` */
+  | "call"
+  /** `$ownKeys(object)`, `$ownValues(object)` and `$ownEntries(object)` iterate as `Object.entries` does. */
+  | ("ownKeys" | "ownValues" | "ownEntries")
+  /** `$map()` and `$set()` allocate an empty collection. `$holes(n)` allocates an array of that length, or throws. */
+  | ("newMap" | "newSet" | "holes")
+  /** `$sort(array, compare)` sorts in place, and returns the array. `compare` may be undefined. */
+  | "sort"
+  /** `Object.create` with one argument, `Object.freeze`, `Object.hasOwn` and `Array.isArray`. */
+  | ("create" | "freeze" | "hasOwn" | "isArray")
+  /** `$isIterable(value)`, and `$isMapOrSet(value)`, which holds for a map or a set. */
+  | ("isIterable" | "isMapOrSet")
+  /** The constructors of `Error` and its standard subclasses, with or without `new`. */
+  | "error"
+  /** Riven's own functions and methods; `riven.ts` lists them. */
+  | RivenPrimitive;
+
+export type RivenPrimitive =
+  | ("peers" | "peer" | "self" | "journal" | "timers" | "pure" | "injective" | "inert")
+  | ("at" | "append" | "setTimer" | "clearTimer")
+  | ("lattice" | "growMapAt" | "maxValue" | "maxMerge" | "counterAdd" | "counterOf" | "counterValue")
+  | ("tallyAdd" | "tallyHas" | "tallyCount");
+
+export type Row =
+  | PureRow
+  | ModelRow
+  | RearrangeRow
+  | { readonly class: "memory"; readonly primitive: Primitive }
+  /** An object that only holds other rows, such as `Math`, or a class that cannot be called without `new`. */
+  | { readonly class: "namespace" }
+  /** A primitive such as `Math.PI` or `Infinity`. */
+  | { readonly class: "constant"; readonly value: number | undefined }
+  /** The clock or a random source. Its result differs between calls and between processes. */
+  | { readonly class: "input"; readonly result?: Result }
+  /** Reads its arguments for a log, and returns undefined. */
+  | { readonly class: "sink" };

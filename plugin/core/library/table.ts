@@ -1,0 +1,102 @@
+/** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
+import { PURE_ROWS, rows, type Entries } from "./pureRows.ts";
+import { RIVEN_ROWS } from "./riven.ts";
+import type { Primitive, Row } from "./row.ts";
+
+/** Gives each member the primitive of the same name. */
+function primitives(prefix: string, ...names: readonly Primitive[]): Entries {
+  return names.map((primitive) => [prefix + primitive, { class: "memory", primitive }]);
+}
+
+function constants<Name extends string>(
+  prefix: string,
+  owner: Readonly<Record<NoInfer<Name>, number | undefined>>,
+  ...names: readonly Name[]
+): Entries {
+  return names.map((name) => [prefix + name, { class: "constant", value: owner[name] }]);
+}
+
+const ARRAY = "Array.prototype.";
+const BYTES = "Uint8Array.prototype.";
+const ERRORS = "Error EvalError RangeError ReferenceError SyntaxError TypeError URIError";
+const VISITORS = "forEach some every find findIndex findLast findLastIndex reduce reduceRight";
+const MODEL: Row = { class: "model" };
+
+const MEMORY: Entries = [
+  ...primitives("Map.prototype.", "get", "set", "has", "delete", "clear", "size", "keys", "values", "entries"),
+  ...primitives("Set.prototype.", "add", "has", "delete", "clear", "size", "keys", "values", "entries"),
+  ...primitives(ARRAY, "push", "keys", "values", "entries"),
+  ...primitives(BYTES, "keys", "values", "entries"),
+  ...primitives("Iterator.prototype.", "next"),
+  ...primitives("Function.prototype.", "call"),
+  ...primitives("Object.", "create", "freeze", "hasOwn"),
+  ...primitives("Array.", "isArray"),
+  ...primitives("$", "elements", "slots", "backwards", "position", "align", "holes", "sort", "define"),
+  ...primitives("$", "ownKeys", "ownValues", "ownEntries", "allKeys", "isIterable", "isMapOrSet"),
+  ...rows("$", "map", { class: "memory", primitive: "newMap" }),
+  ...rows("$", "set", { class: "memory", primitive: "newSet" }),
+  ...rows("", ERRORS, { class: "memory", primitive: "error" }),
+  ...rows("new ", ERRORS, { class: "memory", primitive: "error" }),
+];
+
+const REARRANGING: Entries = [
+  ...rows(ARRAY, "pop shift", { class: "rearrange", result: "element" }),
+  ...rows(ARRAY, "unshift", { class: "rearrange", result: "number", inserts: 0 }),
+  ...rows(ARRAY, "splice", { class: "rearrange", result: "removed", inserts: 2 }),
+  ...rows(ARRAY, "reverse", { class: "rearrange", result: "receiver" }),
+  ...rows(ARRAY, "fill", { class: "rearrange", result: "receiver", inserts: 0, insertsUntil: 1, repeats: true }),
+  ...rows(ARRAY, "copyWithin", { class: "rearrange", result: "receiver", repeats: true }),
+  ...rows(BYTES, "fill reverse sort copyWithin", { class: "rearrange", result: "receiver" }),
+  ...rows(BYTES, "set", { class: "rearrange", result: "undefined", copies: true }),
+];
+
+const MODELLED: Entries = [
+  ...rows(ARRAY, `${VISITORS} map filter flatMap at sort toSorted`, MODEL),
+  ...["slice", "concat", "toReversed", "flat", "with", "toSpliced"].flatMap((name) =>
+    rows(ARRAY, name, { class: "model", term: `.${name}` }),
+  ),
+  ...rows(BYTES, `${VISITORS} map filter`, MODEL),
+  ...rows("", "Array Array.from Array.of Map.prototype.forEach Set.prototype.forEach", MODEL),
+  ...rows("new ", "Array Map Set", MODEL),
+  ...rows("Object.", "keys values entries assign fromEntries prototype.hasOwnProperty", MODEL),
+  ...rows("Function.prototype.", "apply bind", MODEL),
+  ...rows(
+    "$",
+    "list forIn requireObject requireEntry index flatten arrayLike replace replaceAll replaceMatches",
+    MODEL,
+  ),
+];
+
+const OUTSIDE: Entries = [
+  ...rows("", "Math.random Date.now performance.now", { class: "input", result: "number" }),
+  ...rows("", "Date crypto.randomUUID crypto#randomUUID node:crypto#randomUUID", { class: "input", result: "string" }),
+  ...rows("new ", "Date", { class: "input", result: { instance: "Date" } }),
+  ...rows("console.", "log info warn error debug trace", { class: "sink" }),
+];
+
+const VALUES: Entries = [
+  ...rows("", "Math JSON Object Map Set RegExp console performance crypto crypto# node:crypto#", {
+    class: "namespace",
+  }),
+  ...rows("", "Object.prototype Array.prototype", { class: "namespace" }),
+  ...constants("", { NaN, Infinity, undefined }, "NaN", "Infinity", "undefined"),
+  ...constants("Math.", Math, "E", "LN10", "LN2", "LOG10E", "LOG2E", "PI", "SQRT1_2", "SQRT2"),
+  ...constants("Number.", Number, "MAX_SAFE_INTEGER", "MIN_SAFE_INTEGER", "MAX_VALUE", "MIN_VALUE", "EPSILON"),
+  ...constants("Number.", Number, "NaN", "POSITIVE_INFINITY", "NEGATIVE_INFINITY"),
+];
+
+/** Every row, by name. */
+export const ROWS: ReadonlyMap<string, Row> = new Map([
+  ...PURE_ROWS,
+  ...MEMORY,
+  ...REARRANGING,
+  ...MODELLED,
+  ...OUTSIDE,
+  ...VALUES,
+  ...RIVEN_ROWS,
+]);
+
+/** Returns the row of a member such as `Map.prototype.get`, or undefined if the member is opaque. */
+export function findRow(name: string): Row | undefined {
+  return ROWS.get(name);
+}

@@ -198,6 +198,13 @@ export interface HandlerBody {
   /** Every observation of mutable state, whether or not an effect depends on it. */
   readonly reads: readonly Access[];
   readonly opaque: readonly OpaqueConstruct[];
+  /**
+   * The constructs that make this body only a summary, such as aliasing, recursion or `try`. A summary lists every
+   * access, send, timer and append that may happen, and its terms are true values unless they are opaque. Its guards,
+   * the dependences of its opaque terms and its regions are unreliable, and cells with different paths may be one
+   * location. See `exactly`.
+   */
+  readonly inexact: readonly OpaqueConstruct[];
   readonly throws: readonly ThrowSite[];
   readonly root: Region;
   /** Members of the class that the handler uses, through helpers too. */

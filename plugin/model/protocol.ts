@@ -50,7 +50,7 @@ export interface Field {
   readonly is: FieldRole;
   /** The value survives a crash. */
   readonly durable: boolean;
-  /** The initial value: a `literal`, a `record` of properties or of a collection's values, or `unknown`. */
+  /** The initial value: a `literal`, a `record` of properties or of a collection's values, or `opaque`. */
   readonly initial: Term;
   readonly type: string;
   readonly span: Span;

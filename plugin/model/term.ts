@@ -35,18 +35,16 @@ export type Term =
   | { readonly kind: "element"; readonly loop: number; readonly of: Term }
   /** A value read from the node's mutable state. `gives` is its primitive type when it is present. */
   | { readonly kind: "read"; readonly cell: Cell; readonly gives?: Primitive }
-  /** A deterministic function of its arguments and of nothing else. */
+  /**
+   * A deterministic function of its arguments and of nothing else. An operator, such as `?:`, `??`, `&&` or `||`, means
+   * exactly what it means in JavaScript.
+   */
   | {
       readonly kind: "pure";
       readonly name: string;
       readonly args: readonly Term[];
       /** Distinct arguments have distinct results. */
       readonly injective: boolean;
-      /**
-       * For `?:` and `??`, the term selects an operand exactly as the operator does. Otherwise the value is an
-       * unspecified one of the alternatives.
-       */
-      readonly certain?: true;
       /**
        * The body of a one-argument module function, if a term can express it. The whole payload represents the
        * argument.
@@ -59,12 +57,18 @@ export type Term =
     }
   /** An object literal; `spreads` come first and are overridden by `fields`. */
   | { readonly kind: "record"; readonly spreads: readonly Term[]; readonly fields: { readonly [name: string]: Term } }
-  /** One of several, depending on the path taken. */
-  | { readonly kind: "choice"; readonly of: readonly Term[] }
-  /** A value computed from `inputs` alone, without side effects, in a way that the analysis does not follow. */
-  | { readonly kind: "mixed"; readonly inputs: readonly Term[]; readonly why: string; readonly span: Span }
-  /** An opaque value, which may depend on anything. */
-  | { readonly kind: "unknown"; readonly why: string; readonly span: Span };
+  /**
+   * A deterministic function of `inputs`, its data and control dependences, that no other term expresses. Without
+   * `inputs`, it may depend on anything. `id` is unique within one handler's body, where one object represents the term.
+   * It equals only itself, and only within one loop iteration.
+   */
+  | {
+      readonly kind: "opaque";
+      readonly id: number;
+      readonly inputs: readonly Term[] | undefined;
+      readonly why: string;
+      readonly span: Span;
+    };
 
 /** The property of a location that an access observes or changes. */
 export type Aspect =
@@ -88,7 +92,7 @@ export interface Cell {
 }
 
 /**
- * Tests structural equality. Equal terms of one activation denote equal values. Reads, choices and opaque terms equal
+ * Tests structural equality. Equal terms of one activation denote equal values. Reads and opaque terms equal
  * nothing, not even themselves.
  */
 export function sameTerm(a: Term, b: Term): boolean {
@@ -110,7 +114,7 @@ export function sameTerm(a: Term, b: Term): boolean {
       return false; // the state may have been written between the two reads
     case "pure": {
       const other = b as typeof a;
-      return a.name === other.name && a.certain === other.certain && sameTerms(a.args, other.args);
+      return a.name === other.name && sameTerms(a.args, other.args);
     }
     case "record": {
       const other = b as typeof a;
@@ -125,9 +129,7 @@ export function sameTerm(a: Term, b: Term): boolean {
         })
       );
     }
-    case "choice":
-    case "mixed":
-    case "unknown":
+    case "opaque":
       return false;
   }
 }
@@ -162,7 +164,6 @@ export function subterms(term: Term): readonly Term[] {
     case "timerKey":
     case "self":
     case "configuration":
-    case "unknown":
       return [];
     case "element":
       return [term.of];
@@ -172,17 +173,60 @@ export function subterms(term: Term): readonly Term[] {
       return term.args;
     case "record":
       return [...term.spreads, ...Object.values(term.fields)];
-    case "choice":
-      return term.of;
-    case "mixed":
-      return term.inputs;
+    case "opaque":
+      return term.inputs ?? [];
   }
 }
 
-/** Returns every cell that a term reads, at any depth. */
-export function cellsRead(term: Term): readonly Cell[] {
-  const inside = subterms(term).flatMap(cellsRead);
-  return term.kind === "read" ? [term.cell, ...inside] : inside;
+/**
+ * Caches a function of terms by object identity. Terms share subterms, so a recursive function without a cache may take
+ * exponential time.
+ */
+export function memoise<T>(compute: (term: Term) => T): (term: Term) => T {
+  const known = new WeakMap<Term, T>();
+  return (term) => {
+    if (!known.has(term)) known.set(term, compute(term));
+    return known.get(term) as T;
+  };
+}
+
+/**
+ * Lists a term and its subterms at any depth in preorder, each shared term once.
+ *
+ * @param inside Returns the subterms to visit, so that a search can skip some.
+ */
+export function termsWithin(term: Term, inside: (term: Term) => readonly Term[] = subterms): readonly Term[] {
+  const found = new Set<Term>();
+  const pending = [term];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    if (found.has(next)) continue;
+    found.add(next);
+    pending.push(...inside(next).toReversed());
+  }
+  return [...found];
+}
+
+/** Returns every cell that a term is known to read, at any depth. See also {@link dependsOnAnything}. */
+export const cellsRead = memoise((term): readonly Cell[] => [
+  ...new Set(termsWithin(term).flatMap((one) => (one.kind === "read" ? [one.cell] : []))),
+]);
+
+/** Tests whether a term contains an opaque term with unknown inputs, which may read any cell. */
+export const dependsOnAnything = memoise((term) =>
+  termsWithin(term).some((one) => one.kind === "opaque" && one.inputs === undefined),
+);
+
+const serials = new WeakMap<Term, number>();
+let nextSerial = 0;
+
+/**
+ * Returns a number that no other term object has. Neither the `id` nor the span of an opaque term identifies it across
+ * handlers.
+ */
+export function serialOf(term: Term): number {
+  const serial = serials.get(term) ?? nextSerial++;
+  serials.set(term, serial);
+  return serial;
 }
 
 /** Prints a term for users, as close to TypeScript as possible: `m.id`, `hash(m.key) % 4`, `each participants`. */
@@ -221,14 +265,11 @@ function printExpression(term: Term, payloadName: string): Printed {
     }
     case "record":
       return tight(printRecord(term, print));
-    case "choice":
-      return loose([...new Set(term.of.map(print))].join(" or "));
-    case "mixed": {
+    case "opaque": {
+      if (term.inputs === undefined) return loose("an unknown value");
       const inputs = [...new Set(term.inputs.map(print))];
       return loose(inputs.length === 0 ? "a computed value" : `a value computed from ${inputs.join(", ")}`);
     }
-    case "unknown":
-      return loose("an unknown value");
   }
 }
 
@@ -294,12 +335,8 @@ export function termSignature(term: Term): string {
       return `${shortName(term.name)}(${term.args.map(termSignature).join(", ")})`;
     case "record":
       return printRecord(term, termSignature);
-    case "choice":
-      return term.of.map(termSignature).join(" | ");
-    case "mixed":
-      return `mix(${term.inputs.map(termSignature).join(", ")})`;
-    case "unknown":
-      return `unknown (${term.why})`;
+    case "opaque":
+      return term.inputs === undefined ? `unknown (${term.why})` : `mix(${term.inputs.map(termSignature).join(", ")})`;
   }
 }
 

@@ -17,6 +17,17 @@ export function column(...path: readonly string[]): Term {
   return { kind: "payload", path };
 }
 
+export function pure(name: string, ...args: readonly Term[]): Term {
+  return { kind: "pure", name, args, injective: false };
+}
+
+/** Returns a new opaque term. All of them have the same id and span, as terms of different handlers may. */
+export function opaque(inputs: readonly Term[] | undefined): Term {
+  return { kind: "opaque", id: 0, inputs, why: "a loop", span: OPAQUE_SPAN };
+}
+
+const OPAQUE_SPAN = freshSpan();
+
 export const sender: Term = { kind: "sender" };
 
 export function cell(field: string, keys: readonly Term[], aspect: Aspect = "value"): Cell {
@@ -43,6 +54,7 @@ export interface HandlerSketch {
   readonly columns?: readonly (string | Column)[];
   readonly trigger?: HandlerTrigger;
   readonly opaque?: string;
+  readonly inexact?: string;
 }
 
 export function handler(name: string, sketch: HandlerSketch): Handler {
@@ -63,7 +75,7 @@ export function handler(name: string, sketch: HandlerSketch): Handler {
   };
 }
 
-function body({ reads = [], writes = [], opaque }: HandlerSketch): HandlerBody {
+function body({ reads = [], writes = [], opaque: why, inexact }: HandlerSketch): HandlerBody {
   const effects = writes.map(({ operation, cell: written }, id): Effect => ({
     kind: "write",
     id,
@@ -77,7 +89,8 @@ function body({ reads = [], writes = [], opaque }: HandlerSketch): HandlerBody {
   return {
     effects,
     reads,
-    opaque: opaque === undefined ? [] : [{ why: opaque, span: freshSpan() }],
+    opaque: why === undefined ? [] : [{ why, span: freshSpan() }],
+    inexact: inexact === undefined ? [] : [{ why: inexact, span: freshSpan() }],
     throws: [],
     root: region(
       "block",

@@ -21,13 +21,7 @@ export function decompose(handler: Handler | undefined, term: Term): Term {
   const args = term.args.map((arg) => decompose(handler, arg));
   const whole = args.every((arg, i) => arg === term.args[i]) ? term : { ...term, args };
   const [first] = args;
-  if (
-    whole.name === "??" &&
-    whole.certain === true &&
-    first !== undefined &&
-    primitiveOfTerm(handler, first) !== "unknown"
-  )
-    return first;
+  if (whole.name === "??" && first !== undefined && primitiveOfTerm(handler, first) !== "unknown") return first;
   const known = cancelRoundTrip(handler, whole) ?? expandDefinition(handler, whole);
   if (known !== undefined) return known;
   for (const compound of compoundsIn(handler, whole)) {

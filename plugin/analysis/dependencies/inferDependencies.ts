@@ -199,8 +199,7 @@ function valueAt(payload: Term | undefined, path: readonly string[]): Term | und
 export function isFunction(term: Term): boolean {
   if (term.kind !== "pure") return true;
   const form = pureForm(term.name, term.args.length);
-  const isChoice = form?.kind === "conditional" || term.name === "??";
-  if (form === undefined || (isChoice && term.certain !== true)) return false;
+  if (form === undefined) return false;
   return term.args.every((arg) => isFunction(arg) && !(form.kind === "tuple" && mayBeList(arg)));
 }
 

@@ -55,7 +55,7 @@ const COMPARISONS: ReadonlySet<string> = new Set(["===", "!==", "==", "!=", "<",
 const ARITHMETIC: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
 function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { kind: "pure" }>): Primitive {
-  const { name, args, certain } = term;
+  const { name, args } = term;
   const form = pureForm(name, args.length);
   const types = args.map((arg) => primitiveOfTerm(handler, arg));
   const areNumbers = types.every((type) => type === "number");
@@ -73,7 +73,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";
       if (form.operator === "??") {
-        const [value] = certain === true ? args.map((arg) => primitiveIfPresent(handler, arg)) : types;
+        const [value] = args.slice(0, 1).map((arg) => primitiveIfPresent(handler, arg));
         return common(value, types[1]);
       }
       if (form.operator === "+" && types.includes("string")) return "string";

@@ -38,7 +38,7 @@ const TOTAL_METHODS: ReadonlySet<string> = new Set([
 const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set(["String", "Number", "Boolean", "Number.parseInt", "parseInt"]);
 
 /** Operators that never convert their operands, and so never throw. */
-const TOTAL_OPERATORS: ReadonlySet<string> = new Set(["===", "!==", "&&", "||"]);
+const TOTAL_OPERATORS: ReadonlySet<string> = new Set(["===", "!==", "&&", "||", "??"]);
 
 const TOTAL_ON_NUMBERS: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
@@ -69,14 +69,13 @@ function isTotal(handler: Handler, term: Term): boolean {
       if (form.name === "JSON.stringify") return term.args.length === 1 && isPlainTuple(handler, term.args[0]);
       return TOTAL_FUNCTIONS.has(form.name) || (form.name.startsWith("Math.") && isOf("number", types));
     case "binary":
-      if (form.operator === "??") return term.certain === true;
       if (TOTAL_OPERATORS.has(form.operator)) return true;
       if (form.operator === "+") return types.includes("string") || isOf("number", types);
       return TOTAL_ON_NUMBERS.has(form.operator) && isOf("number", types);
     case "prefix":
       return form.operator === "!" || isOf("number", types);
     case "conditional":
-      return term.certain === true;
+      return true;
   }
 }
 

@@ -2,14 +2,14 @@
  * The reasons why a routing key is illegal. `route` is the routing key that was tried, and `key` is the key that
  * `access` uses instead.
  */
-import { sameTerm, type Term } from "../../model/term.ts";
+import { memoise, sameTerm, subterms, type Term } from "../../model/term.ts";
 import { compoundOf, type Ambiguity } from "../dependencies/compoundKeys.ts";
 import { areEqual } from "../dependencies/equations.ts";
 import type { UnreliableEquation } from "../dependencies/keyScope.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { equationsOf, matches, placeAt, placesFor, type KeyPlace } from "./keyPlaces.ts";
-import { isColumn, isKeyTerm, simplify, type RoutingProblem, type KeyTerm } from "./keyTerms.ts";
+import { isColumn, isKeyTerm, type RoutingProblem, type KeyTerm } from "./keyTerms.ts";
 
 export type KeyBlocker =
   /** The message cannot be routed by this key at all. `access` is any state access of its handler. */
@@ -100,9 +100,8 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   if (first.cell.keys.length === 0)
     return keylessBlocker(misfits, [...accesses, ...elsewhere]) ?? { kind: "keyless", access: first };
   const bad = first;
-  const found = bad.cell.keys[position] ?? bad.cell.keys[0];
-  if (found === undefined) throw new Error("Accesses without keys must have been handled above.");
-  const term = simplify(found);
+  const term = bad.cell.keys[position] ?? bad.cell.keys[0];
+  if (term === undefined) throw new Error("Accesses without keys must have been handled above.");
   const byFunction = problem.scope === undefined ? undefined : explainFunction(problem, mismatch, bad, term);
   if (byFunction !== undefined) return byFunction;
   const kind = kindOfKey(term);
@@ -164,8 +163,7 @@ function withEquation(problem: KeyProblem, handler: string, equation: Unreliable
 /** Finds an access of the handler, to any field, that uses `key` and does not use `not`. */
 function accessesWith(problem: KeyProblem, handler: string, key: KeyTerm, not: Term): StateAccess | undefined {
   const accesses = problem.footprints.get(handler)?.accesses ?? [];
-  const has = ({ cell }: StateAccess, route: Term): boolean =>
-    cell.keys.some((term) => sameTerm(simplify(term), route));
+  const has = ({ cell }: StateAccess, route: Term): boolean => cell.keys.some((term) => sameTerm(term, route));
   return accesses.find((access) => has(access, key) && !has(access, not));
 }
 
@@ -178,7 +176,7 @@ export function keylessBlocker(
   const access = bare.find(({ write }) => write !== undefined) ?? bare[0];
   if (access === undefined) return undefined;
   const keyed = elsewhere.find(
-    ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isColumn(simplify(key))),
+    ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isColumn(key)),
   );
   return keyed === undefined ? { kind: "keyless", access } : { kind: "whole", access, keyed };
 }
@@ -186,7 +184,7 @@ export function keylessBlocker(
 type KeyKind = "exact" | "derived" | "from-state" | "per-element" | "constant" | "unknown";
 
 /** Classifies the origin of a key. A computed key takes the least routable origin among its inputs. */
-function kindOfKey(term: Term): KeyKind {
+const kindOfKey = memoise((term): KeyKind => {
   if (isColumn(term)) return "exact";
   switch (term.kind) {
     case "literal":
@@ -197,18 +195,13 @@ function kindOfKey(term: Term): KeyKind {
       return "from-state";
     case "element":
       return "per-element";
-    case "unknown":
-      return "unknown";
     case "pure":
-      return kindOfComputed(term.args);
     case "record":
-      return kindOfComputed([...term.spreads, ...Object.values(term.fields)]);
-    case "choice":
-      return kindOfComputed(term.of);
-    case "mixed":
-      return kindOfComputed(term.inputs);
+      return kindOfComputed(subterms(term));
+    case "opaque":
+      return term.inputs === undefined ? "unknown" : kindOfComputed(term.inputs);
   }
-}
+});
 
 function kindOfComputed(inputs: readonly Term[]): KeyKind {
   const kinds = inputs.map(kindOfKey);

@@ -12,7 +12,7 @@ import {
 } from "../dependencies/ownership.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
-import { findRoutingProblem, hasKeysAt, isColumn, isKeyTerm, simplify, type KeyTerm } from "./keyTerms.ts";
+import { findRoutingProblem, hasKeysAt, isColumn, isKeyTerm, type KeyTerm } from "./keyTerms.ts";
 
 export interface KeyPlace {
   readonly position: number;
@@ -35,7 +35,7 @@ export function placesFor(problem: KeyProblem, accesses: readonly StateAccess[],
     if (problem.scope === undefined || access === undefined || found === undefined)
       return [{ position, ownership: IDENTITY }];
     const handler = problem.handlers.get(access.handler);
-    const ownerships = ownershipsFor(handler, simplify(found), key, equationsOf(problem, access.handler));
+    const ownerships = ownershipsFor(handler, found, key, equationsOf(problem, access.handler));
     // Always try the identity: a function that extracts a segment may simplify to the routing key itself.
     return [...ownerships, IDENTITY].map((ownership) => ({ position, ownership }));
   });
@@ -47,17 +47,16 @@ export function matches(problem: KeyProblem, access: StateAccess, place: KeyPlac
   const found = cell.keys[place.position];
   if (found === undefined || !hasKeysAt(findStateField(problem.role, cell.field), cell.keys, place.position))
     return false;
-  if (problem.scope === undefined) return sameTerm(simplify(found), key);
+  if (problem.scope === undefined) return sameTerm(found, key);
   const equations = equationsOf(problem, access.handler);
-  const owners = applyOwnership(place.ownership, problem.handlers.get(access.handler), simplify(found), equations);
+  const owners = applyOwnership(place.ownership, problem.handlers.get(access.handler), found, equations);
   return formsOf(key, equations).some((form) => owners.some((owner) => sameTerm(owner, form)));
 }
 
 /** Returns the routing keys that `place` implies for the handler of an access, columns first. */
 export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPlace): readonly KeyTerm[] {
-  const found = access.cell.keys[place.position];
-  if (found === undefined) return [];
-  const key = simplify(found);
+  const key = access.cell.keys[place.position];
+  if (key === undefined) return [];
   if (problem.scope === undefined) return isColumn(key) ? [key] : [];
   const equations = equationsOf(problem, access.handler);
   const owners = applyOwnership(place.ownership, problem.handlers.get(access.handler), key, equations);
@@ -71,7 +70,7 @@ export function functionKeys(problem: KeyProblem, handler: Handler): readonly Ke
   const accesses = problem.footprints.get(handler.name)?.accesses ?? [];
   const terms = accesses
     .flatMap(({ cell }) => cell.keys)
-    .flatMap((key) => recoverableSegments(handler, simplify(key), equationsOf(problem, handler.name)))
+    .flatMap((key) => recoverableSegments(handler, key, equationsOf(problem, handler.name)))
     .map(({ term }) => term);
   const keys = terms
     .filter((term) => term.kind === "pure")

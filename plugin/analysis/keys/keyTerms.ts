@@ -19,13 +19,6 @@ export type RouteTerm = Exclude<KeyTerm, { readonly kind: "timerKey" }>;
 
 export const SENDER: RouteTerm = { kind: "sender" };
 
-/** Collapses a choice whose alternatives are all equal. */
-export function simplify(term: Term): Term {
-  if (term.kind !== "choice") return term;
-  const [first, ...others] = term.of.map(simplify);
-  return first !== undefined && others.every((other) => sameTerm(first, other)) ? first : term;
-}
-
 /** Tests whether a term is an unmodified column, the sender or the timer key. */
 export function isColumn(term: Term): term is Exclude<KeyTerm, { readonly kind: "pure" }> {
   return term.kind === "payload" || term.kind === "sender" || term.kind === "timerKey";

@@ -118,8 +118,7 @@ function checkEffect(effect: Effect): RecoveryProblem | undefined {
 
 /** Describes each dependency of a term on something other than the current entry. */
 function crossIterationReasons(term: Term, own: Cell): readonly string[] {
-  if (term.kind === "mixed") return [term.why];
-  if (term.kind === "unknown") return [term.why];
+  if (term.kind === "opaque") return [term.why];
   if (isOwnKey(term)) return term.of.cell === own ? [] : ["the entry belongs to another loop"];
   if (term.kind === "read" && isWhole(term.cell)) return [`it reads all of \`${term.cell.field}\``];
   return subterms(term).flatMap((segment) => crossIterationReasons(segment, own));

@@ -1,6 +1,5 @@
 import type { Effect } from "../../model/effect.ts";
-import type { Cell, Term } from "../../model/term.ts";
-import { printCell } from "../../model/term.ts";
+import { cellsRead, printCell, type Cell, type Term } from "../../model/term.ts";
 import { cellsTouched, type ComponentView } from "./component.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
@@ -90,7 +89,7 @@ function withoutReads(term: Term): readonly Term[] {
 
 function checkStateInOutput(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   for (const operand of operandsOf(component, rule.effect)) {
-    const cell = readCells(operand.term).find((one) => !isSettled(component, rule, one));
+    const cell = cellsRead(operand.term).find((one) => !isSettled(component, rule, one));
     if (cell === undefined) continue;
     const access =
       rule.effect.reads.find((one) => one.cell === cell) ??
@@ -99,24 +98,6 @@ function checkStateInOutput(component: ComponentView, rule: Rule): OrderBlocker 
     return { kind: "state-in-output", handler: nameOf(rule), span: rule.effect.span, cell, in: operand.in, other };
   }
   return undefined;
-}
-
-function readCells(term: Term): readonly Cell[] {
-  if (term.kind === "read") return [term.cell];
-  switch (term.kind) {
-    case "pure":
-      return term.args.flatMap(readCells);
-    case "record":
-      return [...term.spreads, ...Object.values(term.fields)].flatMap(readCells);
-    case "element":
-      return readCells(term.of);
-    case "choice":
-      return term.of.flatMap(readCells);
-    case "mixed":
-      return term.inputs.flatMap(readCells);
-    default:
-      return [];
-  }
 }
 
 /**

@@ -42,7 +42,7 @@ export function increasesByOne(component: ComponentView, item: EffectView, { for
 
 function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {
   const initial = initiallyPresent(role, elements);
-  const isKnown = initial.every(({ kind }) => kind !== "unknown");
+  const isKnown = initial.every(({ kind }) => kind !== "opaque");
   return isKnown && size.kind === "literal" && typeof size.value === "number" && size.value > initial.length;
 }
 
@@ -62,9 +62,7 @@ function isLoopInvariant(element: Term | undefined): boolean {
       return subterms(element).every(isLoopInvariant);
     case "element":
     case "read":
-    case "choice":
-    case "mixed":
-    case "unknown":
+    case "opaque":
       return false;
   }
 }

@@ -46,8 +46,7 @@ export function findNotOfKey(
       case "sender":
       case "timerKey":
       case "read":
-      case "mixed":
-      case "unknown":
+      case "opaque":
         return one;
       case "literal":
       case "self":
@@ -55,7 +54,6 @@ export function findNotOfKey(
       case "element":
       case "pure":
       case "record":
-      case "choice":
         for (const part of subterms(one)) {
           const found = find(part);
           if (found !== undefined) return found;

@@ -1,5 +1,5 @@
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
-import { isDefaultForUndefined, isFixed, isUndefined } from "./terms/normaliseTerms.ts";
+import { isFixed, isUndefined } from "./terms/normaliseTerms.ts";
 import { payloadShapeOf, wholeOf } from "./terms/payloadPaths.ts";
 import type { Guard, WriteView } from "./views.ts";
 
@@ -8,20 +8,19 @@ import type { Guard, WriteView } from "./views.ts";
  * above nor below any other. The static type is not enough: casts override it, and the type of `list[0]` ignores empty
  * lists.
  *
- * @param covered The missing values that a default replaces. `m.n ?? 0` covers null and undefined; `{ n = 0 }` covers
- *   only undefined.
+ * @param isCovered A default replaces a missing value, as in `m.n ?? 0`.
  */
-export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
+export function mayBeIncomparable(view: WriteView, term: Term, isCovered = false): boolean {
   const lacks = (part: Term, orNull: boolean): boolean =>
-    (orNull ? covered !== "null" : covered === undefined) &&
+    !isCovered &&
     !view.guards.some((guard) => ensuresPresent(guard, part, orNull) || ensuresPresent(guard, term, orNull));
   if (term.kind === "literal") return isUndefined(term) && lacks(term, term.value === null);
   if (term.kind === "pure" && (term.name === "??" || term.name === "?:")) {
     const [first, ...others] = term.args;
     const isDefault = term.name === "??" && first !== undefined;
     return (
-      (isDefault && mayBeIncomparable(view, first, isDefaultForUndefined(term) ? "undefined" : "null")) ||
-      others.some((part) => mayBeIncomparable(view, part, covered))
+      (isDefault && mayBeIncomparable(view, first, true)) ||
+      others.some((part) => mayBeIncomparable(view, part, isCovered))
     );
   }
   if (wholeOf(term) === undefined || isFixed(term)) return subterms(term).some((part) => mayBeIncomparable(view, part));

@@ -133,9 +133,7 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
     case "configuration":
     case "element":
     case "record":
-    case "choice":
-    case "mixed":
-    case "unknown":
+    case "opaque":
       return false;
   }
 }
@@ -228,17 +226,14 @@ function cellsOf(term: Term, meaning: CellMeaning): readonly TestedCell[] {
       return cellsOf(term.of, meaning);
     case "record":
       return [...term.spreads, ...Object.values(term.fields)].flatMap((part) => cellsOf(part, meaning));
-    case "choice":
-      return term.of.flatMap((part) => cellsOf(part, meaning));
-    case "mixed":
-      return term.inputs.flatMap((part) => cellsOf(part, meaning));
+    case "opaque":
+      return (term.inputs ?? []).flatMap((part) => cellsOf(part, meaning));
     case "literal":
     case "payload":
     case "sender":
     case "timerKey":
     case "self":
     case "configuration":
-    case "unknown":
       return [];
   }
 }

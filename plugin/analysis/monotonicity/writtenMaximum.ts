@@ -1,6 +1,6 @@
 /** Recognises writes that keep a maximum, through a preceding test or `Math.max`. */
 import type { Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, subterms, type Primitive, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, type Primitive, type Term } from "../../model/term.ts";
 import { termsIn } from "./terms/formula.ts";
 import { mayBeIncomparable } from "./mayBeIncomparable.ts";
 import { isOfType } from "./terms/isOfType.ts";
@@ -8,7 +8,7 @@ import { leavesOf, type Leaf } from "./terms/leaves.ts";
 import { isOptional, locationOf, shapeAt } from "./terms/locations.ts";
 import { defaultsIn, findMaximum, isStoredValue, type Maximum } from "./maximum.ts";
 import { isNeverNaN } from "./terms/notANumber.ts";
-import { isDefaultForUndefined, isSamePlace, nameTerm, readsState, sameKeys } from "./terms/normaliseTerms.ts";
+import { isSamePlace, nameTerm, readsState, sameKeys } from "./terms/normaliseTerms.ts";
 import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 
 export interface WrittenMaximum {
@@ -31,7 +31,7 @@ export function writtenMaximum(
   const { cell } = view.effect;
   if (value.kind === "pure" && value.name === "Math.max") {
     const others = value.args.filter((arg) => !isStoredValue(arg, { stored: cell }));
-    if (others.length !== value.args.length - 1 || others.some(readsState) || leavesNull(role, value)) return undefined;
+    if (others.length !== value.args.length - 1 || others.some(readsState)) return undefined;
     if (typeAt(role, cell) !== "number") return undefined;
     const parts = others.map((next) => ({ stored: cell, next }));
     if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
@@ -56,7 +56,6 @@ export function writtenMaximum(
   );
   const formulas = [...comparisons, ...tests].map(({ formula }) => formula);
   const tested = formulas.flatMap(termsIn);
-  if (tested.some((term) => leavesNull(role, term))) return undefined;
   const group = leaves.map((parts) =>
     parts?.every((leaf) => tested.some((term) => readsLeaf(term, leaf))) ? parts : [],
   );
@@ -122,15 +121,6 @@ function isOrdered(role: Role, view: WriteView, { stored, next }: Leaf): boolean
 function typeAt(role: Role, stored: Leaf["stored"]): Primitive | undefined {
   const shape = shapeAt(role, stored);
   return shape?.kind === "scalar" ? shape.gives : undefined;
-}
-
-/** Tests whether a term reads a nullable cell with a default that replaces only undefined. */
-function leavesNull(role: Role, term: Term): boolean {
-  const [first] = term.kind === "pure" && isDefaultForUndefined(term) ? term.args : [];
-  return (
-    (first !== undefined && cellsRead(first).some((cell) => mayBeNull(role, cell))) ||
-    subterms(term).some((part) => leavesNull(role, part))
-  );
 }
 
 function mayBeNull(role: Role, stored: Leaf["stored"]): boolean {

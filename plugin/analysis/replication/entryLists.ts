@@ -129,7 +129,7 @@ function isOfOneEntry(term: Term, list: EntryList, state: PartitionedState): boo
 /** Finds a subterm that may depend on entries other than the current one, or on the arrangement of the entries. */
 export function findForeignTerm(term: Term, list: EntryList, state: PartitionedState): Term | undefined {
   if (isElementOf(term, list)) return undefined;
-  if (term.kind === "mixed" || term.kind === "unknown") return term;
+  if (term.kind === "opaque") return term;
   if (term.kind === "read" && state.fields.has(term.cell.field)) {
     const [key, ...others] = term.cell.keys;
     if (key === undefined || !isOwnKey(key, list, state)) return term;

@@ -1,5 +1,13 @@
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import {
+  cellsRead,
+  dependsOnAnything,
+  sameTerm,
+  subterms,
+  writtenKey,
+  type Cell,
+  type Term,
+} from "../../model/term.ts";
 
 export interface PartitionedState {
   readonly role: Role;
@@ -9,7 +17,7 @@ export interface PartitionedState {
 
 /** Tests whether a value depends on a partitioned entry, or on the number of entries. */
 export function dependsOnPartitioned(term: Term, { fields }: PartitionedState): boolean {
-  return cellsRead(term).some(({ field }) => fields.has(field));
+  return dependsOnAnything(term) || cellsRead(term).some(({ field }) => fields.has(field));
 }
 
 export function isWhole({ keys }: Cell): boolean {

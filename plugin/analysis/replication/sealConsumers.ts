@@ -222,8 +222,8 @@ function isSpreadOfSource(term: Term, source: Source): boolean {
 /** Tests whether a value depends on the source's order only through the current element. */
 function isOfOwnIteration(term: Term, loop: Term, source: Source): boolean {
   if (term.kind === "element" && (term.of === loop || isSameRead(term.of, loop))) return true;
-  // A mixed term may depend on earlier iterations.
-  if (term.kind === "mixed") return false;
+  // An opaque term may depend on earlier iterations.
+  if (term.kind === "opaque") return false;
   if (isOrderFree(term, source)) return true;
   return subterms(term).length > 0 && subterms(term).every((subterm) => isOfOwnIteration(subterm, loop, source));
 }
@@ -271,7 +271,7 @@ function columnsOf(term: Term, loop: Term): readonly string[] | undefined {
 
 /** Tests whether a term involves the source, or an object that contains it. */
 function mentions(term: Term, source: Source): boolean {
-  if (term.kind === "unknown") return true;
+  if (term.kind === "opaque" && term.inputs === undefined) return true;
   if (term.kind === "payload" && source.kind === "column") {
     const length = Math.min(term.path.length, source.path.length);
     return isPath(term.path.slice(0, length), source.path.slice(0, length));

@@ -10,7 +10,7 @@ import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts
 import type { Access, Condition, Destination, Effect, HandlerBody, Operand, Region } from "../../model/effect.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
-import { subterms, type Cell, type Term } from "../../model/term.ts";
+import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import type { Slice } from "./inferSlices.ts";
 import { findReads, spansOf } from "../footprints/regionReads.ts";
 import { FORWARDED } from "../footprints/forwardedValue.ts";
@@ -132,6 +132,7 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
       effects,
       reads: here.map(view.access),
       opaque: body.opaque,
+      inexact: body.inexact,
       throws: body.throws.filter(({ span }) => isInside(span) && !isHoisted(span, hoisted)),
       root: region,
       members: body.members,
@@ -167,7 +168,7 @@ function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: rea
   const cells = new Map<Cell, Cell>();
   const accesses = new Map<Access, Access>();
   const cell = (one: Cell): Cell => memo(cells, one, () => mapCell(one, term));
-  const term = (one: Term): Term => {
+  const term = memoise((one): Term => {
     if (one.kind === "read") {
       const position = elsewhere.get(one.cell);
       if (position !== undefined) return forwardedTerm(one.cell.field, position);
@@ -176,7 +177,7 @@ function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: rea
     }
     if (one.kind === "element" && outer.has(one.loop)) return element(one.loop);
     return mapTerm(one, term);
-  };
+  });
   return {
     term,
     cell,
@@ -215,8 +216,7 @@ function forwardedTerm(name: string, number: number): Term {
 }
 
 function loopsIn(term: Term): readonly number[] {
-  const inside = subterms(term).flatMap(loopsIn);
-  return term.kind === "element" ? [term.loop, ...inside] : inside;
+  return termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : []));
 }
 
 function translateEffect(effect: Effect, view: View, isInside: (span: Span) => boolean): Effect {
@@ -265,7 +265,6 @@ function mapTerm(term: Term, map: (term: Term) => Term): Term {
     case "timerKey":
     case "self":
     case "configuration":
-    case "unknown":
     case "read":
       return term;
     case "element":
@@ -281,10 +280,9 @@ function mapTerm(term: Term, map: (term: Term) => Term): Term {
         fields: Object.fromEntries(names.map((name, i) => [name, mapped[term.spreads.length + i] as Term])),
       }));
     }
-    case "choice":
-      return sameOr(term, term.of, map, (of) => ({ ...term, of }));
-    case "mixed":
-      return sameOr(term, term.inputs, map, (inputs) => ({ ...term, inputs }));
+    case "opaque":
+      // Always a copy: a forward is another handler, and shares no opaque term with its original.
+      return { ...term, inputs: term.inputs?.map(map) };
   }
 }
 

@@ -62,11 +62,7 @@ function isData(role: Role, term: Term): boolean {
       return term.args.every((arg) => isData(role, arg));
     case "record":
       return [...term.spreads, ...Object.values(term.fields)].every((part) => isData(role, part));
-    case "choice":
-      return term.of.every((part) => isData(role, part));
-    case "mixed":
-      return term.inputs.every((part) => isData(role, part));
-    case "unknown":
-      return false;
+    case "opaque":
+      return term.inputs?.every((part) => isData(role, part)) === true;
   }
 }

@@ -7,7 +7,7 @@ import { elementKey } from "./properties.ts";
 import { replacePart, scramble } from "./localObjects.ts";
 import { store } from "./storing.ts";
 import { variableSymbol } from "./names.ts";
-import { alternatives, data, pieceOf, type Value } from "./values.ts";
+import { opaqueTerm, alternatives, data, pieceOf, type Value } from "./values.ts";
 import type { Term } from "../../model/term.ts";
 
 /** `target = value`; gives the value. */
@@ -34,12 +34,11 @@ export function assignTo(
       if (old?.kind !== "data" || value.kind !== "data") {
         return data(context.giveUp(`an assignment to ${target.getText()} from inside a callback`, node));
       }
-      const mixed: Term = {
-        kind: "mixed",
-        inputs: [old.term, value.term, ...context.currentGuard().map(({ term }) => term)],
-        why: "assigned in a callback",
-        span: context.span(node),
-      };
+      const mixed: Term = opaqueTerm(
+        [old.term, value.term, ...context.currentGuard().map(({ term }) => term)],
+        "assigned in a callback",
+        context.span(node),
+      );
       frame.assign(symbol, data(mixed));
       return value;
     }

@@ -5,7 +5,18 @@ import { iterate, type Iteration } from "./iteration.ts";
 import { assignedNames } from "./localNames.ts";
 import { isScalar } from "./shapes.ts";
 import { ARRAY_MAKING, CALLBACK_METHODS } from "./libraries.ts";
-import { data, either, fresh, freshArray, pure, UNDEFINED, type Fresh, type Place, type Value } from "./values.ts";
+import {
+  opaqueTerm,
+  data,
+  either,
+  fresh,
+  freshArray,
+  pure,
+  UNDEFINED,
+  type Fresh,
+  type Place,
+  type Value,
+} from "./values.ts";
 
 /** Predicates whose result does not depend on the order in which elements are asked. */
 const ORDER_FREE = new Set(["some", "every"]);
@@ -114,7 +125,7 @@ export function callPerElement(
   const perElement = (parameters: readonly Value[]): Value => {
     if (decided === undefined) return inTurn(parameters);
     const span = context.span(call);
-    const term: Term = { kind: "mixed", inputs: [decided], why: "an earlier iteration", span };
+    const term: Term = opaqueTerm([decided], "an earlier iteration", span);
     return context.under({ term, negated: true, span }, () => inTurn(parameters));
   };
 
@@ -128,12 +139,7 @@ export function callPerElement(
     const once = callForNothing(interpreter, () =>
       interpreter.observe(perElement([data(pure("so far", [start])), turn.item, index, collection]), call),
     );
-    const sofar = data({
-      kind: "mixed",
-      inputs: [start, once, turn.over],
-      why: "accumulated",
-      span: context.span(call),
-    } satisfies Term);
+    const sofar = data(opaqueTerm([start, once, turn.over], "accumulated", context.span(call)));
     const result = interpreter.observe(perElement([sofar, turn.item, index, collection]), call);
     return data(pure(`.${method}`, [turn.over, start, result]));
   }

@@ -15,7 +15,7 @@ import type {
 } from "../../model/effect.ts";
 import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
-import { cellAt, readTerm, type Fresh, type Place } from "./values.ts";
+import { opaqueTerm, cellAt, readTerm, type Fresh, type Place } from "./values.ts";
 import type { Ask } from "../syntax/ask.ts";
 import type { FieldFacts } from "./fieldFacts.ts";
 
@@ -214,7 +214,7 @@ export class LoweringContext {
   giveUp(why: string, node: Node): Term {
     const span = this.spanOf(node);
     this.notUnderstood.push({ why, span });
-    return { kind: "unknown", why, span };
+    return opaqueTerm(undefined, why, span);
   }
 
   /** Runs `body` under one more condition. */
@@ -338,8 +338,9 @@ export class LoweringContext {
     readonly reads: readonly Access[];
     readonly throws: readonly ThrowSite[];
     readonly opaque: readonly OpaqueConstruct[];
+    readonly inexact: readonly OpaqueConstruct[];
   } {
-    return { effects: this.effects, reads: this.reads, throws: this.throws, opaque: this.notUnderstood };
+    return { effects: this.effects, reads: this.reads, throws: this.throws, opaque: this.notUnderstood, inexact: [] };
   }
 
   private effectAt(node: Node, terms: readonly Term[]): Pick<Effect, "id" | "span" | "iterations" | "guard" | "reads"> {

@@ -27,7 +27,7 @@ export function callOnData(
 ): Value {
   const { context } = interpreter;
   const args = argumentsOf(interpreter, call, frame);
-  if (term.kind === "unknown") {
+  if (term.kind === "opaque" && term.inputs === undefined) {
     for (const arg of args) interpreter.observe(arg, call);
     return data(term);
   }

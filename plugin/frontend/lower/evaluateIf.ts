@@ -35,5 +35,8 @@ export function withDefault(
 ): Value {
   if (initializer === undefined) return value;
   const condition = whenMissing(value, "===", interpreter.context.span(initializer));
-  return either(undefined, [value, evaluateIf(interpreter, condition, initializer, frame)]);
+  const fallback = evaluateIf(interpreter, condition, initializer, frame);
+  const type = initializer.getParentOrThrow().getType();
+  const mayBeNull = value.kind === "data" && [type, ...type.getUnionTypes()].some((one) => one.isNull());
+  return mayBeNull ? either(condition.term, [fallback, value]) : either(undefined, [value, fallback]);
 }

@@ -19,18 +19,7 @@ import { isLanguageLibrary } from "./libraries.ts";
 import { nameInModule, resolveName } from "./names.ts";
 import { listOf } from "./spreads.ts";
 import { stayTheSame } from "./storing.ts";
-import {
-  alternatives,
-  certain,
-  data,
-  either,
-  fresh,
-  iteratedTerm,
-  pure,
-  termOf,
-  UNDEFINED,
-  type Value,
-} from "./values.ts";
+import { alternatives, data, either, fresh, iteratedTerm, pure, termOf, UNDEFINED, type Value } from "./values.ts";
 import { numberOf } from "../syntax/numberOf.ts";
 
 /** The value of an expression; its effects, observations and possible exceptions go to the context. */
@@ -122,7 +111,9 @@ function evaluateNode(interpreter: Interpreter, node: Expression, frame: Frame):
     if (node.hasQuestionDotToken()) interpreter.present.set(node, termOf(receiver));
     noteRiskyReceiver(interpreter, node, receiver, node.hasQuestionDotToken());
     const value = readProperty(interpreter, receiver, node.getName(), node);
-    return value.kind === "data" && value.term.kind !== "unknown" && isForeignFunction(node, context.ask)
+    return value.kind === "data" &&
+      (value.term.kind !== "opaque" || value.term.inputs !== undefined) &&
+      isForeignFunction(node, context.ask)
       ? data(context.giveUp(`\`${node.getText()}\`, a function that is used as a value`, node))
       : value;
   }
@@ -247,8 +238,7 @@ function branches(
       ? UNDEFINED
       : interpreter.context.under({ term: on, negated: true, span }, () => interpreter.evaluate(whenFalse, frame));
   frame.merge(on, afterYes, frame.save());
-  const value = either(on, [yes, no]);
-  return value.kind === "data" && value !== yes ? certain(value.term) : value;
+  return either(on, [yes, no]);
 }
 
 function binary(interpreter: Interpreter, node: BinaryExpression, frame: Frame): Value {
@@ -324,7 +314,7 @@ function shortCircuit(
       ? whenMissing(left, "==", span)
       : { term: on, negated: operator !== "&&", span };
   const right = evaluateIf(interpreter, condition, node.getRight(), frame);
-  if (left.kind === "data" && right.kind === "data") return certain(pure(operator, [left.term, right.term]));
+  if (left.kind === "data" && right.kind === "data") return data(pure(operator, [left.term, right.term]));
   if (operator === "&&") return either(on, [right, left]);
   return either(operator === "??" ? undefined : on, [left, right]);
 }

@@ -1,6 +1,6 @@
 import { Node, type ParameterDeclaration } from "ts-morph";
 import type { Region } from "../../model/effect.ts";
-import { alternatives, data, either, pure, termOf, UNDEFINED, type Fresh, type Value } from "./values.ts";
+import { opaqueTerm, alternatives, data, either, pure, termOf, UNDEFINED, type Fresh, type Value } from "./values.ts";
 import { argumentOr, bindPattern } from "./bindings.ts";
 import { withDefault } from "./evaluateIf.ts";
 import { Frame } from "./frames.ts";
@@ -96,7 +96,7 @@ function calledAgain(interpreter: Interpreter, callee: Callee, args: readonly Va
   }
   context.mayThrow(`${callee.name} is recursive and may overflow the stack`, node);
   const span = context.span(node);
-  return data({ kind: "mixed", inputs: args.map(termOf), why: "computed by a function that calls itself", span });
+  return data(opaqueTerm(args.map(termOf), "computed by a function that calls itself", span));
 }
 
 function holdsOneOf(value: Value, objects: readonly Fresh[]): boolean {

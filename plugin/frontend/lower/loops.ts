@@ -18,7 +18,7 @@ import type { Frame } from "./frames.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { iterate } from "./iteration.ts";
 import type { Outcome } from "./statements.ts";
-import { data, pure, UNDEFINED } from "./values.ts";
+import { opaqueTerm, data, pure, UNDEFINED } from "./values.ts";
 import { widenAssigned } from "./widening.ts";
 
 export type LoopStatement = ForOfStatement | ForInStatement | ForStatement | WhileStatement | DoStatement;
@@ -101,7 +101,7 @@ export function executeLoop(
   const rehearsal = callForNothing(interpreter, () => turn(left));
   widenAssigned(interpreter, loop, frame, before, decisionsOf(rehearsal));
   for (const exit of rehearsal.exits)
-    if (exit.breaks) left.push({ kind: "mixed", inputs: [exit.when], why: "an earlier iteration", span: exit.span });
+    if (exit.breaks) left.push(opaqueTerm([exit.when], "an earlier iteration", exit.span));
   expressions.length = Node.isForStatement(loop) ? Math.min(expressions.length, declares.length) : 0;
   const outcome = turn(left);
   const decisions = decisionsOf(outcome);
@@ -129,7 +129,7 @@ function inSomeTurn(loop: LoopStatement, decisions: readonly Term[], exit: Exit)
   const [over, ...early] = decisions;
   if (over === undefined) return exit;
   if (early.length > 0) {
-    return { ...exit, when: { kind: "mixed", inputs: [...decisions, exit.when], why: "some turn", span: exit.span } };
+    return { ...exit, when: opaqueTerm([...decisions, exit.when], "some turn", exit.span) };
   }
   return Node.isForOfStatement(loop) ? { ...exit, when: pure(".some", [over, exit.when]) } : within(over, exit);
 }
@@ -173,6 +173,6 @@ function enterTurn(interpreter: Interpreter, loop: LoopStatement, frame: Frame, 
   const condition = interpreter.observe(interpreter.evaluate(expression, frame), expression);
   if (!Node.isDoStatement(loop)) return { condition, over: condition, expression };
   const why = "the first iteration always runs";
-  const mixed: Term = { kind: "mixed", inputs: [condition], why, span: context.span(expression) };
+  const mixed: Term = opaqueTerm([condition], why, context.span(expression));
   return { condition: mixed, over: mixed, expression };
 }

@@ -108,7 +108,7 @@ export function readProperty(interpreter: Interpreter, receiver: Value, name: st
         distinct(receiver.of).map((one) => (isAbsent(one) ? UNDEFINED : readProperty(interpreter, one, name, node))),
       );
     case "data":
-      if (receiver.term.kind === "unknown") return receiver;
+      if (receiver.term.kind === "opaque" && receiver.term.inputs === undefined) return receiver;
       if (name === "stack") return data(context.giveUp("a stack trace, which depends on where the code runs", node));
       return data(projection(receiver.term, name));
     case "entries":

@@ -6,7 +6,7 @@ import { callOnLattice } from "./latticeMethods.ts";
 import { readPlace } from "./properties.ts";
 import { store } from "./storing.ts";
 import { ARRAY_MAKING, REARRANGING_METHODS } from "./libraries.ts";
-import { data, fresh, freshArray, pieceOf, pure, UNDEFINED, type Place, type Value } from "./values.ts";
+import { opaqueTerm, data, fresh, freshArray, pieceOf, pure, UNDEFINED, type Place, type Value } from "./values.ts";
 
 /** A method call on a container of the state: what it observes and changes, by the container's shape. */
 export function callOnState(
@@ -26,7 +26,7 @@ export function callOnState(
       return callOnArray(interpreter, place, method, args, call);
     case "opaque":
       if (isOpaqueField(interpreter, place))
-        return data({ kind: "unknown", why: `inside ${place.field}`, span: interpreter.context.span(call) });
+        return data(opaqueTerm(undefined, `inside ${place.field}`, interpreter.context.span(call)));
       return data(
         interpreter.context.giveUp(
           `the method ${method} of an object in ${place.field}, which is not a Map, a Set or an array`,

@@ -6,6 +6,7 @@ import type { Node } from "ts-morph";
 import type { Destination } from "../../model/effect.ts";
 import type { Condition } from "../../model/effect.ts";
 import type { Shape } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
 import { writtenKey, type Cell, type Term } from "../../model/term.ts";
 import type { Frame } from "./frames.ts";
 import { ARRAY_MAKING } from "./libraries.ts";
@@ -149,10 +150,8 @@ export function either(on: Term | undefined, values: readonly Value[]): Value {
   return { kind: "either", on, of: values };
 }
 
-/** A choice between values, of which it is certain that it is made as the language makes it. */
-export function certain(term: Term): Value {
-  const isChoice = term.kind === "pure" && ["?:", "??"].includes(term.name);
-  return data(isChoice ? { ...term, certain: true } : term);
+export function opaqueTerm(inputs: readonly Term[] | undefined, why: string, span: Span): Term {
+  return { kind: "opaque", id: span.start, inputs, why, span };
 }
 
 /** The alternatives of a value, flattened. */

@@ -5,7 +5,7 @@ import type { Frame, SavedFrames } from "./frames.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { variableSymbol } from "./names.ts";
 import { assignedNames } from "./localNames.ts";
-import { data } from "./values.ts";
+import { opaqueTerm, data } from "./values.ts";
 
 /**
  * After one turn of a loop: every variable that the loop assigns may hold what it held before, or what any turn made
@@ -44,6 +44,6 @@ export function widenAssigned(
     }
     changed.push(symbol);
   }
-  const mixed: Term = { kind: "mixed", inputs, why: "assigned in a loop", span: context.span(loop) };
+  const mixed: Term = opaqueTerm(inputs, "assigned in a loop", context.span(loop));
   for (const symbol of changed) frame.assign(symbol, data(mixed));
 }

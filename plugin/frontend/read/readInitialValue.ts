@@ -27,7 +27,13 @@ interface Reading {
 
 /** Returns the term for `Field.initial`. */
 export function readInitialValue(field: FieldDeclaration, span: Span): Term {
-  const unknown: Term = { kind: "unknown", why: "an initial value that is not written out", span };
+  const unknown: Term = {
+    kind: "opaque",
+    id: 0,
+    inputs: undefined,
+    why: "an initial value that is not written out",
+    span,
+  };
   // The caller of the constructor may replace a parameter's default.
   if (Node.isParameterDeclaration(field)) return unknown;
   const initializer = field.getInitializer();

@@ -1,6 +1,6 @@
 /** The messages that are parked until an entry exists. */
 import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
-import { isColumn, isRouteTerm, simplify, toKeySegment } from "../../analysis/keys/keyTerms.ts";
+import { isColumn, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import type { RoutingKey, AwaitedEntry } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { findHandler } from "../../model/protocol.ts";
@@ -91,7 +91,5 @@ function isForward({ slices }: Split, name: string): boolean {
 }
 
 function columnsOf(key: Term | undefined): RoutingKey | undefined {
-  if (key === undefined) return undefined;
-  const simple = simplify(key);
-  return isColumn(simple) && isRouteTerm(simple) ? [toKeySegment(simple)] : undefined;
+  return key !== undefined && isColumn(key) && isRouteTerm(key) ? [toKeySegment(key)] : undefined;
 }

@@ -4,7 +4,7 @@ import { isPrintable } from "../../analysis/dependencies/printableKey.ts";
 import { toOwner } from "../../analysis/dependencies/ownership.ts";
 import { inferKeys, type KeyAnalysis, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
-import { isRouteTerm, keySegmentOf, simplify, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
+import { isRouteTerm, keySegmentOf, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { KeySegment, RoutingKey } from "../../model/component.ts";
@@ -95,7 +95,7 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
     const key = cell.keys[position];
     if (key === undefined) continue;
     const equations = equationsOf(problem, handler);
-    const segment = toOwner(ownership, position, problem.handlers.get(handler), simplify(key), equations, (term) =>
+    const segment = toOwner(ownership, position, problem.handlers.get(handler), key, equations, (term) =>
       isPrintable(term) ? keySegmentOf(term) : undefined,
     );
     if (segment !== undefined) return segment;

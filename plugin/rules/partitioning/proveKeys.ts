@@ -6,7 +6,7 @@ import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import type { KeyAnalysis, KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
-import { isRouteTerm, simplify, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
+import { isRouteTerm, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";
 import type { Proof } from "../../model/component.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
@@ -106,9 +106,8 @@ function relateKey(
   { handler, cell }: StateAccess,
 ): Fact["word"] | undefined {
   const route = keys[handler];
-  const written = cell.keys[positions[cell.field] ?? -1];
-  if (route === undefined || written === undefined || !isRouteTerm(route)) return undefined;
-  const key = simplify(written);
+  const key = cell.keys[positions[cell.field] ?? -1];
+  if (route === undefined || key === undefined || !isRouteTerm(route)) return undefined;
   if (sameTerm(key, route)) return undefined;
   const equations = equationsOf(problem, handler);
   const theKey = isQuotable(key) ? `The key ${quoteKey(key)}` : "The key";
@@ -129,7 +128,7 @@ function relateKey(
 /** Lists the equations between columns that bear on the keys of a policy. */
 function equationFacts(problem: KeyProblem, { keys }: KeyPolicy): readonly Fact[] {
   return Object.entries(keys).flatMap(([handler, route]) => {
-    const used = problem.footprints.get(handler)?.accesses.flatMap(({ cell }) => cell.keys.map(simplify)) ?? [];
+    const used = problem.footprints.get(handler)?.accesses.flatMap(({ cell }) => cell.keys) ?? [];
     return equationsOf(problem, handler)
       .filter(({ of }) => [route, ...used].some((term) => sameTerm(term, of)))
       .map((equation) => ({ subject: handler, word: wordEquation(equation) }));

@@ -1,5 +1,5 @@
 import { printTerm, printTermWith, termSignature, type Term } from "../../../plugin/model/term.ts";
-import { column, sender, freshSpan } from "../../support/model.ts";
+import { column, opaque, sender } from "../../support/model.ts";
 
 const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
 const [A, B] = [column("a"), column("b")];
@@ -11,8 +11,7 @@ it.each<[string, Term]>([
   ["hash(m.a.slice(m.b))", pure("protocol.ts#hash", pure(".slice", A, B))],
   ["!m.a.has(m.b)", pure("!", pure(".has", A, B))],
   ["waiting[seq]", { kind: "read", cell: { field: "waiting", keys: [forwarded], aspect: "value" } }],
-  ["m.a or m.b", { kind: "choice", of: [A, B, A] }],
-  ["a value computed from m.a, m.b", { kind: "mixed", inputs: [A, B], why: "a loop", span: freshSpan() }],
+  ["a value computed from m.a, m.b", opaque([A, B])],
 ])("prints %s", (text, term) => {
   expect(printTerm(term)).toBe(text);
 });

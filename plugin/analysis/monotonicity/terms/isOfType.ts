@@ -16,7 +16,6 @@ export function isOfType(role: Role, columns: readonly Column[], term: Term, typ
   if (term.kind === "literal")
     return isUndefined(term) || type === (typeof term.value === "object" ? "bigint" : typeof term.value);
   if (isText(term)) return type === "string";
-  if (term.kind === "choice") return term.of.every(fits);
   if (term.kind === "pure") {
     if (term.name === "?:") return term.args.slice(1).every(fits);
     if (term.name === "??") return term.args.every(fits);

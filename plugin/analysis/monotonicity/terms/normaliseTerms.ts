@@ -1,8 +1,16 @@
 /** Normal forms for terms, and canonical names that make the terms of different handlers comparable. */
-import { cellsRead, sameTerm, subterms, type Cell, type Term } from "../../../model/term.ts";
+import {
+  cellsRead,
+  dependsOnAnything,
+  sameTerm,
+  serialOf,
+  subterms,
+  type Cell,
+  type Term,
+} from "../../../model/term.ts";
 
 export function readsState(term: Term): boolean {
-  return cellsRead(term).length > 0;
+  return cellsRead(term).length > 0 || dependsOnAnything(term);
 }
 
 /** Tests whether a term consists of constants and configuration, and so is equal in all activations of a node. */
@@ -16,13 +24,11 @@ export function isFixed(term: Term): boolean {
     case "sender":
     case "timerKey":
     case "read":
-    case "mixed":
-    case "unknown":
+    case "opaque":
       return false;
     case "element":
     case "pure":
     case "record":
-    case "choice":
       return subterms(term).every(isFixed);
   }
 }
@@ -43,10 +49,6 @@ export function simplify(term: Term): Term {
       };
     case "element":
       return { ...term, of: simplify(term.of) };
-    case "choice": {
-      const [first, ...others] = term.of.map(simplify);
-      return first !== undefined && others.every((other) => sameTerm(first, other)) ? first : term;
-    }
     case "literal":
     case "payload":
     case "sender":
@@ -54,8 +56,7 @@ export function simplify(term: Term): Term {
     case "self":
     case "configuration":
     case "read":
-    case "mixed":
-    case "unknown":
+    case "opaque":
       return term;
   }
 }
@@ -86,13 +87,6 @@ function isList(term: Term): boolean {
 
 export function isUndefined(term: Term | undefined): boolean {
   return term?.kind === "literal" && (term.value === undefined || term.value === null);
-}
-
-/**
- * Tests for a destructuring or parameter default such as `{ n = 0 } = m`. Unlike `m.n ?? 0`, it does not replace null.
- */
-export function isDefaultForUndefined({ name, certain }: Extract<Term, { kind: "pure" }>): boolean {
-  return name === "??" && certain !== true;
 }
 
 /** Returns the collection that a list was copied from. */
@@ -146,17 +140,14 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
       case "read":
         return nameCellBy(one.cell, name);
       case "pure":
-        return `${isDefaultForUndefined(one) ? "default" : one.name}(${one.args.map(name).join(",")})`;
+        return `${one.name}(${one.args.map(name).join(",")})`;
       case "record": {
         // Property order matters, because a receiver can observe it by iterating.
         const fields = Object.entries(one.fields).map(([field, value]) => `${field}:${name(value)}`);
         return `{${[...one.spreads.map((spread) => `...${name(spread)}`), ...fields].join(",")}}`;
       }
-      case "choice":
-        return `one of(${one.of.map(name).join(",")})`;
-      case "mixed":
-      case "unknown":
-        return `${one.kind} at ${one.span.file}:${String(one.span.start)}-${String(one.span.end)}`;
+      case "opaque":
+        return `opaque ${String(serialOf(one))}`;
     }
   };
   return name(term);

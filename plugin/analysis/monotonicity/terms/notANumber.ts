@@ -21,13 +21,10 @@ export function isNeverNaN(term: Term): boolean {
       return isNeverNaN(term.of);
     case "record":
       return [...term.spreads, ...Object.values(term.fields)].every(isNeverNaN);
-    case "choice":
-      return term.of.every(isNeverNaN);
     case "pure":
       return cannotProduceNaN(term.name, term.args) && term.args.every(isNeverNaN);
     case "read":
-    case "mixed":
-    case "unknown":
+    case "opaque":
       return false;
   }
 }

@@ -49,7 +49,7 @@ describe("decompose", () => {
 
   it("inlines module functions, and simplifies keys that contain a state read", () => {
     const read: Term = { kind: "read", cell: { field: "next", keys: [SHARD], aspect: "value" }, gives: "number" };
-    const counted = pure("+", { ...pure("??", read, text(0)), certain: true } as Term, text(1));
+    const counted = pure("+", pure("??", read, text(0)), text(1));
     const id = pure("`${}:${}`", SHARD, counted);
     const means = upTo({ kind: "payload", path: [] }, ".lastIndexOf");
     const shardOf: Term = { kind: "pure", name: "protocol.ts#shardOf", args: [id], injective: false, means };
@@ -85,10 +85,7 @@ describe("decompose", () => {
     ["the tail of a split", pure(".slice", split(NUMBER_FIRST), text(0))],
     ["a split of a modified key", pure(".0", split(pure(".slice", NUMBER_FIRST, text(1))))],
     ["an element of another list", pure(".0", pure(".concat", NUMBER_FIRST, text(":")))],
-    [
-      "an element selected by a string",
-      { ...pure("?:", pure("===", SHARD, text("")), SHARD, NUMBER), certain: true } as Term,
-    ],
+    ["an element selected by a string", pure("?:", pure("===", SHARD, text("")), SHARD, NUMBER)],
     ["a boolean conversion", pure("Boolean", pure("String", NUMBER))],
     ["a number parsed from a string segment", pure("Number", pure("String", SHARD))],
     ["a number parsed from another format", pure("Number", pure(".trim", NUMBER))],
@@ -98,11 +95,10 @@ describe("decompose", () => {
     expect(decompose(put, term)).toBe(term);
   });
 
-  it("drops a `??` fallback only if the value is certainly present", () => {
+  it("drops a `??` fallback if the value is certainly present", () => {
     const read = upTo(SHARD_FIRST, ".lastIndexOf");
     const term = pure("??", read, text(""));
-    expect(decompose(put, { ...term, certain: true } as Term)).toEqual(SHARD);
-    expect(decompose(put, term)).toEqual(pure("??", SHARD, text("")));
+    expect(decompose(put, term)).toEqual(SHARD);
   });
 
   it("agrees with JavaScript's evaluation", () => {

@@ -112,15 +112,14 @@ describe("inferDependencies", () => {
 });
 
 const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
-const certain = (term: Term): Term => ({ ...term, certain: true }) as Term;
 const [A, B] = [column("a"), column("b")];
 
 describe("isFunction", () => {
   it.each([
     A,
     pure("protocol.ts#hash", A),
-    certain(pure("?:", A, B, A)),
-    certain(pure("??", A, B)),
+    pure("?:", A, B, A),
+    pure("??", A, B),
     pure("array", A, pure("`${}/`", A), pure("-", A), pure("String", A)),
   ])("accepts %j", (term) => {
     expect(isFunction(term)).toBe(true);
@@ -128,9 +127,6 @@ describe("isFunction", () => {
 
   it.each([
     pure("some way that lowering has named", A),
-    pure("?:", A, B, A),
-    pure("??", A, B),
-    pure("String", pure("??", A, B)),
     pure("array", A, pure(".split", A, B)),
     pure("array", pure("protocol.ts#all", A)),
   ])("rejects %j, whose value depends on the handler", (term) => {

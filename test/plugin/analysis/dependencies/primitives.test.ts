@@ -75,15 +75,14 @@ describe("primitiveOfTerm", () => {
     expect(primitiveOfTerm(handler, termOf(text))).toBe("unknown");
   });
 
-  it("does not assume that a value is present if its fallback is uncertain", () => {
+  it("knows that a value with a fallback is present", () => {
     const chosen: Term = { kind: "pure", name: "??", args: [termOf("m.opt"), termOf("m.s")], injective: false };
-    expect(primitiveOfTerm(handler, chosen)).toBe("unknown");
-    expect(primitiveOfTerm(handler, { ...chosen, certain: true })).toBe("string");
+    expect(primitiveOfTerm(handler, chosen)).toBe("string");
   });
 
   it("infers the type of a state read that is present", () => {
     const read: Term = { kind: "read", cell: { field: "next", keys: [], aspect: "value" }, gives: "number" };
-    const counted: Term = { kind: "pure", name: "??", args: [read, termOf("m.n")], injective: false, certain: true };
+    const counted: Term = { kind: "pure", name: "??", args: [read, termOf("m.n")], injective: false };
     expect(primitiveOfTerm(handler, read)).toBe("unknown");
     expect(primitiveOfTerm(handler, counted)).toBe("number");
   });

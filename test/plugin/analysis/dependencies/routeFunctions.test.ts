@@ -91,11 +91,6 @@ describe("isRouteFunction", () => {
   it.each(NOT_KNOWN)("rejects %s", (text) => {
     expect(isComputable(termOf(text))).toBe(false);
   });
-
-  it.each(["m.opt ?? m.n", "m.yes ? m.s : m.n"])("requires the selection of %s to be certain", (text) => {
-    const { certain: _, ...term } = termOf(text) as Extract<Term, { readonly kind: "pure" }>;
-    expect(isComputable(term)).toBe(false);
-  });
 });
 
 describe("thrownByFunctions", () => {

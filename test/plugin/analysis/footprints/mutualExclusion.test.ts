@@ -2,6 +2,7 @@
 import { areMutuallyExclusive } from "../../../../plugin/analysis/footprints/mutualExclusion.ts";
 import type { Condition } from "../../../../plugin/model/effect.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
+import { opaque } from "../../../support/model.ts";
 
 const KIND: Term = { kind: "payload", path: ["kind"] };
 const SEEN: Term = { kind: "read", cell: { field: "seen", keys: [], aspect: "value" } };
@@ -60,7 +61,7 @@ it.each<[string, Condition, Condition]>([
   expect(areMutuallyExclusive([other, BOTH], [one, BOTH])).toBe(false);
 });
 
-const SOME: Term = { kind: "choice", of: [KIND, SEEN] };
+const SOME: Term = opaque([KIND, SEEN]);
 
 it.each<[string, Term, Term, boolean]>([
   ["the same imprecise term", SOME, SOME, true],

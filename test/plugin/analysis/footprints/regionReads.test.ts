@@ -52,6 +52,7 @@ const body: HandlerBody = {
   effects: [],
   reads: Object.values(reads),
   opaque: [],
+  inexact: [],
   throws: [],
   root: region("block", [], { span: at(0, 200), children: [statement, other] }),
   members: [],

@@ -13,12 +13,13 @@ import {
   column,
   handler,
   mapField,
+  opaque,
   protocolOf,
   read,
   role,
   sender,
-  write,
   type HandlerSketch,
+  write,
 } from "../../../support/model.ts";
 import { readSource } from "../../../support/protocolInMemory.ts";
 
@@ -143,7 +144,7 @@ describe("inferKeys", () => {
         reads: [read("store", { kind: "pure", name: "hash", args: [column("id")], injective: false })],
       },
     ],
-    ["derived", { columns: ["id", "b"], reads: [read("store", { kind: "choice", of: [column("id"), column("b")] })] }],
+    ["derived", { columns: ["id", "b"], reads: [read("store", opaque([column("id"), column("b")]))] }],
     ["per-element", { columns: ["id"], reads: [read("store", { kind: "element", loop: 1, of: column("ids") })] }],
     ["constant", { columns: ["id"], reads: [read("store", { kind: "literal", value: "total" })] }],
     ["constant", { columns: ["id"], reads: [read("store", { kind: "self" })] }],
@@ -152,14 +153,6 @@ describe("inferKeys", () => {
     const blockers = blockersOf(found).map(([, blocker]) => blocker);
     expect(policiesOf(found)).toEqual([]);
     expect(blockers).toContain(kind);
-  });
-
-  it("collapses a choice between equal terms", () => {
-    const h = handler("h", {
-      columns: ["id"],
-      writes: [write("store", { kind: "choice", of: [column("id"), column("id")] })],
-    });
-    expect(policiesOf(role([mapField("store", 1)], [h]))).toEqual(["h by id, store at 0"]);
   });
 
   it("refuses optional and non-primitive columns", () => {

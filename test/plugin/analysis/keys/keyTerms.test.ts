@@ -5,7 +5,6 @@ import {
   narrowness,
   printKey,
   routableKeys,
-  simplify,
   type KeyTerm,
 } from "../../../../plugin/analysis/keys/keyTerms.ts";
 import type { Shape } from "../../../../plugin/model/protocol.ts";
@@ -35,12 +34,6 @@ const put = handler("put", {
 });
 const late = handler("late", { trigger: { kind: "after", timer: "late", key: undefined } });
 
-it("collapses a choice only if all alternatives are equal", () => {
-  const [a, b] = [column("a"), column("b")];
-  expect(simplify({ kind: "choice", of: [a, a, a] })).toEqual(a);
-  expect(simplify({ kind: "choice", of: [a, a, b] })).toEqual({ kind: "choice", of: [a, a, b] });
-});
-
 it("routes by columns, the sender, and functions of these", () => {
   for (const term of [column("id"), sender, TIMER, pure("f", column("id"), text("a"))])
     expect(isKeyTerm(term)).toBe(true);
@@ -51,7 +44,7 @@ it("routes by columns, the sender, and functions of these", () => {
 });
 
 describe("findRoutingProblem", () => {
-  const orElse = (value: Term, other: Term): KeyTerm => ({ ...pure("??", value, other), certain: true });
+  const orElse = (value: Term, other: Term): KeyTerm => pure("??", value, other);
 
   it.each<readonly [KeyTerm | undefined, string | undefined]>([
     [ID, undefined],

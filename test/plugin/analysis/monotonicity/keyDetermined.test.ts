@@ -57,7 +57,6 @@ const SAME: { readonly [name: string]: readonly [Term, ...(readonly Term[])] } =
   "an object whose columns are all determined": [column("item"), column("item", "id")],
   "an object inside an object": [column("order", "sku"), column("order", "sku", "size")],
   "an object whose only column is determined": [column("item"), column("order", "id")],
-  "a choice between determined values": [{ kind: "choice", of: [literal, column("id")] }, column("id")],
   "an element of a determined collection": [each(column("id")), column("id")],
 };
 
@@ -75,7 +74,7 @@ const DIFFERENT: typeof SAME = {
   "the key of a timer": [{ kind: "timerKey" }, column("id")],
   "the state": [entry, column("id")],
   "a function of more than the key": [call("pair", true, column("id"), column("region")), column("id")],
-  "an opaque value": [{ kind: "mixed", inputs: [], why: "", span: freshSpan() }, column("id")],
+  "an opaque value": [{ kind: "opaque", id: 0, inputs: [], why: "", span: freshSpan() }, column("id")],
   "a forwarded value": [call("the names that was forwarded", false, column("id")), column("id")],
 };
 

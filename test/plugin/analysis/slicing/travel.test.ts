@@ -95,7 +95,7 @@ describe("travelOf", () => {
   const column: Term = { kind: "payload", path: ["order"] };
   const configured = (name: string, path = `this.${name}`): Term => ({ kind: "configuration", field: name, path });
   const worker: Term = { kind: "element", loop: 0, of: configured("workers") };
-  const unknown: Term = { kind: "unknown", why: "", span: SPAN };
+  const unknown: Term = { kind: "opaque", id: 0, inputs: undefined, why: "", span: SPAN };
 
   it.each<[string, Capture, Term | undefined]>([
     ["nobody knows where from", NONE, undefined],
@@ -112,10 +112,8 @@ describe("travelOf", () => {
     ["an object of data", VALUE, { kind: "record", spreads: [column], fields: { a: column } }],
     ["an object with a worker", NONE, { kind: "record", spreads: [column], fields: { a: column, b: worker } }],
     ["an object with all that a worker has", NONE, { kind: "record", spreads: [worker], fields: { a: column } }],
-    ["one of two orders", VALUE, { kind: "choice", of: [column, { kind: "timerKey" }] }],
-    ["an order or a worker", NONE, { kind: "choice", of: [column, worker] }],
-    ["mixed from orders", VALUE, { kind: "mixed", inputs: [column], why: "", span: SPAN }],
-    ["mixed with a worker", NONE, { kind: "mixed", inputs: [column, worker], why: "", span: SPAN }],
+    ["mixed from orders", VALUE, { kind: "opaque", id: 0, inputs: [column], why: "", span: SPAN }],
+    ["mixed with a worker", NONE, { kind: "opaque", id: 0, inputs: [column, worker], why: "", span: SPAN }],
   ])("a value whose type has a name: %s", (_, travel, term) => {
     expect(captureOf(ROLE, variable("Order", { term }))).toEqual(travel);
   });

@@ -18,8 +18,6 @@ it.each<[string, Term, readonly Primitive[]]>([
   ["the sender", { kind: "sender" }, ["string"]],
   ["the node itself", { kind: "self" }, ["string"]],
   ["the key of a timer", { kind: "timerKey" }, ["string"]],
-  ["a number from either path", { kind: "choice", of: [one, one] }, ["number"]],
-  ["a number from one path only", { kind: "choice", of: [one, text] }, []],
   ["an element of a list of numbers", elementOf("array"), ["number"]],
   ["an element of a function of a number", elementOf("String"), []],
   [

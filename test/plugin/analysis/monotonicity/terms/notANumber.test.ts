@@ -19,7 +19,6 @@ describe("isNeverNaN", () => {
     ["a string", pure("String", column)],
     ["a template", pure("`${}/${}`", column, column)],
     ["an object", record(column, one)],
-    ["a value from either path", { kind: "choice", of: [column, one] }],
   ])("holds for %s", (_, term) => {
     expect(isNeverNaN(term)).toBe(true);
   });
@@ -33,7 +32,6 @@ describe("isNeverNaN", () => {
     ["a quotient or a column", pure("?:", column, quotient, column)],
     ["an object with a quotient", record(column, quotient)],
     ["a spread of such an object", record(quotient, column)],
-    ["a quotient from one path", { kind: "choice", of: [column, quotient] }],
     ["a string parsed as a number", pure("Number", column)],
     ["state", { kind: "read", cell: { field: "best", keys: [], aspect: "value" } }],
   ])("does not hold for %s", (_, term) => {
